@@ -2,7 +2,6 @@ package org.quorate.model;
 
 import java.util.Arrays;
 import java.util.List;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -14,8 +13,6 @@ public record VmId(int value) implements Comparable<VmId> {
   public static final int MIN = 100;
   public static final int MAX = 999_999_999;
 
-  private static final Pattern DIGITS = Pattern.compile("[1-9][0-9]{2,8}");
-
   public VmId {
     if (value < MIN || value > MAX) {
       throw new InvalidInput(
@@ -26,7 +23,11 @@ public record VmId(int value) implements Comparable<VmId> {
 
   /** Whether {@link #parse} accepts the text. */
   public static boolean isValid(String text) {
-    return DIGITS.matcher(text).matches();
+    boolean valid = text.length() >= 3 && text.length() <= 9 && text.charAt(0) != '0';
+    for (int i = 0; valid && i < text.length(); i++) {
+      valid = text.charAt(i) >= '0' && text.charAt(i) <= '9';
+    }
+    return valid;
   }
 
   public static VmId parse(String text) {

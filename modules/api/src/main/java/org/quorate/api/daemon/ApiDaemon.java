@@ -3,6 +3,7 @@ package org.quorate.api.daemon;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -49,6 +50,7 @@ import org.quorate.health.settings.SettingsAudit;
 import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.service.HeapTrimmer;
 import org.quorate.model.service.ServiceManager;
 import org.quorate.storage.node.BackupInventory;
 import org.quorate.update.leader.UpdateContext;
@@ -66,6 +68,9 @@ public final class ApiDaemon implements AutoCloseable {
   /** Helidon logs through java.util.logging; a logger without a reference loses its level. */
   private static final java.util.logging.Logger HELIDON =
       java.util.logging.Logger.getLogger("io.helidon");
+
+  /** Longer than the pauses within a burst of requests. */
+  private static final Duration HEAP_CALM = Duration.ofSeconds(20);
 
   private final ConsoleTickets consoles = new ConsoleTickets(System::nanoTime);
   private final NodeContext node;
@@ -327,7 +332,7 @@ public final class ApiDaemon implements AutoCloseable {
   @SuppressWarnings("SystemOut")
   public static void main(String[] arguments) {
     HELIDON.setLevel(Level.WARNING);
-    try {
+    try (var _ = HeapTrimmer.start(HEAP_CALM)) {
       ApiDaemon daemon = new ApiDaemon(ApiSettings.of(ApiSettings.hostName(), System.getenv()));
       Runtime.getRuntime().addShutdownHook(new Thread(() -> end(daemon), "shutdown"));
       ServiceManager

@@ -35,6 +35,11 @@ record CorosyncDrift(ClusterFiles files, Running running) {
   /** Reads the keys of the running Corosync. */
   interface Running {
     Map<String, String> keys() throws CorosyncUnavailable;
+
+    /** The keys in which it differs from a file. */
+    default SortedSet<String> differing(byte[] conf) throws CorosyncUnavailable {
+      return ConfKeys.differing(CorosyncConf.parse(conf), keys());
+    }
   }
 
   /**
@@ -126,7 +131,7 @@ record CorosyncDrift(ClusterFiles files, Running running) {
   }
 
   private Optional<Drift> notLoaded(byte[] local) throws CorosyncUnavailable {
-    SortedSet<String> keys = ConfKeys.differing(CorosyncConf.parse(local), running.keys());
+    SortedSet<String> keys = running.differing(local);
     String listed =
         keys.stream()
             .limit(KEYS_MAX)

@@ -53,7 +53,11 @@ public final class NodeDrift {
    * @param root the host's {@code /}
    */
   public NodeDrift(Path root) {
-    this(root, ConfValidator.installed(), CorosyncDrift::queryCorosync, System::nanoTime);
+    this(
+        root,
+        ConfValidator.installed(),
+        new RunningCorosync(CorosyncDrift::queryCorosync, System::nanoTime),
+        System::nanoTime);
   }
 
   NodeDrift(Path root, ConfValidator validator, CorosyncDrift.Running running, LongSupplier nanos) {

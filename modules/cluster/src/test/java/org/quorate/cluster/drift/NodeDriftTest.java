@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -163,5 +164,21 @@ class NodeDriftTest {
     write(LOCAL, text);
     running.keySet().removeIf(key -> key.startsWith("quorum."));
     running.putAll(ConfKeys.of(CorosyncConf.parse(text)));
+  }
+
+  @Test
+  void onlyAnAgreementWithTheSameFileIsRemembered() throws Exception {
+    var corosync = new RunningCorosync(() -> running, () -> nowNs);
+    byte[] file = CONF.text().getBytes(StandardCharsets.UTF_8);
+    byte[] edited = (CONF.text() + "\n").getBytes(StandardCharsets.UTF_8);
+    assertThat(corosync.differing(file)).isEmpty();
+    String name = running.put("totem.cluster_name", "another");
+    assertThat(corosync.differing(file)).as("not asked").isEmpty();
+    assertThat(corosync.differing(edited)).isNotEmpty();
+    running.put("totem.cluster_name", name);
+    assertThat(corosync.differing(edited)).isEmpty();
+    running.put("totem.cluster_name", "another");
+    nowNs += RunningCorosync.LIFETIME.toNanos();
+    assertThat(corosync.differing(edited)).isNotEmpty();
   }
 }

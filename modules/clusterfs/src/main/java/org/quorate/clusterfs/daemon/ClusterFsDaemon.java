@@ -1,6 +1,7 @@
 package org.quorate.clusterfs.daemon;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -11,6 +12,7 @@ import org.quorate.clusterfs.fuse.MountGuard;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.kernel.LockedMemory;
 import org.quorate.model.service.DaemonLog;
+import org.quorate.model.service.HeapTrimmer;
 import org.quorate.model.service.ServiceManager;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -86,7 +88,7 @@ public final class ClusterFsDaemon {
             FuseMount.mount(
                 settings.mountPoint(), node.tree(), node.tree()::usage, ReaderGroup.number()));
     node.start(mount);
-    opened(HeapTrimmer.start());
+    opened(HeapTrimmer.start(Duration.ofSeconds(2)));
     if (local) {
       LocalMode.announce(node::warnCluster, settings);
     }

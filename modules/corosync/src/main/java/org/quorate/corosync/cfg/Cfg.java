@@ -40,24 +40,22 @@ public final class Cfg implements AutoCloseable {
   }
 
   public int localNodeId() throws CorosyncUnavailable {
-    try (Arena arena = Arena.ofShared()) {
-      MemorySegment nodeId = arena.allocate(JAVA_INT);
-      request(h -> localGet.call(h, nodeId)).orThrow(localGet.name());
-      return nodeId.get(JAVA_INT, 0);
-    }
+    Arena arena = buffers();
+    MemorySegment nodeId = arena.allocate(JAVA_INT);
+    request(h -> localGet.call(h, nodeId)).orThrow(localGet.name());
+    return nodeId.get(JAVA_INT, 0);
   }
 
   /** The links to a node; empty when corosync does not know the node. */
   public Optional<NodeStatus> nodeStatus(int nodeId) throws CorosyncUnavailable {
-    try (Arena arena = Arena.ofShared()) {
-      MemorySegment status = NodeStatusLayout.allocate(arena);
-      CsResult result = request(h -> statusGet.call(h, nodeId, NodeStatusLayout.VERSION, status));
-      if (result.equals(CsResult.NOT_EXIST) || result.equals(CsResult.FAILED_OPERATION)) {
-        return Optional.empty();
-      }
-      result.orThrow(statusGet.name());
-      return Optional.of(NodeStatusLayout.decode(nodeId, status));
+    Arena arena = buffers();
+    MemorySegment status = NodeStatusLayout.allocate(arena);
+    CsResult result = request(h -> statusGet.call(h, nodeId, NodeStatusLayout.VERSION, status));
+    if (result.equals(CsResult.NOT_EXIST) || result.equals(CsResult.FAILED_OPERATION)) {
+      return Optional.empty();
     }
+    result.orThrow(statusGet.name());
+    return Optional.of(NodeStatusLayout.decode(nodeId, status));
   }
 
   /**
@@ -76,5 +74,10 @@ public final class Cfg implements AutoCloseable {
   /** libcfg's functions also put large buffers on the stack. */
   private CsResult request(Function<Long, CsResult> call) {
     return LargeStack.call("cfg", () -> handle.requestPatiently(call));
+  }
+
+  /** For the thread of {@link #request}. Closing a shared arena would stop all threads. */
+  private static Arena buffers() {
+    return Arena.ofAuto();
   }
 }

@@ -1,25 +1,44 @@
 package org.quorate.corosync.ffm;
 
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.function.Supplier;
 
 /** Runs calls of C functions that need more stack than the caller's thread may have. */
 public final class LargeStack {
+  private static final ExecutorService THREADS =
+      Executors.newCachedThreadPool(
+          Thread.ofPlatform().daemon().stackSize(DispatchLoop.STACK_BYTES).factory());
+
   private LargeStack() {}
 
-  /** Calls in a thread of its own with {@link DispatchLoop#STACK_BYTES}, and waits for it. */
+  /** Calls in another thread with {@link DispatchLoop#STACK_BYTES}, and waits for it. */
   public static <T> T call(String name, Supplier<T> call) {
     FutureTask<T> task = new FutureTask<>(call::get);
-    Thread thread = new Thread(null, task, name, DispatchLoop.STACK_BYTES);
-    thread.setDaemon(true);
-    thread.start();
+    CountDownLatch began = new CountDownLatch(1);
+    Future<?> running =
+        THREADS.submit(
+            () -> {
+              Thread.currentThread().setName(name);
+              began.countDown();
+              task.run();
+            });
     boolean interrupted = false;
     while (!task.isDone()) {
       try {
-        thread.join();
+        if (interrupted) {
+          began.await();
+          running.cancel(true); // ends the pauses between retries
+        }
+        var unused = task.get();
       } catch (InterruptedException e) {
         interrupted = true;
-        thread.interrupt(); // ends the pauses between retries
+      } catch (ExecutionException failed) {
+        break;
       }
     }
     if (interrupted) {

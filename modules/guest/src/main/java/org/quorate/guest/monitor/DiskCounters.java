@@ -2,22 +2,36 @@ package org.quorate.guest.monitor;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.quorate.guest.GuestStatus.DiskTraffic;
+import org.quorate.guest.process.QemuProcess;
+import org.quorate.guest.qmp.EventMonitor;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.qmp.QmpException;
+import org.quorate.guest.runtime.QemuEvents;
 import org.quorate.model.VmId;
 import tools.jackson.databind.JsonNode;
 
 /**
- * The disk traffic that each QEMU last reported. It is read on the connections of {@link
- * PauseTracker}, so that lists and the status publisher never wait for a QEMU.
+ * The disk traffic that each QEMU last reported. A QEMU that hangs delays one list briefly, and no
+ * further ones.
  */
 final class DiskCounters {
-  private record Reading(long pid, DiskTraffic traffic) {}
+  private static final String QUERY = "query-blockstats";
+  private static final Duration MAX_AGE = Duration.ofSeconds(2);
+  private static final Duration WAIT_MAX = Duration.ofMillis(200);
+  private static final Duration WAIT_STEP = Duration.ofMillis(5);
+
+  private record Reading(long pid, DiskTraffic traffic, long askedNanos) {}
+
+  /** When {@link #refresh} last asked. */
+  private final AtomicLong refreshedNanos = new AtomicLong(System.nanoTime() - MAX_AGE.toNanos());
 
   /** Replaced by every answer of a QEMU; removed when it exits or is not read. */
   private final Map<VmId, Reading> readings = new ConcurrentHashMap<>();
@@ -32,21 +46,54 @@ final class DiskCounters {
   void read(VmId vmid, long pid, QmpClient qmp, Duration limit)
       throws IOException, InterruptedException {
     try {
-      record(vmid, pid, qmp.execute("query-blockstats", limit));
+      record(vmid, pid, qmp.execute(QUERY, limit));
     } catch (QmpException refused) {
       forget(vmid);
     }
   }
 
+  /** Asks all of these at once, unless that was done recently. */
+  void refresh(Map<VmId, QemuProcess> guests, QemuEvents events) throws InterruptedException {
+    long now = System.nanoTime();
+    long last = refreshedNanos.get();
+    if (guests.isEmpty()
+        || now - last < MAX_AGE.toNanos()
+        || !refreshedNanos.compareAndSet(last, now)) {
+      return;
+    }
+    List<EventMonitor> asked = new ArrayList<>();
+    guests.forEach(
+        (vmid, process) ->
+            events
+                .of(vmid)
+                .filter(
+                    monitor ->
+                        monitor.ask(QUERY, blocks -> record(vmid, process.pid(), blocks, now)))
+                .ifPresentOrElse(asked::add, () -> forget(vmid)));
+    while (!asked.isEmpty()) {
+      Thread.sleep(WAIT_STEP);
+      boolean late = System.nanoTime() - now > WAIT_MAX.toNanos();
+      asked.removeIf(monitor -> !monitor.isAsking() || late);
+    }
+  }
+
   /** Records an answer to {@code query-blockstats}. */
   void record(VmId vmid, long pid, JsonNode blocks) {
+    record(vmid, pid, blocks, System.nanoTime());
+  }
+
+  /** A late answer replaces no newer one. */
+  private void record(VmId vmid, long pid, JsonNode blocks, long askedNanos) {
     long read = 0;
     long written = 0;
     for (JsonNode block : blocks) {
       read += block.path("stats").path("rd_bytes").asLong(0);
       written += block.path("stats").path("wr_bytes").asLong(0);
     }
-    readings.put(vmid, new Reading(pid, new DiskTraffic(read, written)));
+    readings.merge(
+        vmid,
+        new Reading(pid, new DiskTraffic(read, written), askedNanos),
+        (old, fresh) -> askedNanos - old.askedNanos() < 0 ? old : fresh);
   }
 
   void forget(VmId vmid) {

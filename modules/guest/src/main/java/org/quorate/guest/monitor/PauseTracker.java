@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -85,6 +86,12 @@ public final class PauseTracker {
   /** When each guest was last resumed, until it is seen running or has ended. */
   private final Map<VmId, Long> resumedNanos = new ConcurrentHashMap<>();
 
+  /**
+   * The event version at which {@link #poll} found a guest executing. QEMU sends an event whenever
+   * that ends, so it is not queried again until then.
+   */
+  private final Map<VmId, Long> executing = new ConcurrentHashMap<>();
+
   private final DiskCounters disks = new DiskCounters();
 
   /** The guests that had a QEMU at the last {@link #poll}. */
@@ -120,10 +127,17 @@ public final class PauseTracker {
     return disks.known(vmid, process.pid());
   }
 
+  /** Brings the disk traffic of those guests up to date that {@link #poll} does not query. */
+  void refreshDiskTraffic(Map<VmId, QemuProcess> running) throws InterruptedException {
+    Map<VmId, QemuProcess> skipped = new HashMap<>(running);
+    skipped.keySet().retainAll(executing.keySet());
+    disks.refresh(skipped, processes.events());
+  }
+
   /** Queries QEMU and caches the result. */
   Optional<PauseState> ask(VmId vmid, QemuProcess process)
       throws IOException, InterruptedException {
-    return diagnose(vmid, process).map(Diagnosis::standstill);
+    return diagnose(vmid, process, () -> {}).map(Diagnosis::standstill);
   }
 
   /** Records whether a pause was requested; QEMU cannot distinguish that after an I/O error. */
@@ -137,28 +151,44 @@ public final class PauseTracker {
   }
 
   /**
-   * Queries all running guests, and resumes those that can continue. Call every few seconds, from
-   * one thread.
+   * Queries the guests that may not be executing, and resumes those that can continue. Call every
+   * few seconds, from one thread.
    *
    * @return whether anything has changed since the previous call
    */
   public boolean poll(Listener listener) throws IOException, InterruptedException {
     Map<VmId, Observation> before = Map.copyOf(seen);
     Map<VmId, QemuProcess> running = QemuProcess.findAll(runFiles, processes.started());
-    for (Map<VmId, ?> known : List.of(seen, reported, resumedNanos)) {
+    for (Map<VmId, ?> known : List.of(seen, reported, resumedNanos, executing)) {
       known.keySet().retainAll(running.keySet());
     }
     disks.retain(running.keySet());
     List<Thread> threads = new ArrayList<>();
+    processes.events().follow(running.keySet());
+    executing.keySet().removeAll(migrationRecords.all());
+    executing.entrySet().removeIf(guest -> !isUnchanged(guest.getKey(), guest.getValue()));
+    Map<VmId, QemuProcess> skipped = new HashMap<>();
     running.forEach(
-        (vmid, process) ->
-            threads.add(Thread.ofVirtual().start(() -> poll(vmid, process, listener))));
+        (vmid, process) -> {
+          if (executing.containsKey(vmid)) {
+            skipped.put(vmid, process);
+          } else {
+            threads.add(Thread.ofVirtual().start(() -> poll(vmid, process, listener)));
+          }
+        });
+    skipped.forEach(processes::refreshDisks);
     for (Thread thread : threads) {
       thread.join();
     }
     Set<VmId> ranBefore = ran;
     ran = Set.copyOf(running.keySet());
     return !before.equals(seen) || !ranBefore.equals(ran);
+  }
+
+  private boolean isUnchanged(VmId vmid, long version) {
+    return processes.events().isAt(vmid, version)
+        && !seen.containsKey(vmid)
+        && !processes.crashes().hasNewOutput(vmid);
   }
 
   private void poll(VmId vmid, QemuProcess process, Listener listener) {
@@ -168,13 +198,22 @@ public final class PauseTracker {
     }
     processes.refreshDisks(vmid, process);
     try {
-      processes.crashes().keepOutput(vmid, process);
+      boolean outputKept = processes.crashes().keepOutput(vmid, process);
       if (migrationRecords.has(vmid)) { // a migration owns the run state, and needs the monitor
         seen.remove(vmid);
         disks.forget(vmid);
         return;
       }
-      Optional<Diagnosis> found = diagnose(vmid, process);
+      OptionalLong version = processes.events().version(vmid);
+      Optional<Diagnosis> found =
+          diagnose(
+              vmid,
+              process,
+              () -> {
+                if (outputKept) {
+                  version.ifPresent(before -> executing.put(vmid, before));
+                }
+              });
       if (found.isEmpty()) {
         resumedNanos.remove(vmid);
         Observation fault = reported.remove(vmid);
@@ -210,7 +249,7 @@ public final class PauseTracker {
     return last == null || System.nanoTime() - last >= RETRY.toNanos();
   }
 
-  private Optional<Diagnosis> diagnose(VmId vmid, QemuProcess process)
+  private Optional<Diagnosis> diagnose(VmId vmid, QemuProcess process, Runnable ifExecuting)
       throws IOException, InterruptedException {
     String state;
     SortedMap<String, Boolean> failed = new TreeMap<>();
@@ -231,6 +270,9 @@ public final class PauseTracker {
     } catch (IOException noAnswer) {
       disks.forget(vmid);
       throw noAnswer;
+    }
+    if (state.equals("running")) {
+      ifExecuting.run();
     }
     // A requested shutdown that holds QEMU is still in progress: HA must not see a halted guest.
     if (state.equals("running")

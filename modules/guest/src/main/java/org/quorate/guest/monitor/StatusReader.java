@@ -93,10 +93,10 @@ public final class StatusReader {
     Optional<QemuProcess> process = nodeProcesses.find(vmid);
     Optional<Message> pending = process.isEmpty() ? pendingWrites(vmid) : Optional.empty();
     Optional<Message> waiting = pending.isPresent() ? pending : bootQueue.reason(vmid);
-    return with(stopped(vmid, config), process, waiting, ask);
+    return with(stopped(vmid, config), process, waiting, ask, taps.counters());
   }
 
-  /** This node's guests without asking QEMU; ordered by id. */
+  /** This node's guests without asking QEMU for their state; ordered by id. */
   public List<GuestStatus> all() throws IOException, InterruptedException {
     Map<VmId, Stopped> now = read();
     Map<VmId, QemuProcess> processes = QemuProcess.findAll(runFiles, now.keySet());
@@ -106,6 +106,8 @@ public final class StatusReader {
         pendingWrites(vmid).ifPresent(why -> waiting.put(vmid, why));
       }
     }
+    standstills.refreshDiskTraffic(processes);
+    Taps.Counters network = taps.counters();
     List<GuestStatus> all = new ArrayList<>();
     for (Map.Entry<VmId, Stopped> guest : now.entrySet()) {
       Optional<QemuProcess> process = Optional.ofNullable(processes.get(guest.getKey()));
@@ -114,7 +116,8 @@ public final class StatusReader {
               guest.getValue().status(),
               process,
               Optional.ofNullable(waiting.get(guest.getKey())),
-              false));
+              false,
+              network));
     }
     return all;
   }
@@ -174,7 +177,11 @@ public final class StatusReader {
   }
 
   private GuestStatus with(
-      GuestStatus stopped, Optional<QemuProcess> process, Optional<Message> waiting, boolean ask)
+      GuestStatus stopped,
+      Optional<QemuProcess> process,
+      Optional<Message> waiting,
+      boolean ask,
+      Taps.Counters network)
       throws IOException, InterruptedException {
     if (process.isEmpty()) {
       samples.remove(stopped.vmid());
@@ -193,13 +200,13 @@ public final class StatusReader {
         state = "unknown";
       }
     }
-    GuestStatus.Run run = run(stopped.vmid(), process.get(), stopped.cpus(), state);
+    GuestStatus.Run run =
+        run(stopped.vmid(), process.get(), stopped.cpus(), state, network.of(stopped.vmid()));
     return stopped.with(Optional.of(run), pause.map(PauseState::reason)).during(hold);
   }
 
-  private GuestStatus.Run run(VmId vmid, QemuProcess process, int cpus, String state)
-      throws IOException {
-    Taps.Traffic traffic = taps.traffic(vmid);
+  private GuestStatus.Run run(
+      VmId vmid, QemuProcess process, int cpus, String state, Taps.Traffic traffic) {
     Duration uptime = Duration.between(process.started(), Instant.now());
     return new GuestStatus.Run(
         process.pid(),

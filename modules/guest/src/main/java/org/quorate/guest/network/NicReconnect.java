@@ -21,6 +21,7 @@ import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.kernel.NetworkChanges;
 
 /**
  * Reconnects running guests after the host's network has changed. ifupdown2 takes ports out of a
@@ -50,6 +51,7 @@ public final class NicReconnect {
   private final RunFiles runFiles;
   private final GuestLocks locks;
   private final Taps taps;
+  private final NetworkChanges changes = new NetworkChanges();
   private final QemuProcesses processes;
 
   /** The polls since the last one that read the interfaces; guarded by this object. */
@@ -84,12 +86,15 @@ public final class NicReconnect {
   }
 
   /**
-   * As {@link #repair}, for a caller that asks every second: while no guest runs, most calls do not
-   * read the interfaces.
+   * As {@link #repair}, for a caller that asks every second: while nothing changes or no guest
+   * runs, most calls do not read the interfaces.
    *
    * @return whether they were read
    */
   public synchronized boolean poll(Progress progress) throws IOException, InterruptedException {
+    if (!changes.mayHaveChanged() && skipped == 0 && !unfinished) {
+      return false;
+    }
     if (processes.started().isEmpty() && runningContainers().isEmpty() && ++skipped < IDLE_POLLS) {
       last = new Topology(Map.of()); // a guest that starts must not be compared with an old state
       return false;

@@ -1,6 +1,7 @@
 package org.quorate.guest.network;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -9,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.locks.ReentrantLock;
@@ -23,6 +25,7 @@ import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.io.ReadLimit;
+import org.quorate.model.kernel.InterfaceTraffic;
 import org.quorate.model.process.Program;
 import org.quorate.model.process.Uninterruptible;
 
@@ -408,20 +411,32 @@ public final class Taps {
     }
   }
 
-  /** The traffic through the guest's taps since they were created. */
-  public Traffic traffic(VmId vmid) throws IOException {
-    return traffic(TAP, vmid);
+  /** The traffic through all guests' taps since they were created. */
+  public Counters counters() throws IOException {
+    return counters(TAP);
   }
 
-  Traffic traffic(String kind, VmId vmid) throws IOException {
-    long in = 0;
-    long out = 0;
-    for (String name : names(kind, vmid)) {
-      Path statistics = INTERFACES.resolve(name).resolve("statistics");
-      in += counter(statistics.resolve("tx_bytes"));
-      out += counter(statistics.resolve("rx_bytes"));
+  Counters counters(String kind) throws IOException {
+    return new Counters(
+        kind,
+        InterfaceTraffic.parse(
+            ReadLimit.DEFAULT.readString(
+                Path.of("/proc/self/net/dev"), StandardCharsets.ISO_8859_1)));
+  }
+
+  /** One reading of all interfaces, for the guests whose interfaces have this prefix. */
+  public record Counters(String kind, NavigableMap<String, InterfaceTraffic> interfaces) {
+    public Traffic of(VmId vmid) {
+      String prefix = kind + vmid + "i";
+      long in = 0;
+      long out = 0;
+      for (InterfaceTraffic port :
+          interfaces.subMap(prefix + "0", prefix + ":").values()) { // any digit
+        in += port.sent();
+        out += port.received();
+      }
+      return new Traffic(in, out);
     }
-    return new Traffic(in, out);
   }
 
   private static long counter(Path file) {

@@ -76,8 +76,8 @@ public record Veths(Taps taps) {
     taps.detachAll(vmid);
   }
 
-  /** The traffic through the container's interfaces since they were created. */
-  public Taps.Traffic traffic(VmId vmid) throws IOException {
-    return taps.traffic(PREFIX, vmid);
+  /** The traffic through all containers' interfaces since they were created. */
+  public Taps.Counters counters() throws IOException {
+    return taps.counters(PREFIX);
   }
 }

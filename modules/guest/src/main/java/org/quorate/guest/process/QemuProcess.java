@@ -1,15 +1,13 @@
 package org.quorate.guest.process;
 
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,7 +16,10 @@ import java.util.concurrent.CompletableFuture;
 import org.quorate.guest.qemu.RunFiles;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ReadLimit;
+import org.quorate.model.kernel.ProcessExits;
+import org.quorate.model.kernel.SystemCalls;
 import org.quorate.model.process.HostProcess;
+import org.quorate.model.process.PidFileOwner;
 
 /**
  * A running QEMU of one guest. A pid alone proves nothing, since pids are used again: the process
@@ -40,8 +41,17 @@ public final class QemuProcess {
 
   private final ProcessHandle handle;
 
+  /** Spares the reads of what never changes. */
+  private final Optional<PidFileOwner> identified;
+
   private QemuProcess(ProcessHandle handle) {
     this.handle = handle;
+    this.identified = Optional.empty();
+  }
+
+  private QemuProcess(PidFileOwner owner) {
+    this.handle = owner.handle();
+    this.identified = Optional.of(owner);
   }
 
   /** The guest's QEMU: by its pid file, or, should that be gone, by the command lines in /proc. */
@@ -54,17 +64,18 @@ public final class QemuProcess {
       throws IOException {
     Map<VmId, QemuProcess> found = new HashMap<>();
     Map<String, VmId> missing = new HashMap<>();
-    // Most guests have no pid file: one directory listing is faster than a failed open for each.
-    Set<String> pidFiles = guests.size() > 1 ? pidFiles(files) : Set.of();
     for (VmId vmid : guests) {
-      boolean none = guests.size() > 1 && !pidFiles.contains(files.pid(vmid));
+      // Many guests have no pid file, and the exception of a failed read is costly.
+      boolean none = guests.size() > 1 && !Files.exists(Path.of(files.pid(vmid)));
       (none ? Optional.<QemuProcess>empty() : byFile(files, vmid))
           .ifPresentOrElse(
               process -> found.put(vmid, process), () -> missing.put(files.pid(vmid), vmid));
     }
     if (!missing.isEmpty()) {
-      for (long pid : HostProcess.all()) {
-        String file = pidFile(HostProcess.of(pid).commandLine());
+      Set<Long> others = new LinkedHashSet<>(HostProcess.all());
+      found.values().forEach(process -> others.remove(process.pid()));
+      for (long pid : others) {
+        String file = PidFileOwner.named(HostProcess.of(pid).commandLine());
         VmId vmid = missing.get(file);
         if (vmid != null) {
           of(ProcessHandle.of(pid), Path.of(file)).ifPresent(process -> found.put(vmid, process));
@@ -74,34 +85,21 @@ public final class QemuProcess {
     return found;
   }
 
-  private static Set<String> pidFiles(RunFiles files) throws IOException {
-    Set<String> found = new HashSet<>();
-    try (DirectoryStream<Path> all =
-        Files.newDirectoryStream(Path.of(files.directory()), "*.pid")) {
-      all.forEach(file -> found.add(file.toString()));
-    } catch (NoSuchFileException nothingStarted) {
-      return Set.of();
-    }
-    return found;
-  }
-
   /**
    * As {@link #find} without the scan of /proc, which costs a read for each process of the host.
    */
   public static Optional<QemuProcess> byFile(RunFiles files, VmId vmid) throws IOException {
     Path pidFile = Path.of(files.pid(vmid));
+    Optional<PidFileOwner> owner = PidFileOwner.of(pidFile);
+    if (owner.isPresent()) {
+      return owner.map(QemuProcess::new);
+    }
     Optional<ProcessHandle> named = PidFile.process(pidFile);
     // A process that hangs while exiting has no command line any more: only this file identifies
     // it.
     return named.isPresent() && HostProcess.of(named.get().pid()).hangsAtItsEnd()
         ? named.map(QemuProcess::new)
         : of(named, pidFile);
-  }
-
-  /** The file that a command line names; empty for a program that names none. */
-  private static String pidFile(List<String> argv) {
-    int option = argv.indexOf("-pidfile");
-    return option >= 0 && option + 1 < argv.size() ? argv.get(option + 1) : "";
   }
 
   private static Optional<QemuProcess> of(Optional<ProcessHandle> candidate, Path pidFile)
@@ -111,11 +109,16 @@ public final class QemuProcess {
     }
     ProcessHandle handle = candidate.get();
     HostProcess process = HostProcess.of(handle.pid());
-    boolean its = pidFile(process.commandLine()).equals(pidFile.toString());
+    boolean its = PidFileOwner.named(process.commandLine()).equals(pidFile.toString());
     // Alive after its command line was read: the command line was this process's own.
     return its && !process.inContainer() && handle.isAlive()
         ? Optional.of(new QemuProcess(handle))
         : Optional.empty();
+  }
+
+  /** Equal only for the same process, also if its pid is reused. */
+  public Object identity() {
+    return handle;
   }
 
   public long pid() {
@@ -140,18 +143,21 @@ public final class QemuProcess {
     return ProcessHandle.of(handle.pid()).filter(now -> !now.equals(handle)).isPresent();
   }
 
-  /** The words of /proc/PID/stat after the name in parentheses, which may hold blanks. */
+  /** The first words of /proc/PID/stat after the name in parentheses, which may hold blanks. */
   private static String[] words(String stat) {
-    return stat.substring(stat.lastIndexOf(')') + 1).strip().split(" ");
+    return stat.substring(stat.lastIndexOf(')') + 1).strip().split(" ", 14);
   }
 
   public Instant started() {
-    return handle.info().startInstant().orElse(Instant.EPOCH);
+    return identified
+        .map(PidFileOwner::started)
+        .or(() -> handle.info().startInstant())
+        .orElse(Instant.EPOCH);
   }
 
   /** Completes when the process has exited, at most a few seconds late. */
   public CompletableFuture<ProcessHandle> ended() {
-    return handle.onExit();
+    return ProcessExits.of(handle);
   }
 
   /** Sends SIGTERM; QEMU then closes its disks and exits. */
@@ -220,7 +226,12 @@ public final class QemuProcess {
 
   /** Memory of the host that it uses, in bytes; 0 when it ended. */
   public long residentBytes() {
-    return status("VmRSS:") * 1024;
+    try {
+      return Long.parseLong(ReadLimit.DEFAULT.readString(proc("statm")).split(" ", 3)[1])
+          * SystemCalls.PAGE_BYTES;
+    } catch (IOException gone) {
+      return 0;
+    }
   }
 
   /** CPU time it has used, in seconds; 0 when it ended. */
@@ -229,19 +240,6 @@ public final class QemuProcess {
       // utime and stime: fields 14 and 15 of proc(5), the state being field 3.
       String[] words = words(ReadLimit.DEFAULT.readString(proc("stat")));
       return (Long.parseLong(words[11]) + Long.parseLong(words[12])) / TICKS_PER_SECOND;
-    } catch (IOException gone) {
-      return 0;
-    }
-  }
-
-  private long status(String key) {
-    try {
-      return ReadLimit.DEFAULT.readLines(proc("status")).stream()
-          .filter(line -> line.startsWith(key))
-          .map(line -> line.replaceAll("[^0-9]", ""))
-          .mapToLong(Long::parseLong)
-          .findFirst()
-          .orElse(0);
     } catch (IOException gone) {
       return 0;
     }

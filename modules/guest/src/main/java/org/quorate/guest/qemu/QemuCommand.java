@@ -386,6 +386,7 @@ public final class QemuCommand {
     }
     monitor("monitor", "qmp", files.qmp(vmid));
     monitor("monitor-ha", "qmp-ha", files.haMonitor(vmid));
+    monitor("monitor-ev", "qmp-ev", files.eventMonitor(vmid));
     line.add(
         "-machine",
         machine.explicit(host.version().machine())

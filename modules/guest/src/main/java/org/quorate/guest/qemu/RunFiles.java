@@ -34,6 +34,11 @@ public record RunFiles(String directory) {
     return directory + "/" + VmProcesses.haMonitor(vmid);
   }
 
+  /** The monitor to which quorate-api stays connected. */
+  public String eventMonitor(VmId vmid) {
+    return file(vmid, "qmp-ev");
+  }
+
   /** QEMU's standard error. */
   public String output(VmId vmid) {
     return file(vmid, "stderr");
@@ -110,6 +115,7 @@ public record RunFiles(String directory) {
                 pid(vmid),
                 qmp(vmid),
                 haMonitor(vmid),
+                eventMonitor(vmid),
                 file(vmid, "still"),
                 file(vmid, "flushing"),
                 agent(vmid),

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -14,6 +15,7 @@ import org.quorate.guest.GuestLocks;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.files.MigrationRecords;
 import org.quorate.guest.process.QemuProcess;
+import org.quorate.guest.runtime.QemuEvents;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
@@ -51,6 +53,15 @@ public final class DeviceWatch {
 
   /** The VMs whose periodic check has not ended. */
   private final Set<VmId> checking = ConcurrentHashMap.newKeySet();
+
+  /** The event version and the configuration's digest at which they were found to agree. */
+  private record Agreement(long version, String digest) {}
+
+  /** QEMU reports each device that it loses. Removed by an operation, and after any event. */
+  private final Map<VmId, Agreement> agreed = new ConcurrentHashMap<>();
+
+  /** The number of operations that have begun on any VM. */
+  private final AtomicLong operations = new AtomicLong();
 
   /** Set once, by {@link #start}. */
   private volatile Consumer<String> clusterLog = text -> {};
@@ -98,14 +109,19 @@ public final class DeviceWatch {
   List<VmId> nextRound() throws IOException {
     long round = rounds.incrementAndGet();
     operated.values().removeIf(last -> round - last > BUSY_ROUNDS);
+    QemuEvents events = reconciler.processes().events();
+    agreed.entrySet().removeIf(one -> !events.isAt(one.getKey(), one.getValue().version()));
     return reconciler.processes().started().stream()
-        .filter(vmid -> operated.containsKey(vmid) || (round + vmid.value()) % IDLE_ROUNDS == 0)
+        .filter(
+            vmid ->
+                (operated.containsKey(vmid) && !agreed.containsKey(vmid))
+                    || (round + vmid.value()) % IDLE_ROUNDS == 0)
         .toList();
   }
 
   void check(VmId vmid) {
     try {
-      if (locks.holder(vmid).isEmpty() && outdated(vmid).isPresent()) {
+      if (differs(vmid)) {
         settleUnlessBusy(vmid);
       }
     } catch (IOException | InvalidInput | Refused later) {
@@ -115,6 +131,30 @@ public final class DeviceWatch {
     } finally {
       checking.remove(vmid);
     }
+  }
+
+  /**
+   * As {@link #outdated} for a VM without an operation; it queries only one that may have changed.
+   */
+  private boolean differs(VmId vmid) throws IOException, InterruptedException {
+    long operationsBefore = operations.get();
+    OptionalLong version = reconciler.processes().events().version(vmid);
+    Optional<QemuProcess> process =
+        locks.holder(vmid).isEmpty() ? reconciler.processes().recorded(vmid) : Optional.empty();
+    Optional<VmConfig> config = process.isPresent() ? changeable(vmid) : Optional.empty();
+    if (config.isEmpty()) {
+      return false;
+    }
+    Agreement now = new Agreement(version.orElse(0), config.get().digest());
+    if (now.equals(agreed.get(vmid))) {
+      return false;
+    }
+    boolean differs = reconciler.differs(vmid, process.orElseThrow(), config.get());
+    agreed.compute(
+        vmid,
+        (_, _) ->
+            !differs && version.isPresent() && operations.get() == operationsBefore ? now : null);
+    return differs;
   }
 
   /** Waiting for the lock would make a replication sync yield. */
@@ -127,6 +167,8 @@ public final class DeviceWatch {
   /** For {@link GuestLocker#beforeOperations}. A failure does not prevent the operation. */
   public void settle(VmId vmid) throws InterruptedException {
     operated.put(vmid, rounds.get());
+    operations.incrementAndGet();
+    agreed.remove(vmid);
     Progress progress = progress(vmid);
     try {
       if (!reconciler.processes().isRecorded(vmid) || changeable(vmid).isPresent()) {

@@ -42,14 +42,24 @@ public final class QemuCrashes {
     this.listener = listener;
   }
 
-  /** Keeps the end of QEMU's output. Call after its start, and every few seconds. */
-  public void keepOutput(VmId vmid, QemuProcess process) throws InterruptedException {
+  /**
+   * Keeps the end of QEMU's output. Call after its start, and every few seconds; false if it
+   * failed.
+   */
+  public boolean keepOutput(VmId vmid, QemuProcess process) throws InterruptedException {
     try {
       output.trim(vmid);
       output.capture(vmid, process);
+      return true;
     } catch (IOException later) {
       log.debug("VM {}: cannot keep QEMU's output: {}", vmid, ErrorText.describe(later));
+      return false;
     }
+  }
+
+  /** Whether QEMU has printed anything since {@link #keepOutput}. */
+  public boolean hasNewOutput(VmId vmid) {
+    return !output.survivedLastLine(vmid);
   }
 
   /** Judges a QEMU that has ended, and removes the evidence, which includes its pid file. */

@@ -2,7 +2,6 @@ package org.quorate.guest.runtime;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -23,6 +22,7 @@ import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.io.Listing;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.model.writes.PendingWrites;
 import org.quorate.model.writes.WriteRecorder;
@@ -48,6 +48,7 @@ public final class QemuProcesses {
   private final PendingWrites writes;
   private final QemuCrashes crashes;
   private final HeldGuests holds;
+  private final QemuEvents events;
 
   /** For each guest, the content of the last pid file that was removed after its QEMU's end. */
   private final Map<VmId, String> removedPidFiles = new ConcurrentHashMap<>();
@@ -60,6 +61,11 @@ public final class QemuProcesses {
     this.writes = new PendingWrites(settings.run());
     this.holds = settings.heldGuests();
     this.crashes = new QemuCrashes(files);
+    this.events = new QemuEvents(files);
+  }
+
+  public QemuEvents events() {
+    return events;
   }
 
   public HeldGuests holds() {
@@ -74,12 +80,9 @@ public final class QemuProcesses {
   public SortedSet<VmId> started() throws IOException {
     SortedSet<VmId> ids = new TreeSet<>();
     if (Files.isDirectory(settings.run())) {
-      try (DirectoryStream<Path> files = Files.newDirectoryStream(settings.run(), "*.pid")) {
-        for (Path file : files) {
-          String id = String.valueOf(file.getFileName()).replaceFirst("\\.pid$", "");
-          if (VmId.isValid(id)) {
-            ids.add(VmId.parse(id));
-          }
+      for (String id : Listing.stems(".pid", settings.run())) {
+        if (VmId.isValid(id)) {
+          ids.add(VmId.parse(id));
         }
       }
     }
@@ -202,7 +205,12 @@ public final class QemuProcesses {
    * lost.
    */
   public boolean isRecorded(VmId vmid) throws IOException {
-    return QemuProcess.byFile(files, vmid).isPresent();
+    return recorded(vmid).isPresent();
+  }
+
+  /** The QEMU for which {@link #isRecorded} is true. */
+  public Optional<QemuProcess> recorded(VmId vmid) throws IOException {
+    return QemuProcess.byFile(files, vmid);
   }
 
   /** Whether HA holds the guest, so that its QEMU answers nothing. */

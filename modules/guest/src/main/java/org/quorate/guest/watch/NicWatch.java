@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 
 /** Reconnects guests after changes of the host's network that were made by hand. */
 public final class NicWatch implements Progress {
-  /** How long such a change disconnects a guest; a check costs a few reads of sysfs. */
+  /** How long such a change disconnects a guest. */
   private static final Duration PERIOD = Duration.ofSeconds(1);
 
   private static final Logger LOG = LoggerFactory.getLogger(NicWatch.class);

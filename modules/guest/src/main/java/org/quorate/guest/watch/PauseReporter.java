@@ -11,7 +11,9 @@ import org.slf4j.LoggerFactory;
 
 /** Watches for paused and halted guests, and reports them to the cluster log and all nodes. */
 public final class PauseReporter implements PauseTracker.Listener {
-  /** Each round costs one short QMP connection for each running guest. */
+  /**
+   * Each round costs one short QMP connection for each guest that is paused or has sent an event.
+   */
   private static final Duration PERIOD = Duration.ofSeconds(2);
 
   private static final Logger LOG = LoggerFactory.getLogger(PauseReporter.class);

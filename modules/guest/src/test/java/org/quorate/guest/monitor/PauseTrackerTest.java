@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -24,6 +25,7 @@ import org.quorate.guest.BootSector;
 import org.quorate.guest.StartObstacle;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.StoppedGuests;
+import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.vm.Guests;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
@@ -217,6 +219,55 @@ class PauseTrackerTest implements PauseTracker.Listener {
         .startsWith("paused");
     assertThat(List.of(polled(), polled())).containsOnly("paused");
     assertThat(heard).isEmpty();
+  }
+
+  private Optional<Long> writtenBytes() throws Exception {
+    return node.guests
+        .driver()
+        .list()
+        .getFirst()
+        .run()
+        .orElseThrow()
+        .disks()
+        .map(disks -> disks.writtenBytes());
+  }
+
+  @Test
+  void anExecutingGuestIsQueriedOnlyAfterAnEvent() throws Exception {
+    start(WRITER, Map.of());
+    Path monitor = dir.resolve("run/qemu-server/100.qmp");
+    Path hidden = dir.resolve("hidden");
+    await("a poll that needs no new connection")
+        .atMost(LIMIT)
+        .until(
+            () -> {
+              assertThat(polled()).isEmpty();
+              Files.move(monitor, hidden);
+              boolean known = polled().isEmpty() && writtenBytes().isPresent();
+              Files.move(hidden, monitor);
+              return known;
+            });
+    long before = writtenBytes().orElse(0L);
+    await("new counters, without a poll")
+        .atMost(LIMIT)
+        .until(() -> writtenBytes().orElse(0L) > before);
+
+    try (QmpClient qmp = QmpClient.connect(monitor, LIMIT)) {
+      qmp.execute("stop", LIMIT);
+    }
+    assertThat(polled()).isEqualTo("paused");
+  }
+
+  @Test
+  @Tag(Suite.GUESTS)
+  void aQemuWithoutTheEventMonitorIsQueriedEveryTime() throws Exception {
+    start("ebfe", Map.of());
+    Files.delete(dir.resolve("run/qemu-server/100.qmp-ev"));
+    assertThat(List.of(polled(), polled(), polled(), polled())).containsOnly("");
+    try (QmpClient qmp = QmpClient.connect(dir.resolve("run/qemu-server/100.qmp"), LIMIT)) {
+      qmp.execute("stop", LIMIT);
+    }
+    assertThat(polled()).isEqualTo("paused");
   }
 
   @Test

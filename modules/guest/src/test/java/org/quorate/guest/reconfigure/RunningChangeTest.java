@@ -32,6 +32,7 @@ import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.vm.Guests;
 import org.quorate.guest.volume.OpenVolumes;
+import org.quorate.guest.watch.PauseReporter;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
@@ -459,6 +460,26 @@ class RunningChangeTest {
           .contains("net" + n, "usb0", "dimm" + (n - 1))
           .doesNotContain("dimm" + n);
     }
+  }
+
+  @Test
+  void aGuestWhoseDevicesAgreeIsSkippedUntilItsNextEvent() throws Exception {
+    restartWith(Map.of("freeze", "1"));
+    var reporter = new PauseReporter(told::add, told::add);
+    await()
+        .atMost(LIMIT)
+        .until(
+            () -> {
+              guests.devices().settle(VM);
+              var unused = guests.pauses().poll(reporter);
+              guests.devices().check(VM);
+              return guests.devices().nextRound().isEmpty();
+            });
+    try (QmpClient qmp = QmpClient.connect(dir.resolve("run/qemu-server/100.qmp"), LIMIT)) {
+      qmp.execute("cont", LIMIT);
+    }
+    assertThat(List.of(guests.devices().nextRound(), guests.devices().nextRound()))
+        .containsOnly(List.of(VM));
   }
 
   @Test

@@ -2,8 +2,6 @@ package org.quorate.ha.guestcalls;
 
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
-import java.nio.file.DirectoryIteratorException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -17,8 +15,10 @@ import org.quorate.model.Message;
 import org.quorate.model.ServiceId;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.io.Listing;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.model.process.HostProcess;
+import org.quorate.model.process.PidFileOwner;
 import org.quorate.model.writes.PendingWrites;
 import org.quorate.model.writes.WriteRecorder;
 import org.slf4j.Logger;
@@ -88,7 +88,7 @@ public final class RunningGuests {
       if (pid.isEmpty()) {
         return writes.of(vmid, PendingWrites.Scope.ALL).isPresent();
       }
-      if (isNamedBy(sid, pid.get())) {
+      if (recorder.isDue(vmid, pid.get()) && isNamedBy(sid, pid.get())) {
         recorder.refresh(vmid, pid.get());
       }
     } catch (IOException failed) {
@@ -100,11 +100,13 @@ public final class RunningGuests {
   /** Those for which {@link #mayWrite} holds; most VMs of a cluster have no file on this node. */
   public Set<ServiceId> writing(Set<ServiceId> services) {
     Set<ServiceId> writing = new HashSet<>(services);
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(run)) {
+    try {
       Set<String> here = new HashSet<>();
-      files.forEach(file -> here.add(String.valueOf(file.getFileName()).split("\\.", 2)[0]));
+      for (String name : Listing.stems("", run)) {
+        here.add(name.substring(0, Math.max(0, name.indexOf('.'))));
+      }
       writing.removeIf(sid -> !here.contains(sid.name()));
-    } catch (IOException | DirectoryIteratorException unlisted) {
+    } catch (IOException unlisted) {
       // Each VM is looked up by itself.
     }
     writing.removeIf(sid -> !mayWrite(sid));
@@ -146,8 +148,9 @@ public final class RunningGuests {
 
   /** A stale pid file may name another VM's QEMU, whose disks must not be recorded for this one. */
   private boolean isNamedBy(ServiceId sid, long pid) throws IOException {
-    return new HostProcess(proc.resolve(Long.toString(pid)))
-        .commandLine().stream().anyMatch(word -> word.endsWith("/" + sid.name() + ".pid"));
+    return owner(sid).equals(Optional.of(pid))
+        || new HostProcess(proc.resolve(Long.toString(pid)))
+            .commandLine().stream().anyMatch(word -> word.endsWith("/" + sid.name() + ".pid"));
   }
 
   /** Empty for a container, and for a name that no VM can have, as in an edited file. */
@@ -161,6 +164,10 @@ public final class RunningGuests {
     if (!GuestType.VM.matches(sid)) {
       return Optional.empty();
     }
+    Optional<Long> owner = owner(sid);
+    if (owner.isPresent()) {
+      return owner;
+    }
     Path file = run.resolve(sid.name() + ".pid");
     try {
       String pid = ReadLimit.DEFAULT.readString(file).strip();
@@ -169,10 +176,7 @@ public final class RunningGuests {
       }
       HostProcess process = new HostProcess(proc.resolve(pid));
       List<String> words = process.commandLine();
-      boolean its =
-          words.isEmpty()
-              ? process.hangsAtItsEnd()
-              : words.getFirst().contains("qemu") || words.getFirst().contains("kvm");
+      boolean its = words.isEmpty() ? process.hangsAtItsEnd() : isQemu(words);
       return its ? Optional.of(Long.valueOf(pid)) : Optional.empty();
     } catch (NoSuchFileException | CharacterCodingException none) {
       return Optional.empty();
@@ -183,5 +187,16 @@ public final class RunningGuests {
       }
       throw failed;
     }
+  }
+
+  /** The QEMU that was identified earlier; empty proves nothing. */
+  private Optional<Long> owner(ServiceId sid) {
+    return PidFileOwner.of(run.resolve(sid.name() + ".pid"))
+        .filter(owner -> isQemu(owner.commandLine()))
+        .map(owner -> owner.handle().pid());
+  }
+
+  private static boolean isQemu(List<String> words) {
+    return words.getFirst().contains("qemu") || words.getFirst().contains("kvm");
   }
 }

@@ -11,18 +11,11 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.quorate.cluster.drift.NodeDrift;
 import org.quorate.cluster.link.LinkInterface;
-import org.quorate.corosync.CorosyncUnavailable;
-import org.quorate.corosync.cfg.Cfg;
-import org.quorate.corosync.cfg.LinkStatus;
-import org.quorate.corosync.cfg.NodeStatus;
-import org.quorate.corosync.cmap.Cmap;
-import org.quorate.corosync.cmap.CmapNode;
 import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
@@ -154,28 +147,5 @@ public final class HostReadings {
   List<LinkInterface> interfaces(NodeName node) throws IOException {
     byte[] conf = ReadLimit.DEFAULT.readBytes(root.resolve("etc/corosync/corosync.conf"));
     return LinkInterface.ofThisHost(CorosyncConf.parse(conf), node);
-  }
-
-  /** Queries this node's Corosync. */
-  static List<NodeReport.PeerLink> links() throws CorosyncUnavailable {
-    List<NodeReport.PeerLink> links = new ArrayList<>();
-    try (Cmap cmap = Cmap.connect();
-        Cmap statistics = Cmap.connectToStatistics();
-        Cfg cfg = Cfg.connect()) {
-      int local = cfg.localNodeId();
-      for (CmapNode peer : cmap.nodes()) {
-        if (peer.nodeId() != local) {
-          for (LinkStatus link :
-              cfg.nodeStatus(peer.nodeId()).map(NodeStatus::links).orElse(List.of())) {
-            List<Double> latency = new ArrayList<>();
-            statistics.latencyMs(peer.nodeId(), link.number()).ifPresent(latency::add);
-            links.add(
-                new NodeReport.PeerLink(
-                    link.number(), peer.nodeId(), link.connected(), latency.stream().findFirst()));
-          }
-        }
-      }
-    }
-    return links;
   }
 }

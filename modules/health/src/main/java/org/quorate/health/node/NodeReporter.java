@@ -76,7 +76,8 @@ public final class NodeReporter {
     version = sample("version", host::version);
     reboot = sample("reboot", host::rebootReason);
     disk = sample("root-disk", host::rootDisk);
-    links = sample("links", () -> cluster.info().clustered() ? HostReadings.links() : List.of());
+    LinkReadings corosync = new LinkReadings();
+    links = sample("links", () -> corosync.read(cluster.info()));
     interfaces =
         sample("interfaces", () -> cluster.info().clustered() ? host.interfaces(node) : List.of());
     networks =

@@ -7,6 +7,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -43,6 +45,10 @@ public final class Sample<T> {
       Object context, long beganNs, long tookNs, Optional<T> value, Message error) {}
 
   private static final Logger LOG = LoggerFactory.getLogger(Sample.class);
+
+  /** Starting a thread costs more than most readings. */
+  private static final Executor THREADS =
+      Executors.newCachedThreadPool(Thread.ofPlatform().daemon().factory());
 
   private final String name;
   private final Callable<T> read;
@@ -87,7 +93,7 @@ public final class Sample<T> {
     if (runningSinceNs.isEmpty() && !recent) {
       expired = false;
       runningSinceNs = OptionalLong.of(now);
-      Thread.ofPlatform().daemon().name(name).start(() -> run(context, now));
+      THREADS.execute(() -> run(context, now));
     }
   }
 
@@ -97,6 +103,7 @@ public final class Sample<T> {
   }
 
   private void run(Object context, long beganNs) {
+    Thread.currentThread().setName(name);
     Optional<T> value = Optional.empty();
     Message error = Message.of("health.check.internal-error", "internal error");
     try {

@@ -3,6 +3,7 @@ package org.quorate.host.status;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.quorate.model.kernel.InterfaceTraffic;
 
 /** Parses the files of proc(5). Damaged or missing values read as 0. */
 final class ProcFiles {
@@ -65,14 +66,9 @@ final class ProcFiles {
    */
   static Map<String, Traffic> traffic(String dev) {
     Map<String, Traffic> out = new HashMap<>();
-    for (String line : dev.lines().toList()) {
-      int colon = line.lastIndexOf(':');
-      String[] fields = line.substring(colon + 1).strip().split("\\s+", -1);
-      String name = line.substring(0, Math.max(colon, 0)).strip();
-      if (fields.length > 8 && !name.isEmpty() && !name.equals("lo")) {
-        out.put(name, new Traffic(number(fields[0]), number(fields[8])));
-      }
-    }
+    InterfaceTraffic.parse(dev)
+        .forEach((name, bytes) -> out.put(name, new Traffic(bytes.received(), bytes.sent())));
+    out.remove("lo");
     return out;
   }
 

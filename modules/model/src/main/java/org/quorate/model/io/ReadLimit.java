@@ -1,14 +1,19 @@
 package org.quorate.model.io;
 
-import java.io.FilterInputStream;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.SequenceInputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a whole file or stream into memory, up to a size limit. The methods replace {@code
@@ -21,6 +26,13 @@ import java.util.List;
 public record ReadLimit(int maxBytes) {
   private static final int KIB = 1024;
   private static final int MIB = KIB * KIB;
+  private static final int USUAL_BYTES = 16 * KIB;
+
+  /**
+   * Most files have a few bytes, and a new buffer would cost more than reading them. Null while in
+   * use.
+   */
+  private static final AtomicReference<byte @Nullable []> SPARE = new AtomicReference<>();
 
   /**
    * For configuration, state and kernel files and the output of programs. Files in {@code /etc/pve}
@@ -43,9 +55,18 @@ public record ReadLimit(int maxBytes) {
   }
 
   public byte[] readBytes(Path file) throws IOException {
-    // The file's own readNBytes seeks, which some files of the kernel refuse, as in fusectl.
-    try (InputStream in = new FilterInputStream(Files.newInputStream(file)) {}) {
-      return readBytes(in, "'" + file + "'");
+    byte[] buffer =
+        Objects.requireNonNullElseGet(SPARE.getAndSet(null), () -> new byte[USUAL_BYTES]);
+    try (InputStream in = Files.newInputStream(file)) {
+      int count = in.readNBytes(buffer, 0, Math.min(buffer.length, maxBytes + 1));
+      if (count < buffer.length && count <= maxBytes) {
+        return Arrays.copyOf(buffer, count);
+      }
+      return readBytes(
+          new SequenceInputStream(new ByteArrayInputStream(buffer, 0, count), in),
+          "'" + file + "'");
+    } finally {
+      SPARE.set(buffer);
     }
   }
 
@@ -68,7 +89,12 @@ public record ReadLimit(int maxBytes) {
   }
 
   public String readString(Path file, Charset charset) throws IOException {
-    return charset.newDecoder().decode(ByteBuffer.wrap(readBytes(file))).toString();
+    byte[] bytes = readBytes(file);
+    String text = new String(bytes, charset);
+    // Only a decoder tells malformed input from a replacement character in the file.
+    return text.indexOf('\uFFFD') < 0
+        ? text
+        : charset.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
   }
 
   /** Throws {@link java.nio.charset.MalformedInputException} if the file is not UTF-8. */

@@ -61,6 +61,22 @@ public final class SystemCalls implements DeviceCalls {
   private static final long SYS_PIDFD_SEND_SIGNAL = 424;
   public static final int SIGKILL = 9;
 
+  /** The size of a page of memory. */
+  public static final long PAGE_BYTES = pageBytes();
+
+  private static int pageBytes() {
+    try {
+      return (int)
+          LINKER
+              .downcallHandle(
+                  LINKER.defaultLookup().findOrThrow("getpagesize"),
+                  FunctionDescriptor.of(JAVA_INT))
+              .invokeExact();
+    } catch (Throwable t) {
+      throw impossible(t);
+    }
+  }
+
   /** A function of the C library; its first argument is where errno is kept. */
   public static MethodHandle call(String name, FunctionDescriptor type, Linker.Option... options) {
     Linker.Option[] all = new Linker.Option[options.length + 1];

@@ -29,7 +29,7 @@ final class Descriptors {
   private static final int ACCESS_MODE = 3;
   private static final String DELETED = " (deleted)";
   private static final Pattern INFO = Pattern.compile("flags:\\s+([0-7]+)\\s+mnt_id:\\s+([0-9]+)");
-  private static final Pattern SOCKET = Pattern.compile("socket:\\[([0-9]+)]");
+  private static final String SOCKET = "socket:[";
 
   /** Kernel objects whose links look like paths. */
   private static final Pattern NO_FILE = Pattern.compile("/(memfd:|dmabuf:|SYSV|anon_hugepage).*");
@@ -39,13 +39,15 @@ final class Descriptors {
 
   private final Writer writer;
   private final Set<Target> earlier;
+  private final Lookups lookups;
   private final Map<Integer, MountEntry> mounts = new HashMap<>();
   private final List<Open> found = new ArrayList<>();
 
   /** The descriptors of the TCP sockets, by inode. */
   private final Map<Long, Integer> connections = new HashMap<>();
 
-  private Descriptors(Writer writer, Set<Target> earlier) {
+  private Descriptors(Writer writer, Set<Target> earlier, Lookups lookups) {
+    this.lookups = lookups;
     this.writer = writer;
     this.earlier = earlier;
   }
@@ -56,7 +58,11 @@ final class Descriptors {
    * @param earlier its recorded targets, which know where a detached file system was mounted
    */
   static List<Open> of(Writer writer, Set<Target> earlier) throws IOException {
-    Descriptors descriptors = new Descriptors(writer, earlier);
+    return of(writer, earlier, new Lookups());
+  }
+
+  static List<Open> of(Writer writer, Set<Target> earlier, Lookups lookups) throws IOException {
+    Descriptors descriptors = new Descriptors(writer, earlier, lookups);
     try {
       descriptors.read();
     } catch (IOException failed) {
@@ -93,7 +99,13 @@ final class Descriptors {
   /** An accepted connection leads to a client, such as a console, and to no storage. */
   private void readConnections() throws IOException {
     List<TcpTarget.Socket> own =
-        TcpTarget.sockets().stream().filter(one -> connections.containsKey(one.inode())).toList();
+        lookups.sockets.get(
+            Set.copyOf(connections.keySet()),
+            known -> known.size() == connections.size(), // else one may have connected since
+            () ->
+                TcpTarget.sockets().stream()
+                    .filter(one -> connections.containsKey(one.inode()))
+                    .toList());
     List<String> served =
         own.stream().filter(TcpTarget.Socket::listens).map(TcpTarget.Socket::port).toList();
     for (TcpTarget.Socket socket : own) {
@@ -111,10 +123,21 @@ final class Descriptors {
       file(link, descriptor, name).ifPresent(target -> found.add(new Open(descriptor, target)));
       return;
     }
-    Matcher socket = SOCKET.matcher(name);
-    if (socket.matches() && OpenFile.isTcp(link)) {
-      connections.put(Long.valueOf(socket.group(1)), descriptor);
+    if (name.startsWith(SOCKET)) {
+      long inode = Long.parseLong(name, SOCKET.length(), name.length() - 1, 10);
+      if (lookups.isTcp.get(name, tcp -> tcp || !isRecorded(inode), () -> OpenFile.isTcp(link))) {
+        connections.put(inode, descriptor);
+      }
     }
+  }
+
+  private boolean isRecorded(long socket) {
+    for (Target target : earlier) {
+      if (target instanceof TcpTarget tcp && tcp.inode() == socket) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private Optional<Target> file(Path link, int descriptor, String name) throws IOException {
@@ -133,7 +156,15 @@ final class Descriptors {
     // A network file system also shows this for a file that it has failed to revalidate.
     boolean deleted = name.endsWith(DELETED);
     String path = deleted ? name.substring(0, name.length() - DELETED.length()) : name;
-    MountEntry mount = mount(Integer.parseInt(fields.group(2))).orElse(null);
+    int mountId = Integer.parseInt(fields.group(2));
+    MountEntry mount =
+        lookups
+            .mounts
+            .get(
+                mountId + name,
+                known -> known.filter(one -> holds(one, link)).isPresent(),
+                () -> mount(mountId))
+            .orElse(null);
     if (mount == null || FileSystemKind.of(mount.type()) == FileSystemKind.LOCAL) {
       PathHandle.Status status = PathHandle.status(link);
       if (status.isBlockDevice()) {
@@ -149,6 +180,23 @@ final class Descriptors {
     }
     return Optional.of(
         new FileTarget(path, mount.inside(path), mount.type(), mount.number(), marker, cached));
+  }
+
+  /** The ID of a mount is reused after its end. A network file system is not accessed. */
+  private boolean holds(MountEntry mount, Path link) {
+    if (FileSystemKind.of(mount.type()) != FileSystemKind.LOCAL) {
+      return earlier.stream()
+          .anyMatch(
+              one ->
+                  one instanceof FileTarget file
+                      && file.number().equals(mount.number())
+                      && file.type().equals(mount.type()));
+    }
+    try {
+      return PathHandle.status(link).fileSystem().equals(mount.number());
+    } catch (IOException closed) {
+      return false;
+    }
   }
 
   private Optional<MountEntry> mount(int id) throws IOException {

@@ -32,10 +32,10 @@ public final class WriteRecorder {
   private final Path run;
   private final WriteRecords records;
 
-  /** The last successful {@link #refresh} of each VM. */
+  /** The last successful {@link #refresh} of each VM; a new VM removes those that have ended. */
   private final Map<VmId, Refresh> refreshed = new ConcurrentHashMap<>();
 
-  private record Refresh(long pid, long nanos) {}
+  private record Refresh(long pid, long nanos, Lookups lookups) {}
 
   /**
    * @param run guests' pid files: {@code /run/qemu-server}
@@ -56,10 +56,27 @@ public final class WriteRecorder {
   public void refresh(VmId vmid, long pid) throws IOException {
     long now = System.nanoTime();
     Refresh last = refreshed.get(vmid);
-    if (last == null || last.pid() != pid || now - last.nanos() >= PERIOD.toNanos()) {
-      record(vmid, pid);
-      refreshed.put(vmid, new Refresh(pid, now));
+    if (isDue(vmid, pid)) {
+      Lookups lookups =
+          last == null || last.pid() != pid ? new Lookups() : new Lookups(last.lookups());
+      for (long process : processes(vmid, pid)) {
+        Optional<Writer> writer = Writer.of(process);
+        if (writer.isPresent()) {
+          var unused = update(vmid, writer.get(), true, lookups);
+        }
+      }
+      if (refreshed.put(vmid, new Refresh(pid, now, lookups)) == null) {
+        refreshed.values().removeIf(old -> now - old.nanos() > 2 * PERIOD.toNanos());
+      }
     }
+  }
+
+  /** Whether {@link #refresh} would record anything. */
+  public boolean isDue(VmId vmid, long pid) {
+    Refresh last = refreshed.get(vmid);
+    return last == null
+        || last.pid() != pid
+        || System.nanoTime() - last.nanos() >= PERIOD.toNanos();
   }
 
   /**
@@ -95,7 +112,7 @@ public final class WriteRecorder {
       Writer process = member.process();
       if (member.role() != VmProcesses.Role.QEMU) {
         if (member.role() != VmProcesses.Role.VIRTIOFS) {
-          discardOnExit(process.pid(), update(vmid, process, true));
+          discardOnExit(process.pid(), update(vmid, process, true, new Lookups()));
         }
         process.signal(SystemCalls.SIGKILL);
       }
@@ -138,7 +155,7 @@ public final class WriteRecorder {
 
   private List<Open> recordProcess(VmId vmid, long pid) throws IOException {
     Optional<Writer> writer = Writer.of(pid);
-    return writer.isPresent() ? update(vmid, writer.get(), true) : List.of();
+    return writer.isPresent() ? update(vmid, writer.get(), true, new Lookups()) : List.of();
   }
 
   /**
@@ -146,10 +163,11 @@ public final class WriteRecorder {
    * removed. QEMU drains and flushes a disk before it closes it, so that needs no further proof. A
    * client that reconnects closes its socket whatever is queued in it.
    */
-  private List<Open> update(VmId vmid, Writer writer, boolean marks) throws IOException {
-    Map<Path, Target> before = recorded(vmid, writer);
+  private List<Open> update(VmId vmid, Writer writer, boolean marks, Lookups lookups)
+      throws IOException {
+    Map<Path, Target> before = recorded(vmid, writer, lookups);
     Set<Target> known = new HashSet<>(before.values());
-    List<Open> open = Descriptors.of(writer, known);
+    List<Open> open = Descriptors.of(writer, known, lookups);
     List<Open> slow = new ArrayList<>();
     boolean marked = false;
     for (Open one : marks ? open : List.<Open>of()) {
@@ -185,11 +203,12 @@ public final class WriteRecorder {
     return open;
   }
 
-  private Map<Path, Target> recorded(VmId vmid, Writer writer) throws IOException {
+  private Map<Path, Target> recorded(VmId vmid, Writer writer, Lookups lookups) throws IOException {
     Map<Path, Target> targets = new HashMap<>();
     for (Path file : records.files(vmid)) {
-      records
-          .read(file)
+      lookups
+          .records
+          .get(file, () -> records.read(file))
           .filter(entry -> entry.writer().equals(writer))
           .ifPresent(entry -> targets.put(file, entry.target()));
     }
@@ -229,7 +248,7 @@ public final class WriteRecorder {
   private void markLater(VmId vmid, Writer writer, List<Open> open) {
     open.forEach(one -> mark(writer, one));
     try {
-      var unused = update(vmid, writer, false);
+      var unused = update(vmid, writer, false, new Lookups());
     } catch (IOException later) {
       // The targets are recorded without their markers, which the next refresh adds.
     }

@@ -5,8 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,6 +18,7 @@ import java.util.stream.Stream;
 import org.quorate.model.VmId;
 import org.quorate.model.container.BlockDevice;
 import org.quorate.model.io.DurableFile;
+import org.quorate.model.io.Listing;
 import org.quorate.model.io.ReadLimit;
 
 /**
@@ -43,8 +42,7 @@ record WriteRecords(Path directory) {
   /** The VMs that have a directory. */
   SortedSet<VmId> guests() throws IOException {
     SortedSet<VmId> guests = new TreeSet<>();
-    for (Path entry : list(directory, "*.writes")) {
-      String id = String.valueOf(entry.getFileName()).replace(".writes", "");
+    for (String id : Listing.stems(".writes", directory)) {
       if (VmId.isValid(id)) {
         guests.add(VmId.parse(id));
       }
@@ -53,7 +51,11 @@ record WriteRecords(Path directory) {
   }
 
   List<Path> files(VmId vmid) throws IOException {
-    return list(of(vmid), "*" + SUFFIX);
+    Path own = of(vmid);
+    return Listing.stems(SUFFIX, own).stream()
+        .map(name -> own.resolve(name + SUFFIX))
+        .sorted()
+        .toList();
   }
 
   List<Entry> entries(VmId vmid) throws IOException {
@@ -61,17 +63,6 @@ record WriteRecords(Path directory) {
     for (Path file : files(vmid)) {
       read(file).ifPresent(entries::add);
     }
-    return entries;
-  }
-
-  private static List<Path> list(Path parent, String glob) throws IOException {
-    List<Path> entries = new ArrayList<>();
-    try (DirectoryStream<Path> all = Files.newDirectoryStream(parent, glob)) {
-      all.forEach(entries::add);
-    } catch (NoSuchFileException none) {
-      return List.of();
-    }
-    entries.sort(null);
     return entries;
   }
 

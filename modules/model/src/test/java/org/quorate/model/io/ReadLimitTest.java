@@ -8,6 +8,8 @@ import java.nio.charset.MalformedInputException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -41,5 +43,17 @@ class ReadLimitTest {
     assertThat(LIMIT.readLines(file)).isEqualTo(Files.readAllLines(file));
     Files.write(file, new byte[] {(byte) 0xfc});
     assertThatThrownBy(() -> LIMIT.readString(file)).isInstanceOf(MalformedInputException.class);
+  }
+
+  @Test
+  void readsFilesAroundTheSizeOfItsBuffer(@TempDir Path own) throws IOException {
+    for (int size : List.of(40_000, 16_385, 16_384, 16_383, 1)) {
+      byte[] bytes = new byte[size];
+      new Random(size).nextBytes(bytes);
+      Path file = Files.write(own.resolve("file"), bytes);
+      assertThat(new ReadLimit(size).readBytes(file)).isEqualTo(bytes);
+      assertThatThrownBy(() -> new ReadLimit(size - 1).readBytes(file))
+          .isInstanceOf(TooLargeException.class);
+    }
   }
 }

@@ -8,6 +8,7 @@ import java.io.RandomAccessFile;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -155,6 +156,34 @@ class PendingWritesTest {
           .contains("127.0.0.1 port " + outgoing.getPort())
           .doesNotContain("127.0.0.1 port " + accepted.getPort());
     }
+  }
+
+  @Test
+  void aPeriodicRecordingFindsTheSameAsAFirstOne() throws IOException {
+    Writer self = Writer.of(ProcessHandle.current().pid()).orElseThrow();
+    InetAddress loopback = InetAddress.ofLiteral("127.0.0.1");
+    try (ServerSocket listener = new ServerSocket(0, 1, loopback);
+        SocketChannel outgoing = SocketChannel.open()) {
+      String server = "127.0.0.1 port " + listener.getLocalPort();
+      Lookups lookups = rescan(self, new Lookups(), server, 0);
+      outgoing.connect(listener.getLocalSocketAddress());
+      lookups = rescan(self, rescan(self, lookups, server, 1), server, 1);
+      for (String mode : List.of("rw", "r", "rw")) {
+        try (var _ = new RandomAccessFile(run.resolve("reopened.raw").toFile(), mode)) {
+          lookups = rescan(self, lookups, "reopened.raw", mode.equals("rw") ? 1 : 0);
+        }
+      }
+    }
+  }
+
+  private static Lookups rescan(Writer writer, Lookups previous, String label, int count)
+      throws IOException {
+    Lookups lookups = new Lookups(previous);
+    assertThat(Descriptors.of(writer, Set.of(), lookups))
+        .filteredOn(open -> open.target().label().contains(label))
+        .hasSize(count)
+        .isSubsetOf(Descriptors.of(writer, Set.of()));
+    return lookups;
   }
 
   @Test

@@ -174,19 +174,35 @@ final class RecordFiles {
 
   /** The records of a kind, sorted by subject. */
   List<Operation> list(OperationKind kind) throws IOException {
+    return list(kind, names(kind));
+  }
+
+  /** The files of all kinds that have this one's lifetime. */
+  List<String> names(OperationKind kind) throws IOException {
+    List<String> names = new ArrayList<>();
+    if (Files.isDirectory(directory(kind))) {
+      try (DirectoryStream<Path> files = Files.newDirectoryStream(directory(kind))) {
+        files.forEach(file -> names.add(String.valueOf(file.getFileName())));
+      }
+    }
+    return names;
+  }
+
+  /** As {@link #list(OperationKind)}, given its {@link #names}. */
+  List<Operation> list(OperationKind kind, List<String> names) throws IOException {
+    if (names.isEmpty() && held.isEmpty()) {
+      return List.of();
+    }
     Set<String> subjects = new TreeSet<>();
     for (Operation operation : held.values()) {
       if (operation.kind().equals(kind)) {
         subjects.add(operation.subject());
       }
     }
-    if (Files.isDirectory(directory(kind))) {
-      try (DirectoryStream<Path> files =
-          Files.newDirectoryStream(directory(kind), name(kind, "*"))) {
-        for (Path file : files) {
-          String name = String.valueOf(file.getFileName());
-          subjects.add(name.substring(kind.name().length() + 1, name.length() - SUFFIX.length()));
-        }
+    String prefix = kind.name() + ".";
+    for (String name : names) {
+      if (name.startsWith(prefix) && name.substring(prefix.length()).endsWith(SUFFIX)) {
+        subjects.add(name.substring(prefix.length(), name.length() - SUFFIX.length()));
       }
     }
     List<Operation> records = new ArrayList<>();

@@ -116,9 +116,11 @@ final class RecoveryLoop {
     Set<String> existing = new HashSet<>();
     IOException unreadable = null;
     backlog = false;
+    List<String> names = null; // all kinds of a loop have one directory
     for (Registration registration : registrations.values()) {
       try {
-        for (Operation operation : files.list(registration.kind())) {
+        names = names != null ? names : files.names(registration.kind());
+        for (Operation operation : files.list(registration.kind(), names)) {
           existing.add(operation.id());
           if (!closed
               && isDue(operation)

@@ -77,7 +77,10 @@ public final class ContainerStatusReader {
   /** One container of this node; refused for any other. */
   public ContainerStatus of(VmId vmid) throws IOException {
     return status(
-        stopped(vmid, "", store.require(vmid)), processes.isRunning(vmid), bootQueue.reason(vmid));
+        stopped(vmid, "", store.require(vmid)),
+        processes.isRunning(vmid),
+        bootQueue.reason(vmid),
+        veths.counters());
   }
 
   /** This node's containers, ordered by ID. Only changed configurations are read again. */
@@ -87,6 +90,7 @@ public final class ContainerStatusReader {
     Set<VmId> running = processes.running();
     Map<VmId, Message> waiting = bootQueue.waiting();
     Map<VmId, Stopped> now = new HashMap<>();
+    Taps.Counters network = veths.counters();
     List<ContainerStatus> all = new ArrayList<>();
     for (VmId vmid : versions.isPresent() ? versions.get().guests().keySet() : store.local()) {
       String version =
@@ -100,7 +104,11 @@ public final class ContainerStatusReader {
       if (stopped.isPresent()) {
         now.put(vmid, stopped.get());
         all.add(
-            status(stopped.get(), running.contains(vmid), Optional.ofNullable(waiting.get(vmid))));
+            status(
+                stopped.get(),
+                running.contains(vmid),
+                Optional.ofNullable(waiting.get(vmid)),
+                network));
       }
     }
     known = now;
@@ -161,7 +169,8 @@ public final class ContainerStatusReader {
     }
   }
 
-  private ContainerStatus status(Stopped stopped, boolean running, Optional<Message> waiting)
+  private ContainerStatus status(
+      Stopped stopped, boolean running, Optional<Message> waiting, Taps.Counters network)
       throws IOException {
     GuestStatus guest = stopped.guest();
     if (!running) {
@@ -171,7 +180,7 @@ public final class ContainerStatusReader {
     VmId vmid = guest.vmid();
     ContainerCgroup cgroup = processes.cgroup(vmid);
     ContainerCgroup.Counters counters = cgroup.counters();
-    Taps.Traffic traffic = veths.traffic(vmid);
+    Taps.Traffic traffic = network.of(vmid);
     LaunchFiles files = processes.files(vmid);
     Optional<Hold> hold = settings.heldGuests().of(vmid);
     boolean frozen = hold.isPresent() || cgroup.isFrozen();

@@ -3,13 +3,17 @@ package org.quorate.guest.migration.check;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.quorate.guest.MigrationVerdict;
 import org.quorate.guest.config.Layout;
@@ -50,6 +54,11 @@ public record ArrivalCheck(
     CdImages cdImages,
     LaunchPlanner launches,
     Cluster cluster) {
+  private static final Pattern MACHINE = Pattern.compile("pc-(i440fx|q35)-[0-9.]+");
+
+  /** The machine type of each process; {@link #machines} removes those that have ended. */
+  private static final Map<Object, String> MACHINES = new ConcurrentHashMap<>();
+
   /**
    * @param hostCpu whether it sees the CPU of this host
    */
@@ -98,21 +107,24 @@ public record ArrivalCheck(
   /** The machine types of this node; no QEMU is asked. */
   public NodeMachines machines() throws IOException, InterruptedException {
     SortedSet<String> supported = new TreeSet<>(HostProbe.of(settings.qemu()).host().parts());
-    supported.removeIf(part -> !part.matches("pc-(i440fx|q35)-[0-9.]+"));
+    supported.removeIf(MACHINE.asMatchPredicate().negate());
     SortedMap<String, List<Integer>> running = new TreeMap<>();
+    Map<Object, String> found = new HashMap<>();
     for (VmId vmid : processes.started()) {
-      if (processes.isRecorded(vmid)) {
+      QemuProcess process = processes.recorded(vmid).orElse(null);
+      if (process != null) {
         try {
-          Optional<QemuProcess> process = processes.find(vmid);
-          List<String> argv = process.isPresent() ? process.get().argv() : List.of();
-          running
-              .computeIfAbsent(RunningHardware.of(argv).machine(), _ -> new ArrayList<>())
-              .add(vmid.value());
+          String known = MACHINES.get(process.identity());
+          String machine = known != null ? known : RunningHardware.of(process.argv()).machine();
+          found.put(process.identity(), machine);
+          running.computeIfAbsent(machine, _ -> new ArrayList<>()).add(vmid.value());
         } catch (InvalidInput unknown) {
           // It has just ended, or was not started by Quorate.
         }
       }
     }
+    MACHINES.keySet().retainAll(found.keySet());
+    MACHINES.putAll(found);
     return new NodeMachines(supported, running);
   }
 

@@ -4,8 +4,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.quorate.guest.migration.MigrationId;
@@ -134,6 +136,13 @@ public final class MigrationRecords {
     for (Operation operation : journal.list(INCOMING)) {
       all.put(VmId.parse(operation.subject()), Entry.of(operation));
     }
+    return all;
+  }
+
+  /** The VMs for which {@link #has} is true. */
+  public Set<VmId> all() throws IOException {
+    Set<VmId> all = new HashSet<>(allIncoming().keySet());
+    journal.list(OUTGOING).forEach(operation -> all.add(VmId.parse(operation.subject())));
     return all;
   }
 }

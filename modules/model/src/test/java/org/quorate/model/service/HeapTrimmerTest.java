@@ -1,4 +1,4 @@
-package org.quorate.clusterfs.daemon;
+package org.quorate.model.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

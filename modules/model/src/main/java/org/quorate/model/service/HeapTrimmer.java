@@ -1,23 +1,27 @@
-package org.quorate.clusterfs.daemon;
+package org.quorate.model.service;
 
 import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Returns the memory used by loading or a synchronization to the operating system. The serial
- * collector releases memory only after a full collection, which never occurs in an idle daemon. A
- * full collection pauses the program for about 50 ms with a full tree, so it runs only when the
- * heap has grown and then stabilized.
+ * Returns the memory used by a burst of work to the operating system. The serial collector releases
+ * memory only after a full collection, which never occurs in an idle daemon. A full collection
+ * pauses the program for 50 ms or more, so it runs only when the heap has grown and then
+ * stabilized.
  */
-final class HeapTrimmer implements AutoCloseable {
-  private static final Duration LOOK_EVERY = Duration.ofSeconds(2);
+public final class HeapTrimmer implements AutoCloseable {
 
   /** A smaller gain is not worth a pause. */
   private static final long WORTH_BYTES = 8L << 20;
 
   private final LongSupplier heapBytes;
   private final Runnable collection;
-  private final Thread thread = Thread.ofPlatform().daemon().name("footprint").unstarted(this::run);
+
+  /** Counted down by {@link #close}. */
+  private final CountDownLatch closed = new CountDownLatch(1);
+
   private long last;
   private long settled;
 
@@ -32,16 +36,18 @@ final class HeapTrimmer implements AutoCloseable {
     this.settled = last;
   }
 
-  static HeapTrimmer start() {
+  /**
+   * @param interval for how long the heap must not have grown
+   */
+  public static HeapTrimmer start(Duration interval) {
     HeapTrimmer footprint = new HeapTrimmer(Runtime.getRuntime()::totalMemory, System::gc);
-    footprint.thread.start();
+    Thread.ofPlatform().daemon().name("footprint").start(() -> footprint.run(interval));
     return footprint;
   }
 
-  private void run() {
+  private void run(Duration interval) {
     try {
-      while (true) {
-        Thread.sleep(LOOK_EVERY);
+      while (!closed.await(interval.toMillis(), TimeUnit.MILLISECONDS)) {
         look();
       }
     } catch (InterruptedException stop) {
@@ -62,6 +68,6 @@ final class HeapTrimmer implements AutoCloseable {
 
   @Override
   public void close() {
-    thread.interrupt();
+    closed.countDown();
   }
 }

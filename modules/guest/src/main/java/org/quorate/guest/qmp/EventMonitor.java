@@ -1,0 +1,162 @@
+package org.quorate.guest.qmp;
+
+import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * A lasting connection to a monitor that nothing else uses. It has no thread and never waits: each
+ * call processes what QEMU has sent so far. Any failure closes it. Thread-safe.
+ */
+public final class EventMonitor implements AutoCloseable {
+  private static final int BUFFER_BYTES = 4 << 10;
+
+  /** For a line, and for what one call reads; a disk's statistics take 2 KiB for each layer. */
+  private static final int MAX_BYTES = 1 << 20;
+
+  /** Shared, so that no two connections have the same version. */
+  private static final AtomicLong VERSIONS = new AtomicLong();
+
+  private final SocketChannel channel;
+
+  /** The incomplete last line; replaced when it is full. */
+  private ByteBuffer received = ByteBuffer.allocate(BUFFER_BYTES);
+
+  /** Set when QEMU begins to send events, and replaced at each. */
+  private OptionalLong version = OptionalLong.empty();
+
+  /** Gets the answer to the command that was sent; null when that has arrived. */
+  private @Nullable Consumer<JsonNode> asker;
+
+  private EventMonitor(SocketChannel channel) {
+    this.channel = channel;
+  }
+
+  /** Empty if nothing listens there, or its backlog is full. */
+  public static Optional<EventMonitor> connect(Path socket) throws IOException {
+    SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX);
+    try {
+      channel.configureBlocking(false);
+      if (channel.connect(UnixDomainSocketAddress.of(socket))) {
+        return Optional.of(new EventMonitor(channel));
+      }
+    } catch (IOException notNow) {
+      // The caller does without events.
+    }
+    channel.close();
+    return Optional.empty();
+  }
+
+  /** Equal values mean that QEMU has sent no event in between; empty while events may be missed. */
+  public synchronized OptionalLong version() {
+    receive();
+    return version;
+  }
+
+  /**
+   * Sends a command without arguments, unless the previous one is unanswered.
+   *
+   * @param answer is run by a later call of any method
+   * @return whether it was sent
+   */
+  public synchronized boolean ask(String command, Consumer<JsonNode> answer) {
+    return !isAsking() && version.isPresent() && send(command, answer);
+  }
+
+  /** Whether an answer is still to come. */
+  public synchronized boolean isAsking() {
+    if (asker != null) {
+      receive();
+    }
+    return asker != null;
+  }
+
+  public boolean isOpen() {
+    return channel.isOpen();
+  }
+
+  private boolean send(String command, Consumer<JsonNode> answer) {
+    ByteBuffer line =
+        ByteBuffer.wrap(("{\"execute\":\"" + command + "\"}").getBytes(StandardCharsets.UTF_8));
+    asker = answer;
+    try {
+      if (channel.write(line) < line.capacity()) {
+        close();
+      }
+    } catch (IOException broken) {
+      close();
+    }
+    return isOpen();
+  }
+
+  private void receive() {
+    try {
+      int total = 0;
+      for (int count = channel.read(received); count != 0; count = channel.read(received)) {
+        total += count;
+        if (count < 0 || total > MAX_BYTES || received.position() >= MAX_BYTES) {
+          close();
+          return;
+        }
+        takeLines();
+      }
+    } catch (IOException broken) {
+      close();
+    }
+  }
+
+  private void takeLines() throws IOException {
+    byte[] bytes = received.array();
+    int start = 0;
+    for (int i = 0, end = received.position(); i < end && isOpen(); i++) {
+      if (bytes[i] == '\n') {
+        take(QmpMessage.parse(new String(bytes, start, i - start, StandardCharsets.UTF_8)));
+        start = i + 1;
+      }
+    }
+    received.flip().position(start).compact();
+    if (!received.hasRemaining()) {
+      received = ByteBuffer.allocate(2 * received.capacity()).put(received.flip());
+    }
+  }
+
+  private void take(QmpMessage message) {
+    switch (message) {
+      case QmpMessage.Greeting _ -> send("qmp_capabilities", _ -> advance());
+      case QmpMessage.Event _ -> advance();
+      case QmpMessage.Failure _ -> close();
+      case QmpMessage.Answer answer -> {
+        Consumer<JsonNode> waiting = asker;
+        asker = null;
+        if (waiting != null) {
+          waiting.accept(answer.value());
+        }
+      }
+    }
+  }
+
+  private void advance() {
+    version = OptionalLong.of(VERSIONS.incrementAndGet());
+  }
+
+  @Override
+  public synchronized void close() {
+    version = OptionalLong.empty();
+    asker = null;
+    try {
+      channel.close();
+    } catch (IOException ignored) {
+      // It is unusable either way.
+    }
+  }
+}

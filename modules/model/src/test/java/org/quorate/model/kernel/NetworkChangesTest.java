@@ -1,0 +1,44 @@
+package org.quorate.model.kernel;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.quorate.testing.Suite;
+
+@Tag(Suite.GUESTS)
+class NetworkChangesTest {
+  private static final int CLONE_NEWNET = 0x40000000;
+
+  /** Only the test's own thread enters the new network namespace. */
+  @Test
+  void interfacesAreReadOnlyAfterAChange() throws Exception {
+    try (ExecutorService thread = Executors.newSingleThreadExecutor();
+        NetworkChanges changes = new NetworkChanges()) {
+      thread
+          .submit(
+              () -> {
+                new KernelCall("unshare").require("create a network namespace", CLONE_NEWNET);
+                assertThat(calls(changes, 4)).containsExactly(true, true, false, false);
+                NetworkDevice tap = new NetworkDevice("tap100i0");
+                tap.createTap(false);
+                assertThat(calls(changes, 3)).containsExactly(true, true, false);
+                for (int mtu = 1500; mtu < 2500; mtu++) {
+                  tap.setMtu(mtu); // overflows the socket
+                }
+                assertThat(calls(changes, 3)).containsExactly(true, true, false);
+                assertThat(calls(changes, NetworkChanges.QUIET_CALLS_MAX)).containsOnlyOnce(true);
+                return null;
+              })
+          .get();
+    }
+  }
+
+  private static List<Boolean> calls(NetworkChanges changes, int count) {
+    return Stream.generate(changes::mayHaveChanged).limit(count).toList();
+  }
+}
