@@ -83,12 +83,17 @@ final class IdleGuests {
     this.vms = all.subList(containers, RUNNING);
   }
 
-  /** Returns the HA master, when it runs all guests. */
+  /**
+   * Returns the HA master, when it runs all guests. It is the first node, which also runs the
+   * health checks.
+   */
   LabNode start() {
-    LabNode first = plan.nodes().getFirst();
-    bash(first, CREATE_VMS + "ha-manager add vm:$1 --state stopped", List.of(STOPPED_VMID - 1));
-    LabNode master = waiting("an HA master", first).forValue(this::master);
-    bash(master, CREATE_VMS, List.of(STOPPED_VMID));
+    LabNode master = plan.nodes().getFirst();
+    List<LabNode> others = plan.nodes().subList(1, plan.size());
+    others.forEach(node -> bash(node, "systemctl stop quorate-ha", List.of()));
+    bash(master, CREATE_VMS + "ha-manager add vm:$1 --state stopped", List.of(STOPPED_VMID));
+    waiting("an HA master", master).until(() -> master().equals(Optional.of(master)));
+    others.forEach(node -> bash(node, "systemctl start quorate-ha", List.of()));
     bash(master, CREATE_VMS, vms);
     String template = HeartbeatContainer.provideTemplate(paths, master, "busybox");
     bash(master, CREATE_CONTAINERS.formatted(template), containers);
