@@ -213,7 +213,7 @@ public final class ApiDaemon implements AutoCloseable {
     ha.scheduleRearming(node.scheduler(), node.members()::isFirst);
     backup.schedule(this::dispatch);
     health.module().schedule(node.scheduler(), publisher::awaitFirst);
-    update.schedule();
+    Consumer<ClusterEvent> updates = update.schedule();
     machines.schedule(
         node.scheduler(),
         node.name(),
@@ -229,6 +229,7 @@ public final class ApiDaemon implements AutoCloseable {
                   onEvent(event);
                   cluster.changes().see(event);
                   enrolment.accept(event);
+                  updates.accept(event);
                 });
     cluster.start();
     storage.start();
@@ -288,7 +289,10 @@ public final class ApiDaemon implements AutoCloseable {
         if (GuestType.isConfigOf(node.name(), path)) {
           publisher.wake(); // a guest that migrates here counts as stopped until it is published
         }
-        if (path.isEmpty() || path.endsWith(".pem") || path.endsWith(".key")) {
+        if (path.isEmpty()
+            || path.endsWith(".pem")
+            || path.endsWith(".pub")
+            || path.endsWith(".key")) {
           https.look();
         }
       }

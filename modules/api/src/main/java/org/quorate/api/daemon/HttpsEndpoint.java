@@ -47,6 +47,13 @@ import org.slf4j.LoggerFactory;
  */
 final class HttpsEndpoint implements NodeForwarder, AutoCloseable {
   private static final Duration LOOK_EVERY = Duration.ofSeconds(2);
+
+  /** While changes of the keys are signalled, only their expiry is left to find. */
+  private static final Duration LOOK_WHILE_WATCHED = Duration.ofSeconds(30);
+
+  /** Whether the last {@link #refresh} has left nothing to retry. */
+  private boolean complete;
+
   private static final Logger LOG = LoggerFactory.getLogger(HttpsEndpoint.class);
 
   private final ApiSettings settings;
@@ -126,9 +133,18 @@ final class HttpsEndpoint implements NodeForwarder, AutoCloseable {
       if (server == null && tls != null) {
         server = open(tls, dispatcher.get(), sessions, consoles);
       }
-      if (changed.tryAcquire(LOOK_EVERY.toMillis(), TimeUnit.MILLISECONDS)) {
+      Duration pause = complete && isWatched() ? LOOK_WHILE_WATCHED : LOOK_EVERY;
+      if (changed.tryAcquire(pause.toMillis(), TimeUnit.MILLISECONDS)) {
         changed.drainPermits();
       }
+    }
+  }
+
+  private boolean isWatched() {
+    try {
+      return cluster.info().synced();
+    } catch (Refused noDaemon) {
+      return false;
     }
   }
 
@@ -190,6 +206,7 @@ final class HttpsEndpoint implements NodeForwarder, AutoCloseable {
 
   /** Returns the error, or an empty string. */
   private String refresh() {
+    complete = false;
     // An unmounted /etc/pve is an ordinary directory, to which the keys must not be written.
     if (!Mount.isAt(settings.etcPve())) {
       return "/etc/pve is not mounted, waiting for quorate-clusterfs";
@@ -201,7 +218,9 @@ final class HttpsEndpoint implements NodeForwarder, AutoCloseable {
       trouble = "cannot create keys in /etc/pve: " + ErrorText.describe(notWritable);
     }
     try {
-      return load() ? "" : trouble;
+      boolean usable = load();
+      complete = usable && trouble.isEmpty();
+      return usable ? "" : trouble;
     } catch (IOException | InvalidInput missing) {
       return trouble.isEmpty()
           ? "cannot load this node's certificate: " + ErrorText.describe(missing)

@@ -3,9 +3,11 @@ package org.quorate.api.daemon;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.quorate.api.MethodSet;
 import org.quorate.api.update.AptMethods;
 import org.quorate.api.update.UpdateMethods;
+import org.quorate.clusterfs.client.ClusterEvent;
 import org.quorate.guest.vm.Guests;
 import org.quorate.health.node.HostReadings;
 import org.quorate.health.service.HealthModule;
@@ -71,8 +73,15 @@ final class UpdateWiring {
     return agent.isEmptied();
   }
 
-  void schedule() {
-    agent.schedule(node.scheduler());
-    leader.schedule(node.scheduler());
+  /** Returns the listener for the watch stream. */
+  Consumer<ClusterEvent> schedule() {
+    var jobs = List.of(agent.schedule(node.scheduler()), leader.schedule(node.scheduler()));
+    return event -> {
+      if (!(event instanceof ClusterEvent.Changed(String path, long _))
+          || path.isEmpty()
+          || path.equals(RunFile.PATH)) {
+        jobs.forEach(Runnable::run);
+      }
+    };
   }
 }

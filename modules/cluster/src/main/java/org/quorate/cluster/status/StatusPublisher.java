@@ -94,6 +94,11 @@ public final class StatusPublisher {
   private final CountDownLatch first = new CountDownLatch(1);
   private final Job job;
 
+  /** The tasks of the last publication, and their JSON. */
+  private List<TaskSummary> lastTasks = List.of();
+
+  private byte[] lastTasksValue = encoded(lastTasks);
+
   /** No change is published before this time; set after each publication. */
   private long restUntilNanos = System.nanoTime();
 
@@ -138,7 +143,11 @@ public final class StatusPublisher {
     Map<String, byte[]> state = new LinkedHashMap<>(guestValues(sources.guests()));
     state.put(PublishedStatus.SINGLE_PASS, JSON.writeValueAsBytes(true));
     List<TaskSummary> tasks = sources.tasks().get();
-    state.put(PublishedStatus.TASKS, encoded(tasks));
+    if (!tasks.equals(lastTasks)) {
+      lastTasksValue = encoded(tasks);
+      lastTasks = tasks;
+    }
+    state.put(PublishedStatus.TASKS, lastTasksValue);
     state.put(PublishedStatus.STORAGES, encoded(sources.storages().get()));
     state.put(PublishedStatus.NODE, JSON.writeValueAsBytes(sources.node().get()));
     for (Map.Entry<String, byte[]> one : state.entrySet()) {
@@ -174,9 +183,14 @@ public final class StatusPublisher {
     Map<String, byte[]> values = new LinkedHashMap<>();
     try {
       Map<VmId, Map<String, Object>> guests = source.now();
-      values.put(PublishedStatus.GUESTS, guests(guests, false));
+      Map<String, Map<String, Object>> running = byId(guests, false);
+      byte[] plain = JSON.writeValueAsBytes(running);
+      boolean fits = plain.length <= MAX_BYTES;
+      values.put(
+          PublishedStatus.GUESTS, fits && !hasCodes(running) ? plain : guests(guests, false));
       values.put(PublishedStatus.WAITING, guests(guests, true));
-      values.put(PublishedStatus.MANY_GUESTS, manyGuests(guests));
+      values.put(
+          PublishedStatus.MANY_GUESTS, fits ? new byte[0] : fitted(running, CompressedJson::bytes));
       values.put(PublishedStatus.CONTAINERS, JSON.writeValueAsBytes(true));
     } catch (IOException unreadable) {
       LOG.debug("cannot list the guests: {}", ErrorText.describe(unreadable));
@@ -196,12 +210,9 @@ public final class StatusPublisher {
     return out;
   }
 
-  /** Empty if the states fit uncompressed. */
-  private static byte[] manyGuests(Map<VmId, Map<String, Object>> guests) {
-    Map<String, Map<String, Object>> running = byId(guests, false);
-    return JSON.writeValueAsBytes(running).length <= MAX_BYTES
-        ? new byte[0]
-        : fitted(running, CompressedJson::bytes);
+  private static boolean hasCodes(Map<String, Map<String, Object>> states) {
+    return states.values().stream()
+        .anyMatch(state -> state.get(GuestState.REASON) instanceof Message);
   }
 
   private static byte[] guests(Map<VmId, Map<String, Object>> guests, boolean stopped) {
@@ -214,8 +225,7 @@ public final class StatusPublisher {
    */
   private static byte[] fitted(
       Map<String, Map<String, Object>> states, Function<Object, byte[]> encoding) {
-    if (states.values().stream()
-        .anyMatch(state -> state.get(GuestState.REASON) instanceof Message)) {
+    if (hasCodes(states)) {
       byte[] coded = encoding.apply(Objects.requireNonNull(JsonData.of(states)));
       if (coded.length <= MAX_BYTES) {
         return coded;

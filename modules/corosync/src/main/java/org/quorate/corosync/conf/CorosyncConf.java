@@ -1,5 +1,6 @@
 package org.quorate.corosync.conf;
 
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +13,7 @@ import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
@@ -28,6 +30,11 @@ import org.quorate.model.config.FileText;
 public final class CorosyncConf {
   /** The file size limit of /etc/pve, far more than any node list needs. */
   public static final int BYTES_MAX = 1 << 20;
+
+  private record Parsed(ByteBuffer bytes, CorosyncConf conf) {}
+
+  /** The last file that was parsed; several periodic checks read the same. */
+  private static volatile @Nullable Parsed last;
 
   private final FileText file;
   private final ConfItem.Section root;
@@ -62,8 +69,14 @@ public final class CorosyncConf {
               "corosync.conf is larger than the limit of {max} bytes",
               BYTES_MAX));
     }
-    CorosyncText.requireLines(file);
-    return new CorosyncConf(FileText.of(file));
+    Parsed known = last;
+    if (known == null || !known.bytes().equals(ByteBuffer.wrap(file))) {
+      byte[] copy = file.clone();
+      CorosyncText.requireLines(copy);
+      known = new Parsed(ByteBuffer.wrap(copy), new CorosyncConf(FileText.of(copy)));
+      last = known;
+    }
+    return known.conf();
   }
 
   /** The configuration of a cluster of one node. */

@@ -1,7 +1,8 @@
 package org.quorate.ha.files;
 
+import java.util.List;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
 /**
  * Caches the last value parsed from a text, since most files of a healthy cluster do not change
@@ -13,22 +14,37 @@ import org.jspecify.annotations.Nullable;
 public final class ParseCache<K, V> {
   private record Last<K, V>(K key, V value) {}
 
-  /** The last text and its value; null = none yet. */
-  private volatile @Nullable Last<K, V> last;
+  private final int capacity;
+
+  /** The last texts and their values, newest first. */
+  private volatile List<Last<K, V>> recent = List.of();
+
+  public ParseCache() {
+    this(1);
+  }
+
+  /**
+   * @param capacity how many texts are in use at a time
+   */
+  public ParseCache(int capacity) {
+    this.capacity = capacity;
+  }
 
   /** Returns the cached value if the text is unchanged, and parses the text otherwise. */
   public V of(K key, Function<K, V> parse) {
-    Last<K, V> before = last;
-    if (before != null && before.key.equals(key)) {
-      return before.value;
+    for (Last<K, V> before : recent) {
+      if (before.key.equals(key)) {
+        return before.value;
+      }
     }
     V value = parse.apply(key);
-    last = new Last<>(key, value);
+    remember(key, value);
     return value;
   }
 
   /** Caches a value that was just written as this text, without parsing. */
   public void remember(K key, V value) {
-    last = new Last<>(key, value);
+    recent =
+        Stream.concat(Stream.of(new Last<>(key, value)), recent.stream()).limit(capacity).toList();
   }
 }

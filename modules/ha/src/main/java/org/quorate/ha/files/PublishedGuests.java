@@ -28,10 +28,12 @@ public final class PublishedGuests {
   /** The VMIDs; none if the value is damaged. */
   public static Set<String> halted(byte[] value) {
     Set<String> ids = new TreeSet<>();
+    String text = new String(value, StandardCharsets.UTF_8);
+    if (!text.contains("qmpstatus")) { // all guests execute
+      return ids;
+    }
     try {
-      Json.parse(new String(value, StandardCharsets.UTF_8), PublishedStatus.GUESTS)
-          .properties()
-          .stream()
+      Json.parse(text, PublishedStatus.GUESTS).properties().stream()
           .filter(guest -> HALTED.contains(guest.getValue().path("qmpstatus").asString("")))
           .forEach(guest -> ids.add(guest.getKey()));
     } catch (InvalidInput | JacksonException damaged) {

@@ -95,14 +95,14 @@ final class BridgeUplinks {
    */
   BridgeUplinks(Path interfaces) throws IOException {
     this.interfaces = interfaces;
-    this.names = withoutGuests(Sysfs.list(interfaces));
+    this.names = Sysfs.list(interfaces, BridgeUplinks::isOfTheHost);
     if (names.isEmpty()) {
       throw new IOException("cannot list the interfaces in " + interfaces);
     }
   }
 
-  private static List<String> withoutGuests(List<String> names) {
-    return names.stream().filter(GUEST_PORT.asMatchPredicate().negate()).toList();
+  private static boolean isOfTheHost(String name) {
+    return !GUEST_PORT.matcher(name).matches();
   }
 
   List<String> bridges() {
@@ -162,7 +162,7 @@ final class BridgeUplinks {
     }
     String down = (Long.decode(flags) & IFF_UP) == 0 ? SensorTexts.PORT_DOWN.text(name) : "";
     if (Files.exists(device.resolve("bridge"))) {
-      return new Link(Kind.BRIDGE, withoutGuests(InterfaceStack.below(device)), down);
+      return new Link(Kind.BRIDGE, InterfaceStack.below(device, BridgeUplinks::isOfTheHost), down);
     }
     String fault = down.isEmpty() ? linkFault(name) : down;
     return Files.exists(device.resolve("device"))

@@ -2,6 +2,7 @@ package org.quorate.health.events;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -21,6 +22,7 @@ import org.quorate.ha.explain.EvacuationOrder;
 import org.quorate.ha.explain.PastDecision;
 import org.quorate.ha.files.DecisionLogJson;
 import org.quorate.ha.files.LedgerFile;
+import org.quorate.ha.files.ParseCache;
 import org.quorate.ha.manage.live.LiveImpairments;
 import org.quorate.health.checks.ClusterFacts;
 import org.quorate.health.incident.ImpairmentFacts;
@@ -41,6 +43,9 @@ final class ObservedCluster implements IncidentFacts {
 
   /** HA's decisions are dated by whole seconds, and by another node's clock. */
   private static final long DECISION_SLACK_MS = 2_000;
+
+  /** One for each node of a large cluster; they rarely change between observations. */
+  private static final ParseCache<ByteBuffer, List<PastDecision>> LOGS = new ParseCache<>(16);
 
   private final ClusterFacts cluster;
   private final long nowMs;
@@ -266,7 +271,10 @@ final class ObservedCluster implements IncidentFacts {
             cluster
                 .view()
                 .published(node, DecisionLogJson.KEY)
-                .map(DecisionLogJson::parse)
+                .map(
+                    value ->
+                        LOGS.of(
+                            ByteBuffer.wrap(value), _ -> List.copyOf(DecisionLogJson.parse(value))))
                 .orElse(List.of()));
   }
 }

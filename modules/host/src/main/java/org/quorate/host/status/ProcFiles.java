@@ -3,10 +3,14 @@ package org.quorate.host.status;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.quorate.model.kernel.InterfaceTraffic;
 
 /** Parses the files of proc(5). Damaged or missing values read as 0. */
 final class ProcFiles {
+  private static final Pattern NUMBER = Pattern.compile("[0-9]{1,18}");
+  private static final Pattern SEPARATOR = Pattern.compile("[:\\s]+");
+
   private ProcFiles() {}
 
   /**
@@ -44,7 +48,7 @@ final class ProcFiles {
   static Map<String, Long> memory(String meminfo) {
     Map<String, Long> out = new HashMap<>();
     for (String line : meminfo.lines().toList()) {
-      String[] parts = line.split("[:\\s]+", -1);
+      String[] parts = SEPARATOR.split(line, 3);
       if (parts.length >= 2) {
         out.put(parts[0], number(parts[1]) * 1024);
       }
@@ -105,6 +109,6 @@ final class ProcFiles {
   }
 
   private static long number(String text) {
-    return text.matches("[0-9]{1,18}") ? Long.parseLong(text) : 0;
+    return NUMBER.matcher(text).matches() ? Long.parseLong(text) : 0;
   }
 }

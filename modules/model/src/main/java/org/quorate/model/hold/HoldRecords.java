@@ -10,9 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.quorate.model.ServiceId;
 import org.quorate.model.io.DurableFile;
+import org.quorate.model.io.Listing;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.model.kernel.SystemCalls;
 
@@ -176,10 +176,6 @@ public record HoldRecords(Path directory) {
   }
 
   private static List<String> names(Path parent) throws IOException {
-    try (Stream<Path> entries = Files.list(parent)) {
-      return entries.map(entry -> String.valueOf(entry.getFileName())).toList();
-    } catch (NoSuchFileException none) {
-      return List.of();
-    }
+    return Listing.stems("", parent);
   }
 }

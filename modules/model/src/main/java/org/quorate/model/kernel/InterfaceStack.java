@@ -4,6 +4,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** How the network interfaces in {@code /sys/class/net} build on each other. */
 public final class InterfaceStack {
@@ -17,8 +18,15 @@ public final class InterfaceStack {
 
   /** The ports of a bridge or bond, or the parent of a VLAN. */
   public static List<String> below(Path device) {
-    return Sysfs.list(device).stream()
-        .filter(entry -> entry.startsWith(LOWER))
+    return below(device, _ -> true);
+  }
+
+  /** Only those whose names are wanted. */
+  public static List<String> below(Path device, Predicate<String> wanted) {
+    return Sysfs.list(
+            device,
+            entry -> entry.startsWith(LOWER) && wanted.test(entry.substring(LOWER.length())))
+        .stream()
         .map(entry -> entry.substring(LOWER.length()))
         .toList();
   }

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.quorate.model.io.ReadLimit;
 
@@ -23,7 +24,13 @@ public final class Sysfs {
 
   /** The sorted names in a directory; none if it does not exist. */
   public static List<String> list(Path directory) {
+    return list(directory, _ -> true);
+  }
+
+  /** Only the wanted names. */
+  public static List<String> list(Path directory, Predicate<String> wanted) {
     return Stream.of(Objects.requireNonNullElse(directory.toFile().list(), new String[0]))
+        .filter(wanted)
         .sorted()
         .toList();
   }

@@ -13,7 +13,10 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.commons.codec.digest.DigestUtils;
@@ -41,6 +44,9 @@ public final class TaskFiles {
   private static final Logger LOG = LoggerFactory.getLogger(TaskFiles.class);
 
   private final Path directory;
+
+  /** The lines of the last {@link #readNewest}, parsed. */
+  private volatile Map<String, Optional<TaskRow>> newest = Map.of();
 
   TaskFiles(Path directory) {
     this.directory = directory;
@@ -140,6 +146,34 @@ public final class TaskFiles {
     List<TaskRow> out = new ArrayList<>(rows(OLD_INDEX));
     out.addAll(rows(INDEX));
     return out.reversed();
+  }
+
+  /** The last tasks that have ended, newest first; the others are not parsed. */
+  List<TaskRow> readNewest(int max) throws IOException {
+    Map<String, Optional<TaskRow>> parsed = new HashMap<>();
+    List<TaskRow> out = new ArrayList<>();
+    for (String name : List.of(INDEX, OLD_INDEX)) {
+      if (out.size() < max) {
+        try (Stream<String> lines = Files.lines(directory.resolve(name))) {
+          lines.toList().reversed().stream()
+              .flatMap(
+                  line ->
+                      parsed
+                          .computeIfAbsent(
+                              line,
+                              _ ->
+                                  Objects.requireNonNullElseGet(
+                                      newest.get(line), () -> TaskRow.parse(line)))
+                          .stream())
+              .limit(max - out.size())
+              .forEach(out::add);
+        } catch (NoSuchFileException none) {
+          // No task has ended, or the index was not rotated yet.
+        }
+      }
+    }
+    newest = parsed;
+    return out;
   }
 
   private List<TaskRow> rows(String name) throws IOException {

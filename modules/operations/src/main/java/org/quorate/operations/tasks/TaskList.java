@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -230,8 +231,12 @@ public final class TaskList implements Tasks {
 
   /** Ended tasks, newest first. */
   public List<TaskRow> archive() {
+    return archive(OptionalInt.empty());
+  }
+
+  private List<TaskRow> archive(OptionalInt max) {
     try {
-      return files.readIndex();
+      return max.isPresent() ? files.readNewest(max.getAsInt()) : files.readIndex();
     } catch (IOException e) {
       throw new Refused(
           Message.of(
@@ -243,7 +248,7 @@ public final class TaskList implements Tasks {
   /** Running tasks, then the newest of the ended ones. */
   public List<TaskRow> recent(int max) {
     List<TaskRow> out = new ArrayList<>(active());
-    archive().stream().limit(max).forEach(out::add);
+    out.addAll(archive(OptionalInt.of(max)));
     return out.stream().limit(max).toList();
   }
 

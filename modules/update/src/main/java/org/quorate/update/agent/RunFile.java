@@ -1,13 +1,16 @@
 package org.quorate.update.agent;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.quorate.model.json.StoredJson;
 import org.quorate.model.tree.FileLock;
 import org.quorate.model.tree.Tree;
+import org.quorate.operations.schedule.Scheduler;
 import org.quorate.update.UpdateRun;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,6 +20,7 @@ import tools.jackson.core.JacksonException;
 public record RunFile(Tree tree, FileLock lock) {
   public static final String PATH = "priv/rolling-update.json";
 
+  private static final Duration REST = Duration.ofSeconds(30);
   private static final Logger LOG = LoggerFactory.getLogger(RunFile.class);
 
   /** A damaged file counts as none, so that it does not block the next run. */
@@ -44,5 +48,40 @@ public record RunFile(Tree tree, FileLock lock) {
           result.add(after);
         });
     return result.getFirst();
+  }
+
+  /**
+   * Repeats work at this interval while a run may be active, and rarely otherwise.
+   *
+   * @return to be called when the file may have changed
+   */
+  public Runnable whileActive(
+      Scheduler scheduler, String name, Duration interval, Scheduler.Work work) {
+    AtomicBoolean resting = new AtomicBoolean();
+    var job =
+        scheduler.paced(
+            name,
+            interval,
+            interval,
+            () -> {
+              resting.set(false);
+              work.run();
+              resting.set(true); // before the read, so that no change is missed
+              resting.set(isSettled());
+              return resting.get() ? REST : interval;
+            });
+    return () -> {
+      if (resting.get()) {
+        job.wake();
+      }
+    };
+  }
+
+  private boolean isSettled() {
+    try {
+      return read().map(UpdateRun::isSettled).orElse(true);
+    } catch (IOException unknown) {
+      return false;
+    }
   }
 }

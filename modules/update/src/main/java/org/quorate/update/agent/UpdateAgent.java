@@ -81,8 +81,9 @@ public final class UpdateAgent {
     this.nanos = nanos;
   }
 
-  public void schedule(Scheduler scheduler) {
-    scheduler.after("update-agent", INTERVAL, INTERVAL, this::run);
+  /** See {@link RunFile#whileActive}. */
+  public Runnable schedule(Scheduler scheduler) {
+    return file.whileActive(scheduler, "update-agent", INTERVAL, this::run);
   }
 
   /**

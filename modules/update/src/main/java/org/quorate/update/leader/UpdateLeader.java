@@ -52,8 +52,9 @@ public final class UpdateLeader {
     this.actions = new GuestActions(context.nodes(), context.cluster().clock());
   }
 
-  public void schedule(Scheduler scheduler) {
-    scheduler.after("update-leader", INTERVAL, INTERVAL, this::run);
+  /** See {@link RunFile#whileActive}. */
+  public Runnable schedule(Scheduler scheduler) {
+    return file.whileActive(scheduler, "update-leader", INTERVAL, this::run);
   }
 
   /** One round. */

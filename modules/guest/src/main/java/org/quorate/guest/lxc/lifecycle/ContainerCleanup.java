@@ -1,7 +1,6 @@
 package org.quorate.guest.lxc.lifecycle;
 
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,6 +21,7 @@ import org.quorate.model.VmId;
 import org.quorate.model.container.ContainerCgroup;
 import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.io.Listing;
 
 /**
  * Removes what a container leaves on the host. Markers in /run say what is due, so that any later
@@ -61,12 +61,9 @@ public record ContainerCleanup(
   SortedSet<VmId> active() throws IOException {
     SortedSet<VmId> active = new TreeSet<>();
     if (Files.isDirectory(processes.paths().run())) {
-      try (DirectoryStream<Path> files = Files.newDirectoryStream(processes.paths().run())) {
-        for (Path file : files) {
-          String name = String.valueOf(file.getFileName());
-          if (name.endsWith("." + ACTIVE) && name.matches("[1-9][0-9]{2,8}\\.[a-z]+")) {
-            active.add(VmId.parse(name.substring(0, name.indexOf('.'))));
-          }
+      for (String id : Listing.stems("." + ACTIVE, processes.paths().run())) {
+        if (VmId.isValid(id)) {
+          active.add(VmId.parse(id));
         }
       }
     }

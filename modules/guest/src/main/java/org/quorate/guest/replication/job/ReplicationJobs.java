@@ -158,9 +158,10 @@ public final class ReplicationJobs {
 
   /** The jobs of this node's guests, as they stand in the file. */
   public List<Section> here() throws IOException {
-    Set<VmId> local = guests.replication().guests().local();
+    var all = file.read().sections();
+    Set<VmId> local = all.isEmpty() ? Set.of() : guests.replication().guests().local();
     List<Section> jobs = new ArrayList<>();
-    for (Section job : file.read().sections()) {
+    for (Section job : all) {
       if (job.type().equals(ReplicationJob.TYPE) && isOf(local, job)) {
         jobs.add(job);
       }
