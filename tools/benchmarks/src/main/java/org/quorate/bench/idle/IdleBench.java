@@ -2,6 +2,7 @@ package org.quorate.bench.idle;
 
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -50,7 +51,11 @@ public final class IdleBench {
   public void run(int containers, int minutes) throws IOException {
     say("%s", Machine.here().before(Machine.load()));
     try {
-      paths.enableContainers();
+      if (containers > 0) {
+        paths.enableContainers();
+      } else {
+        Files.deleteIfExists(paths.containersMarker());
+      }
       LabPlan plan = new BringUp(paths, new Progress(out)).up(Optional.of(NODES), true);
       IdleGuests guests = new IdleGuests(plan, paths, containers);
       LabNode master = guests.start();
