@@ -38,6 +38,7 @@ import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.process.OperationGuard;
 import org.quorate.model.replication.LocalDisks;
 import org.quorate.model.replication.ReplicaCatalog;
 import org.quorate.storage.VolumeId;
@@ -310,7 +311,7 @@ public final class ReplicaSource {
     try {
       disks.send(() -> !isWanted() && request.there().getAsBoolean());
     } catch (IOException failed) {
-      if (isWanted()) {
+      if (isWanted() && !OperationGuard.isRevoked()) {
         throw new Refused(Replication.PASSED);
       }
       throw failed;
