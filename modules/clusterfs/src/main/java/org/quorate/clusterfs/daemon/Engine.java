@@ -125,8 +125,12 @@ final class Engine implements GroupEvents, NodeRequests, AutoCloseable {
     loop.visit();
   }
 
+  /**
+   * With a QDevice, acknowledgements also decide whether this node may continue without its peers.
+   */
   private boolean needsAcks() {
-    return changesWaiting.get() > 0
+    return view.info().continuity().device()
+        || changesWaiting.get() > 0
         || millis() - lastChangeMillis < AckPacing.REST.toMillis()
         || view.info().durability().epoch() == 0;
   }
