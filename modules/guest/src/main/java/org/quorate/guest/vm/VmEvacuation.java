@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.quorate.guest.MigrationVerdict;
+import org.quorate.guest.TargetChoice;
 import org.quorate.guest.bulk.action.EvacuationDriver;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.MigrationOptions;
@@ -33,8 +34,9 @@ public final class VmEvacuation implements EvacuationDriver {
   }
 
   @Override
-  public void awaitTarget(NodeName target, Progress progress) throws InterruptedException {
-    guests.migrationConditions().startup().await(target, progress);
+  public NodeName awaitAny(Collection<NodeName> targets, TargetChoice choice, Progress progress)
+      throws IOException, InterruptedException {
+    return guests.migrationConditions().startup().awaitAny(targets, choice, progress);
   }
 
   @Override

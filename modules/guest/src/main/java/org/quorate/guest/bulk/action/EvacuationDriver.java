@@ -3,6 +3,7 @@ package org.quorate.guest.bulk.action;
 import java.io.IOException;
 import java.util.Collection;
 import org.quorate.guest.MigrationVerdict;
+import org.quorate.guest.TargetChoice;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
@@ -20,8 +21,11 @@ public interface EvacuationDriver {
   /** The other nodes that could receive guests. */
   Collection<NodeName> targets() throws IOException;
 
-  /** Waits for a node whose quorate-api is still starting; refuses if that takes too long. */
-  void awaitTarget(NodeName target, Progress progress) throws InterruptedException;
+  /**
+   * Waits for nodes whose quorate-api is still starting, until the choice succeeds or time is up.
+   */
+  NodeName awaitAny(Collection<NodeName> targets, TargetChoice choice, Progress progress)
+      throws IOException, InterruptedException;
 
   /**
    * Reads a guest of this node.

@@ -21,7 +21,6 @@ import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.ServiceId;
 import org.quorate.model.VmId;
-import org.quorate.model.io.ErrorText;
 
 /**
  * Migrates a node's guests to other nodes: running VMs live, running containers with a restart,
@@ -127,14 +126,8 @@ final class NodeEvacuation {
         throw none;
       }
     }
-    for (NodeName node : silent) { // it may have just booted
-      try {
-        driver.awaitTarget(node, log);
-      } catch (Refused down) {
-        log.line(ErrorText.describe(down));
-      }
-    }
-    return chooseNow(driver, guest, impairments, _ -> {});
+    // They may have just booted.
+    return driver.awaitAny(silent, () -> chooseNow(driver, guest, impairments, _ -> {}), log);
   }
 
   /**

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.quorate.guest.MigrationVerdict;
+import org.quorate.guest.TargetChoice;
 import org.quorate.guest.bulk.action.EvacuationDriver;
 import org.quorate.guest.migration.MigrationOptions;
 import org.quorate.guest.migration.TargetStorages;
@@ -33,8 +34,9 @@ public record ContainerEvacuation(ContainerMigration migration, Supplier<String>
   }
 
   @Override
-  public void awaitTarget(NodeName target, Progress progress) throws InterruptedException {
-    migration.conditions().nodes().startup().await(target, progress);
+  public NodeName awaitAny(Collection<NodeName> targets, TargetChoice choice, Progress progress)
+      throws IOException, InterruptedException {
+    return migration.conditions().nodes().startup().awaitAny(targets, choice, progress);
   }
 
   @Override
@@ -51,7 +53,7 @@ public record ContainerEvacuation(ContainerMigration migration, Supplier<String>
       @Override
       public void migrate(NodeName target, Progress progress)
           throws IOException, InterruptedException {
-        awaitTarget(target, progress);
+        conditions.nodes().startup().await(target, progress);
         List<Message> obstacles = copies ? List.of() : forecast(target).all();
         if (!obstacles.isEmpty()) {
           throw new Refused(obstacles.getFirst());

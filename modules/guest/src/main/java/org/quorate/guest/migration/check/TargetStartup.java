@@ -1,9 +1,14 @@
 package org.quorate.guest.migration.check;
 
+import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
+import org.quorate.guest.TargetChoice;
 import org.quorate.guest.migration.OutgoingState;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.model.Message;
@@ -52,20 +57,67 @@ public final class TargetStartup {
     boolean waited = false;
     while (isPending(target)) {
       if (outageMs(target) >= OutgoingState.PATIENCE.toMillis()) {
-        throw new Refused(
-            Message.of(
-                "migration.target-api-closed",
-                "quorate-api on node '{target}' refuses connections: see 'systemctl status quorate-api' there",
-                target));
+        throw new Refused(closed(target));
       }
       if (!waited) {
-        progress.line("waiting for quorate-api on node '" + target + "' to start");
+        progress.line(waitingFor(target));
         waited = true;
       }
       Thread.sleep(POLL);
     }
     outages.remove(target);
     return waited;
+  }
+
+  /**
+   * Waits for all targets at once, and repeats the choice whenever one listens or has left.
+   *
+   * @throws Refused that of the choice, after {@link OutgoingState#PATIENCE} at the latest
+   */
+  public NodeName awaitAny(Collection<NodeName> targets, TargetChoice choice, Progress progress)
+      throws IOException, InterruptedException {
+    long beganMs = monotonicMs.getAsLong();
+    List<NodeName> pending = new ArrayList<>(targets);
+    for (boolean first = true; ; first = false) {
+      int before = pending.size();
+      long shortestMs = Long.MAX_VALUE;
+      for (NodeName target : List.copyOf(pending)) {
+        if (isPending(target)) {
+          shortestMs = Math.min(shortestMs, outageMs(target));
+        } else {
+          pending.remove(target);
+          outages.remove(target);
+        }
+      }
+      // After a slow choice the outages count as new, which must not extend this wait.
+      if (Math.max(shortestMs, monotonicMs.getAsLong() - beganMs)
+          >= OutgoingState.PATIENCE.toMillis()) {
+        pending.forEach(target -> progress.line(closed(target).text()));
+        return choice.make();
+      }
+      if (pending.size() < before) {
+        try {
+          return choice.make();
+        } catch (Refused unsuitable) {
+          // One of the pending nodes may be suitable.
+        }
+      }
+      if (first) {
+        pending.forEach(target -> progress.line(waitingFor(target)));
+      }
+      Thread.sleep(POLL);
+    }
+  }
+
+  private static String waitingFor(NodeName target) {
+    return "waiting for quorate-api on node '" + target + "' to start";
+  }
+
+  private static Message closed(NodeName target) {
+    return Message.of(
+        "migration.target-api-closed",
+        "quorate-api on node '{target}' refuses connections: see 'systemctl status quorate-api' there",
+        target);
   }
 
   private long outageMs(NodeName target) {

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.quorate.guest.MigrationVerdict;
+import org.quorate.guest.TargetChoice;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
@@ -41,11 +42,14 @@ class NodeEvacuationTest {
     }
 
     @Override
-    public void awaitTarget(NodeName target, Progress progress) {
-      if (!forecast(target).equals(BOOTING)) {
-        throw new Refused("it stays down");
+    public NodeName awaitAny(Collection<NodeName> targets, TargetChoice choice, Progress progress)
+        throws IOException {
+      for (NodeName target : targets) {
+        if (forecast(target).equals(BOOTING)) {
+          verdicts.set(List.copyOf(targets()).indexOf(target), ALLOWS);
+        }
       }
-      verdicts.set(List.copyOf(targets()).indexOf(target), ALLOWS);
+      return choice.make();
     }
 
     @Override

@@ -3,9 +3,11 @@ package org.quorate.guest.migration.check;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.quorate.guest.TargetChoice;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.migration.nodes.TargetNode;
 import org.quorate.model.NodeName;
@@ -15,6 +17,9 @@ import org.quorate.model.Refused;
 /** A target whose port stays closed; each probe takes ten seconds of the test's clock. */
 class TargetStartupTest implements Cluster {
   private static final NodeName TARGET = new NodeName("node2");
+  private static final NodeName OTHER = new NodeName("node3");
+
+  private long otherListensMs = Long.MAX_VALUE;
   private long nowMs;
   private int probes;
   private long leavesMs = Long.MAX_VALUE;
@@ -43,8 +48,43 @@ class TargetStartupTest implements Cluster {
     assertThat(probes).isEqualTo(2);
   }
 
+  @Test
+  void theFirstSuitableTargetEndsTheWaitForAll() throws Exception {
+    otherListensMs = 20_000;
+    assertThat(startup.awaitAny(List.of(TARGET, OTHER), () -> OTHER, Progress.SILENT))
+        .isEqualTo(OTHER);
+    assertThat(probes).isEqualTo(2);
+  }
+
+  @Test
+  void twoClosedTargetsShareOneMinuteAlsoWithTheNextGuest() {
+    awaitUnsuitable(0);
+    awaitUnsuitable(0);
+    assertThat(probes).isEqualTo(7);
+  }
+
+  @Test
+  void aSlowRefusalNeitherEndsNorExtendsTheWait() {
+    otherListensMs = 20_000;
+    awaitUnsuitable(20_000);
+    assertThat(probes).isEqualTo(4);
+  }
+
+  private void awaitUnsuitable(long choiceMs) {
+    TargetChoice none =
+        () -> {
+          nowMs += choiceMs;
+          throw new Refused("no bridge");
+        };
+    assertThatThrownBy(() -> startup.awaitAny(List.of(TARGET, OTHER), none, Progress.SILENT))
+        .hasMessage("no bridge");
+  }
+
   @Override
   public boolean isApiClosed(NodeName node) {
+    if (node.equals(OTHER)) {
+      return nowMs < otherListensMs;
+    }
     probes++;
     nowMs += 10_000;
     return true;
@@ -52,7 +92,7 @@ class TargetStartupTest implements Cluster {
 
   @Override
   public Set<NodeName> online() {
-    return nowMs < leavesMs ? Set.of(TARGET) : Set.of();
+    return nowMs < leavesMs ? Set.of(TARGET, OTHER) : Set.of();
   }
 
   @Override
