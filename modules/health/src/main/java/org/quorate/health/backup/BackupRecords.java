@@ -163,12 +163,20 @@ public final class BackupRecords {
       return false;
     }
     try {
-      Map<Integer, BackupRecord> stored = guests(node);
-      return report.guests().stream()
-          .allMatch(
-              guest ->
-                  stored.getOrDefault(guest.vmid().value(), BackupRecord.NONE).lastAttempt()
-                      >= guest.end());
+      Content stored = file(node).read();
+      JobRecord.Run run =
+          report.recipients().jobId().map(stored.jobs()::get).orElse(JobRecord.NONE).last();
+      // A run can have several tasks, each with its own guests.
+      return run.due() == report.due()
+          && report.guests().stream()
+              .allMatch(
+                  guest ->
+                      run.end() >= guest.end()
+                          && stored
+                                  .guests()
+                                  .getOrDefault(guest.vmid().value(), BackupRecord.NONE)
+                                  .lastAttempt()
+                              >= guest.end());
     } catch (IOException | Refused unknown) {
       return false;
     }

@@ -297,4 +297,29 @@ class BackupResultsTest {
       assertThat(records.get().guests(NODE1).get(100).failed()).isTrue();
     }
   }
+
+  @Test
+  void onlyTheSameRunOfTheSameJobRepeatsAReport() throws Exception {
+    try (Tree tree = new Tree(directory, Duration.ofMinutes(1))) {
+      BackupRecords records = records(tree, NODE1, "UTC");
+      records.add(ofRun("daily", 900, 0));
+      records.saveResults();
+      now = now.plusSeconds(500);
+      records.add(report("", Map.of()));
+      records.saveResults();
+      assertThat(records.isRepeated(ofRun("daily", 900, 990))).isTrue();
+      assertThat(records.isRepeated(ofRun("weekly", 900, 990))).isFalse();
+      assertThat(records.isRepeated(ofRun("daily", 960, 990))).isFalse();
+      assertThat(records.isRepeated(ofRun("daily", 900, 1100))).as("a further task").isFalse();
+    }
+  }
+
+  private static BackupReport ofRun(String job, long due, long end) {
+    return new BackupReport(
+        BackupRecipients.of(Map.of("job-id", job)),
+        List.of(new BackupReport.GuestResult(VM, "web", Message.EMPTY, 3, ARCHIVE, 1024, end)),
+        Message.EMPTY,
+        List.of(),
+        due);
+  }
 }
