@@ -72,7 +72,11 @@ public final class GuestConfigs {
     try {
       List<Guest> all = new ArrayList<>();
       for (StoredGuest stored : tree.guests().all()) {
-        all.add(stored.get(GUEST));
+        try {
+          all.add(stored.get(GUEST));
+        } catch (NoSuchFileException removed) {
+          // It is no longer a guest.
+        }
       }
       if (all.isEmpty() && !tree.exists("nodes") && tree.guestsVersion().isEmpty()) {
         throw new NoSuchFileException(etcPve.resolve("nodes").toString());

@@ -2,6 +2,7 @@ package org.quorate.model.config;
 
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -29,12 +30,18 @@ public record GuestConfig(Map<String, String> settings) {
   /** Reads any text; the first of several lines for one key counts. */
   public static GuestConfig parse(String text) {
     Map<String, String> settings = new LinkedHashMap<>();
-    for (String line : text.lines().takeWhile(line -> !OptionLine.isHeader(line)).toList()) {
-      if (!OptionLine.isComment(line)) {
-        OptionLine.read(line).ifPresent(read -> settings.putIfAbsent(read.key(), read.value()));
-      }
+    for (String line : settingLines(text)) {
+      OptionLine.read(line).ifPresent(read -> settings.putIfAbsent(read.key(), read.value()));
     }
     return new GuestConfig(settings);
+  }
+
+  /** The main section without its comments. */
+  public static List<String> settingLines(String text) {
+    return text.lines()
+        .takeWhile(line -> !OptionLine.isHeader(line))
+        .filter(line -> !OptionLine.isComment(line))
+        .toList();
   }
 
   public Optional<String> get(String key) {

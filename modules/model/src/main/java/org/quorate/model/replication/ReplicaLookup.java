@@ -1,6 +1,7 @@
 package org.quorate.model.replication;
 
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -91,7 +92,11 @@ public final class ReplicaLookup {
     for (GuestType type : GuestType.values()) {
       Optional<StoredGuest> stored = alreadyRead.at(type.configPath(owner, vmid));
       if (stored.isPresent()) {
-        return Optional.of(stored.get().get(DISKS, shared));
+        try {
+          return Optional.of(stored.get().get(DISKS, shared));
+        } catch (NoSuchFileException removed) {
+          return Optional.empty();
+        }
       }
     }
     return config(files, owner, vmid).map(this::disks);

@@ -2,13 +2,18 @@ package org.quorate.model.tree;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
@@ -26,8 +31,11 @@ final class GuestConfigCache {
   /** A guest that migrates during one read is in the next list. */
   private static final int READS_MAX = 3;
 
-  /** Four times the files of 5,000 usual guests. Of further files, only parsed facts are kept. */
+  /** Four times the files of 5,000 usual guests. Of further files, only the settings are kept. */
   static final int KEPT_BYTES_MAX = 16 << 20;
+
+  /** In time limits of one access: the first reading makes thousands of them. */
+  private static final int WAIT_LIMITS = 3;
 
   private static final Pattern FILE = Pattern.compile("([1-9][0-9]{2,8})\\.conf");
 
@@ -61,22 +69,46 @@ final class GuestConfigCache {
   private volatile Reading known =
       new Reading(new Listing(Optional.empty(), Map.of()), StoredGuests.NONE);
 
+  /** Replaced by each reading that fails. */
+  private volatile @Nullable IOException lastFailure;
+
+  @SuppressWarnings("ReferenceEquality") // another instance is another failure
   StoredGuests read(Tree tree) throws IOException {
+    IOException earlier = lastFailure;
     Optional<TreeVersion.Guests> version = tree.guestsVersion();
     Reading last = known;
     if (last.isAt(version)) {
       return last.guests();
     }
+    lock(tree.accessLimit().multipliedBy(WAIT_LIMITS));
     try {
-      refreshing.lockInterruptibly(); // each access of its holder has a time limit
+      if (known.isAt(version)) {
+        return known.guests();
+      }
+      IOException failure = lastFailure;
+      if (failure != null && failure != earlier) {
+        throw failure; // or each waiter would run into the same timeout in turn
+      }
+      return refresh(tree);
+    } catch (IOException failed) {
+      if (!Thread.currentThread().isInterrupted()) {
+        lastFailure = failed;
+      }
+      throw failed;
+    } finally {
+      refreshing.unlock();
+    }
+  }
+
+  private void lock(Duration limit) throws IOException {
+    try {
+      if (!refreshing.tryLock(limit.toNanos(), TimeUnit.NANOSECONDS)) {
+        throw new IOException(
+            "reading the guests' configurations: timed out after " + limit.toMillis() + " ms");
+      }
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("reading the guests' configurations: interrupted");
-    }
-    try {
-      return refresh(tree);
-    } finally {
-      refreshing.unlock();
     }
   }
 
@@ -95,25 +127,36 @@ final class GuestConfigCache {
       throws IOException {
     Map<Place, Long> versions =
         listing.continues(before.listing()) ? before.listing().guests() : Map.of();
-    int room =
-        KEPT_BYTES_MAX - before.guests().all().stream().mapToInt(StoredGuest::keptBytes).sum();
+    int room = KEPT_BYTES_MAX;
     Map<String, StoredGuest> guests = new LinkedHashMap<>();
+    List<Place> changed = new ArrayList<>();
     for (Map.Entry<Place, Long> listed : listing.guests().entrySet()) {
       Place place = listed.getKey();
       String path = place.path();
       StoredGuest guest = before.guests().at(path).orElse(null);
-      if (guest == null || !listed.getValue().equals(versions.get(place))) {
-        byte[] content = tree.content(path).orElse(null);
-        if (content == null) {
-          continue; // it has moved or was removed
-        }
-        // A restart or a synchronization renumbers unchanged files too.
-        if (guest == null || !guest.hasContent(content)) {
-          guest = new StoredGuest(tree, place, content, content.length <= room);
-          room -= guest.keptBytes();
-        }
+      if (guest != null && listed.getValue().equals(versions.get(place))) {
+        guests.put(path, guest);
+        room -= guest.keptBytes();
+      } else {
+        changed.add(place);
       }
+    }
+    for (Place place : changed) {
+      String path = place.path();
+      byte[] content = tree.content(path).orElse(null);
+      if (content == null) {
+        continue; // it has moved or was removed
+      }
+      boolean fits = content.length <= room;
+      // A restart or a synchronization renumbers unchanged files too.
+      StoredGuest guest =
+          before
+              .guests()
+              .at(path)
+              .filter(old -> fits && old.hasContent(content))
+              .orElseGet(() -> new StoredGuest(tree, place, content, fits));
       guests.put(path, guest);
+      room -= guest.keptBytes();
     }
     return new Reading(listing, new StoredGuests(guests));
   }

@@ -1,10 +1,13 @@
 package org.quorate.model.tree;
 
 import java.io.IOException;
+import java.lang.ref.SoftReference;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.NoSuchFileException;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
 import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
@@ -19,7 +22,7 @@ import org.quorate.model.config.GuestConfig;
 public final class StoredGuest {
   /**
    * Something that follows from a guest's file and its path alone, and is therefore derived once
-   * for each version. Its instance is its key, so it must be a constant.
+   * for each version, unless memory is short. Its instance is its key, so it must be a constant.
    *
    * @param <T> immutable
    */
@@ -42,22 +45,40 @@ public final class StoredGuest {
     }
   }
 
+  private record Derived(GuestConfig config, Map<Object, Object> facts) {}
+
   private final Tree tree;
   private final Place place;
   private final ServiceId service;
-  private final GuestConfig config;
 
-  /** Null if the cache had no room for it. */
-  private final byte @Nullable [] content;
+  /** False if the cache had no room: the content is then only the lines of the current settings. */
+  private final boolean whole;
 
-  private final Map<Object, Object> facts = new ConcurrentHashMap<>(4);
+  private final byte[] content;
+
+  /** Can be many times the file's size, so the collector clears it before the heap runs out. */
+  private volatile SoftReference<Derived> derived = new SoftReference<>(null);
 
   StoredGuest(Tree tree, Place place, byte[] content, boolean keepContent) {
     this.tree = tree;
     this.place = place;
     this.service = place.type().service(place.id());
-    this.config = GuestConfig.parse(FileText.of(content).text());
-    this.content = keepContent ? content : null;
+    this.whole = keepContent;
+    this.content =
+        keepContent
+            ? content
+            : String.join("\n", GuestConfig.settingLines(FileText.of(content).text()))
+                .getBytes(StandardCharsets.UTF_8);
+  }
+
+  private Derived derived() {
+    Derived known = derived.get();
+    if (known == null) {
+      known =
+          new Derived(GuestConfig.parse(FileText.of(content).text()), new ConcurrentHashMap<>(4));
+      derived = new SoftReference<>(known);
+    }
+    return known;
   }
 
   public NodeName node() {
@@ -82,19 +103,33 @@ public final class StoredGuest {
   }
 
   public GuestConfig config() {
-    return config;
+    return derived().config();
   }
 
   /**
-   * The whole file, with its snapshots. One that was not kept is read again, so it may be newer, or
-   * empty if the guest has left.
+   * The whole file, with its snapshots. One that was not kept is read again, on whichever node the
+   * guest is now, so it may be newer.
+   *
+   * @throws NoSuchFileException if it was not kept and the guest has been removed
    */
   public FileText file() throws IOException {
-    return FileText.of(content != null ? content : tree.content(path()).orElse(new byte[0]));
+    if (whole) {
+      return FileText.of(content);
+    }
+    Optional<FileText> file = tree.file(path());
+    if (file.isEmpty()) {
+      for (StoredGuest moved : tree.guests().all()) {
+        if (moved.service.equals(service)) {
+          file = tree.file(moved.path());
+        }
+      }
+    }
+    return file.orElseThrow(() -> new NoSuchFileException(path()));
   }
 
   @SuppressWarnings("unchecked") // each value was derived by its key
   public <T> T get(Fact<T> fact) throws IOException {
+    Map<Object, Object> facts = derived().facts();
     T value = (T) facts.get(fact);
     if (value == null) {
       value = fact.of(this);
@@ -105,6 +140,7 @@ public final class StoredGuest {
 
   @SuppressWarnings("unchecked") // each value was derived by its key
   public <I, T> T get(DependentFact<I, T> fact, I input) throws IOException {
+    Map<Object, Object> facts = derived().facts();
     if (facts.get(fact) instanceof Dependent last && last.input().equals(input)) {
       return (T) last.value();
     }
@@ -114,10 +150,10 @@ public final class StoredGuest {
   }
 
   int keptBytes() {
-    return content == null ? 0 : content.length;
+    return content.length;
   }
 
   boolean hasContent(byte[] other) {
-    return Arrays.equals(content, other);
+    return whole && Arrays.equals(content, other);
   }
 }

@@ -98,6 +98,10 @@ public final class Tree implements AutoCloseable {
         () -> Mount.read(mountPoint, root.resolve(".vmlist"), ReadLimit.DEFAULT::readBytes));
   }
 
+  Duration accessLimit() {
+    return limit.duration();
+  }
+
   public Path root() {
     return root;
   }
