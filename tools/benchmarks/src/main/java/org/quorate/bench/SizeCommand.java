@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
             + " compared with Corosync alone; explanations, forecasts and /metrics; and the memory of the three daemons, compared with"
             + " their heap limits. It needs 8 GiB of free memory.",
     footerHeading = "%nExamples:%n",
-    footer = {"  ./bench size", "  ./bench size --only memory"})
+    footer = {"  ./bench size", "  ./bench size --only writes", "  ./bench size --only memory"})
 final class SizeCommand extends BenchCommand {
   @Option(
       names = "--only",

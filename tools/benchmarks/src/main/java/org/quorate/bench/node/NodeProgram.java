@@ -9,7 +9,8 @@ import org.quorate.corosync.CorosyncUnavailable;
 
 /**
  * Runs inside a node: {@code operations}, {@code one}, {@code many} or {@code gaps SECONDS MOUNT},
- * or {@code limits SECONDS DIRECTORY}. It prints one {@link Measure} a line and nothing else.
+ * {@code compare SECONDS MOUNT WRITERS ROUNDS}, or {@code limits SECONDS DIRECTORY}. It prints one
+ * {@link Measure} a line and nothing else.
  */
 public final class NodeProgram {
   /** 1 kB, as the reference's files. */
@@ -40,6 +41,12 @@ public final class NodeProgram {
       case "limits" -> limits(directory, duration);
       case "one" -> writes(directory + "/bench", 1, duration);
       case "many" -> writes(directory + "/bench", MANY, duration);
+      case "compare" ->
+          compare(
+              directory + "/bench",
+              duration,
+              Integer.parseInt(arguments[3]),
+              Integer.parseInt(arguments[4]));
       case "gaps" -> gaps(directory + "/bench", duration);
       default -> throw new IllegalArgumentException(arguments[0]);
     }
@@ -110,6 +117,23 @@ public final class NodeProgram {
     FileOperations files = new FileOperations(directory, BYTES);
     var made = Load.run("create", writers, duration, w -> files.create(w, 1));
     say(Load.run("write", writers, duration, w -> files.writeInPlace(w, 1)).measure());
+    var removed = Load.run("unlink", writers, duration, w -> files.unlink(w, 1));
+  }
+
+  /** In each round, Corosync's own multicasts and then writes in place. */
+  private static void compare(String directory, Duration duration, int writers, int rounds)
+      throws IOException, CorosyncUnavailable, InterruptedException {
+    Files.createDirectories(Path.of(directory));
+    FileOperations files = new FileOperations(directory, BYTES);
+    var made = Load.run("create", writers, duration, w -> files.create(w, 1));
+    Duration half = duration.dividedBy(2);
+    try (GroupEcho echo = new GroupEcho()) {
+      Load.run("multicast", MANY, half, w -> echo.writer(MESSAGE_BYTES));
+      for (int round = 0; round < rounds; round++) {
+        say(Load.run("multicast", writers, half, w -> echo.writer(MESSAGE_BYTES)).measure());
+        say(Load.run("write", writers, duration, w -> files.writeInPlace(w, 1)).measure());
+      }
+    }
     var removed = Load.run("unlink", writers, duration, w -> files.unlink(w, 1));
   }
 

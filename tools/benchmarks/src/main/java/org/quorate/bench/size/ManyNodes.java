@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.quorate.bench.clusterfs.Client;
 import org.quorate.bench.node.Measure;
@@ -17,15 +18,14 @@ import org.quorate.lab.bare.BareNode;
 import org.quorate.lab.process.Waiting;
 import org.quorate.lab.report.LabFailure;
 
-/** Joining, writing and losing a node, each compared with Corosync alone. */
+/** Joining and losing a node, each compared with Corosync alone. */
 final class ManyNodes {
-  private static final double WRITE_SECONDS = 4;
-  private static final double MULTICAST_SECONDS = 1.5;
 
   /** Corosync detects a failure in about 6 s with the token timeout of 16 bare nodes. */
   private static final double LOSS_SECONDS = 11;
 
   private static final Duration SETTLE = Duration.ofMillis(500);
+  private static final Duration STAGE_LIMIT = Duration.ofMinutes(2);
 
   private final BareCluster cluster;
   private final PrintStream out;
@@ -39,43 +39,42 @@ final class ManyNodes {
     this.last = cluster.nodes().getLast();
   }
 
+  /**
+   * Takes much less processor time than {@link #start}: the daemons join a complete ring one by
+   * one, and only the last sync round has the guests' files.
+   */
+  void startInStages(Inventory inventory) throws IOException {
+    inventory.store(writer.databaseDirectory());
+    cluster.nodes().forEach(BareNode::startCorosync);
+    cluster.awaitRing();
+    for (BareNode node : cluster.nodes().reversed()) {
+      node.startDaemon();
+      await(node, "its mount", () -> Files.exists(node.pve().resolve(".members")));
+    }
+
+    cluster.awaitHealthy();
+    await(last, "the guests", () -> Files.exists(last.pve().resolve("ha/resources.cfg")));
+  }
+
+  private static void await(BareNode node, String what, BooleanSupplier done) {
+    new Waiting(node.name() + " to have " + what, node.daemonLog().toString(), STAGE_LIMIT)
+        .until(done::getAsBoolean);
+  }
+
   /** Starts all nodes at once, as after a power failure. */
-  void start() {
-    out.printf(
-        Locale.ROOT,
-        "%n%d nodes with the configurations of %,d guests%n",
-        cluster.nodes().size(),
-        SizeBench.GUESTS);
+  void start(Inventory inventory) throws IOException {
+    for (BareNode node : cluster.nodes()) {
+      inventory.store(node.databaseDirectory());
+    }
     long began = System.nanoTime();
     cluster.start();
     row("all start at once", "%.1f s until all accept writes", secondsSince(began));
   }
 
   void measure() throws IOException {
-    writes();
     loss();
     join();
     trees();
-  }
-
-  private void writes() {
-    List<Measure> limits = client("limits", MULTICAST_SECONDS, "/var/lib/pve-cluster").result();
-    var unused = client("many", WRITE_SECONDS, "/etc/pve").result(); // compiles the write path
-    for (String clients : List.of("one", "many")) {
-      Measure write = client(clients, WRITE_SECONDS, "/etc/pve").result().getFirst();
-      Measure cpg =
-          only(limits.stream().filter(one -> one.writers() == write.writers()), "multicast");
-      row(
-          write.writers() == 1 ? "1 writer" : write.writers() + " writers",
-          "%,.0f/s, p50 %.1f ms, p99 %.1f ms, %d failed; CPG %,.0f/s, p50 %.1f ms; %.2f of CPG",
-          write.perSecond(),
-          write.p50Nanos() / 1e6,
-          write.p99Nanos() / 1e6,
-          write.failed(),
-          cpg.perSecond(),
-          cpg.p50Nanos() / 1e6,
-          write.perSecond() / cpg.perSecond());
-    }
   }
 
   private void loss() {

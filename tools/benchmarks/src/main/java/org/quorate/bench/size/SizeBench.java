@@ -3,10 +3,10 @@ package org.quorate.bench.size;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.Set;
 import org.quorate.bench.clusterfs.Machine;
 import org.quorate.lab.bare.BareCluster;
-import org.quorate.lab.bare.BareNode;
 import org.quorate.lab.bare.BarePlan;
 
 /** {@code ./bench size}. All parts run on one cluster of bare nodes. */
@@ -16,6 +16,7 @@ public final class SizeBench {
 
   /** The parts that can be measured separately. */
   public enum Part {
+    writes,
     nodes,
     requests,
     memory
@@ -39,11 +40,16 @@ public final class SizeBench {
     BarePlan plan = new BarePlan(BareCluster.newDirectory(), product, NODES, BarePlan.Disk.REAL);
     try (BareCluster cluster = BareCluster.make(plan)) {
       Runtime.getRuntime().addShutdownHook(new Thread(cluster::close));
-      for (BareNode node : cluster.nodes()) {
-        inventory.store(node.databaseDirectory());
-      }
+      out.printf(Locale.ROOT, "%n%d nodes with the configurations of %,d guests%n", NODES, GUESTS);
       ManyNodes nodes = new ManyNodes(cluster, out);
-      nodes.start();
+      if (parts.contains(Part.nodes)) {
+        nodes.start(inventory);
+      } else {
+        nodes.startInStages(inventory);
+      }
+      if (parts.contains(Part.writes) || parts.contains(Part.nodes)) {
+        new WriteRates(cluster, out).measure();
+      }
       if (parts.contains(Part.nodes)) {
         nodes.measure();
       }
