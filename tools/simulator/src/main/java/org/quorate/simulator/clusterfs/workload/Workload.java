@@ -39,6 +39,7 @@ public final class Workload {
 
   private final World world;
   private final int quietPercent;
+  private final boolean bursts;
   private final List<TrackedFile> files = new ArrayList<>();
   private final List<BatchedFiles> batched = new ArrayList<>();
   private final List<Register> registers = new ArrayList<>();
@@ -57,8 +58,10 @@ public final class Workload {
    * Creates the users of a world.
    *
    * @param quietPercent how often a user pauses for some seconds
+   * @param bursts whether one user also writes without pauses
    */
-  public Workload(World world, int quietPercent) {
+  public Workload(World world, int quietPercent, boolean bursts) {
+    this.bursts = bursts;
     this.world = world;
     this.quietPercent = quietPercent;
     for (int i = 0; i < REGISTERS; i++) {
@@ -129,7 +132,7 @@ public final class Workload {
   }
 
   private boolean hasBursts() {
-    return world.hosts().size() >= BURST_HOSTS_MIN;
+    return bursts && world.hosts().size() >= BURST_HOSTS_MIN;
   }
 
   private void burstLater() {
