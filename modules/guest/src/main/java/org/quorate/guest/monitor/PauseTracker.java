@@ -164,9 +164,7 @@ public final class PauseTracker {
     }
     disks.retain(running.keySet());
     List<Thread> threads = new ArrayList<>();
-    processes.events().follow(running.keySet());
-    executing.keySet().removeAll(migrationRecords.all());
-    executing.entrySet().removeIf(guest -> !isUnchanged(guest.getKey(), guest.getValue()));
+    forgetChanged(running.keySet());
     Map<VmId, QemuProcess> skipped = new HashMap<>();
     running.forEach(
         (vmid, process) -> {
@@ -176,13 +174,24 @@ public final class PauseTracker {
             threads.add(Thread.ofVirtual().start(() -> poll(vmid, process, listener)));
           }
         });
-    skipped.forEach(processes::refreshDisks);
+    threads.add(Thread.ofVirtual().start(() -> skipped.forEach(processes::refreshDisks)));
     for (Thread thread : threads) {
       thread.join();
     }
     Set<VmId> ranBefore = ran;
     ran = Set.copyOf(running.keySet());
     return !before.equals(seen) || !ranBefore.equals(ran);
+  }
+
+  private void forgetChanged(Set<VmId> running) {
+    try {
+      processes.events().follow(running);
+      executing.keySet().removeAll(migrationRecords.all());
+      executing.entrySet().removeIf(guest -> !isUnchanged(guest.getKey(), guest.getValue()));
+    } catch (IOException | InvalidInput unknown) {
+      log.debug("querying all VMs: {}", ErrorText.describe(unknown));
+      executing.clear();
+    }
   }
 
   private boolean isUnchanged(VmId vmid, long version) {

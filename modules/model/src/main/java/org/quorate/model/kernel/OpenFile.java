@@ -58,8 +58,8 @@ public final class OpenFile implements AutoCloseable {
     }
   }
 
-  /** Whether a link in {@code /proc/PID/fd} leads to a TCP socket. */
-  public static boolean isTcp(Path link) {
+  /** The protocol of the socket behind a link in {@code /proc/PID/fd}; empty if it is unknown. */
+  public static String protocol(Path link) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment name = arena.allocate(32);
       int length =
@@ -68,7 +68,7 @@ public final class OpenFile implements AutoCloseable {
               arena.allocateFrom("system.sockprotoname").address(),
               name.address(),
               name.byteSize() - 1);
-      return length > 0 && name.getString(0).startsWith("TCP");
+      return length > 0 ? name.getString(0) : "";
     }
   }
 

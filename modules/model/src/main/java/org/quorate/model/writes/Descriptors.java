@@ -125,10 +125,19 @@ final class Descriptors {
     }
     if (name.startsWith(SOCKET)) {
       long inode = Long.parseLong(name, SOCKET.length(), name.length() - 1, 10);
-      if (lookups.isTcp.get(name, tcp -> tcp || !isRecorded(inode), () -> OpenFile.isTcp(link))) {
+      String protocol =
+          lookups.protocols.get(
+              name,
+              known -> isTcp(known) || (!known.isEmpty() && !isRecorded(inode)),
+              () -> OpenFile.protocol(link));
+      if (isTcp(protocol)) {
         connections.put(inode, descriptor);
       }
     }
+  }
+
+  private static boolean isTcp(String protocol) {
+    return protocol.startsWith("TCP");
   }
 
   private boolean isRecorded(long socket) {

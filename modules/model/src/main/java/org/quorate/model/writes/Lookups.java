@@ -19,7 +19,7 @@ final class Lookups {
   final Table<Path, Optional<WriteRecords.Entry>> records;
 
   /** By the text of the descriptor's link, which has the socket's inode. */
-  final Table<String, Boolean> isTcp;
+  final Table<String, String> protocols;
 
   /** By the inodes of all TCP sockets of a process. */
   final Table<Set<Long>, List<TcpTarget.Socket>> sockets;
@@ -29,14 +29,14 @@ final class Lookups {
 
   Lookups() {
     records = new Table<>(Map.of());
-    isTcp = new Table<>(Map.of());
+    protocols = new Table<>(Map.of());
     sockets = new Table<>(Map.of());
     mounts = new Table<>(Map.of());
   }
 
   Lookups(Lookups previous) {
     records = new Table<>(previous.records.used);
-    isTcp = new Table<>(previous.isTcp.used);
+    protocols = new Table<>(previous.protocols.used);
     sockets = new Table<>(previous.sockets.used);
     mounts = new Table<>(previous.mounts.used);
   }
