@@ -364,8 +364,8 @@ final class Daemon implements NodeForwarder, InstantSource {
   }
 
   /**
-   * Whether it is an idle thread of a pool, waits for a connection, or may be waiting for a thread
-   * that was stopped.
+   * Whether it is an idle thread of a pool, waits for a connection or a guest's exit, or may be
+   * waiting for a thread that was stopped.
    */
   private boolean isIdle(Thread thread) {
     String stack = Arrays.toString(thread.getStackTrace());
@@ -376,6 +376,7 @@ final class Daemon implements NodeForwarder, InstantSource {
             && stopped.stream().noneMatch(one -> one.getName().equals(thread.getName()));
     return stack.contains(".getTask(")
         || stack.contains("ServerSocket.accept(")
+        || stack.contains("ProcessExits.poll(")
         || isDead() && stack.contains(".awaitDone(") && !goesOn;
   }
 }
