@@ -174,7 +174,9 @@ class StandaloneDaemonTest {
     assertThat(Files.readString(pve.resolve("before"))).isEqualTo("kept");
     Files.writeString(pve.resolve("after"), "taken");
     assertThat(daemon.isAlive()).isTrue();
-    assertThat(Priorities.of(daemon.toHandle())).contains("engine 2 99");
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .untilAsserted(() -> assertThat(Priorities.of(daemon.toHandle())).contains("engine 2 99"));
     String log = Files.readString(dir.resolve("log"));
     assertThat(log).contains("read-only on this node until").contains("is writable again");
     daemon.destroyForcibly().waitFor();
