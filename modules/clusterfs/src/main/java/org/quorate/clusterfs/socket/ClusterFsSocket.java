@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadFactory;
 import jdk.net.ExtendedSocketOptions;
 import org.quorate.clusterfs.View;
 import org.quorate.clusterfs.client.Lines;
@@ -33,7 +34,7 @@ public final class ClusterFsSocket implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterFsSocket.class);
 
   /** Far above the node's daemons and commands, and one for each task of the API. */
-  private static final int CONNECTIONS_MAX = 512;
+  static final int CONNECTIONS_MAX = 512;
 
   private final Path path;
   private final ServerSocketChannel server;
@@ -43,6 +44,7 @@ public final class ClusterFsSocket implements AutoCloseable {
   private final SocketRequests requests;
   private final ThreadAuthors announcements;
   private final NodeBatches batches;
+  private final ThreadFactory threads;
   private final Semaphore connections = new Semaphore(CONNECTIONS_MAX);
   private final Semaphore waitingBatches = new Semaphore(BatchStream.WAITING_MAX);
   private final Set<SocketChannel> open = ConcurrentHashMap.newKeySet();
@@ -60,8 +62,10 @@ public final class ClusterFsSocket implements AutoCloseable {
       NodeRequests node,
       NodeRecords records,
       ThreadAuthors announcements,
-      NodeBatches batches)
+      NodeBatches batches,
+      ThreadFactory threads)
       throws IOException {
+    this.threads = threads;
     this.path = path;
     this.server = server;
     this.owner = Files.getOwner(path);
@@ -80,6 +84,19 @@ public final class ClusterFsSocket implements AutoCloseable {
       ThreadAuthors announcements,
       NodeBatches batches)
       throws IOException {
+    // A virtual thread would need two more wake-ups for each request.
+    return listen(
+        path, node, records, announcements, batches, Thread.ofPlatform().daemon().factory());
+  }
+
+  static ClusterFsSocket listen(
+      Path path,
+      NodeRequests node,
+      NodeRecords records,
+      ThreadAuthors announcements,
+      NodeBatches batches,
+      ThreadFactory threads)
+      throws IOException {
     Path directory = path.toAbsolutePath().getParent();
     if (directory != null) {
       Files.createDirectories(directory);
@@ -89,7 +106,7 @@ public final class ClusterFsSocket implements AutoCloseable {
     server.bind(UnixDomainSocketAddress.of(path));
     Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-------"));
     ClusterFsSocket socket =
-        new ClusterFsSocket(path, server, node, records, announcements, batches);
+        new ClusterFsSocket(path, server, node, records, announcements, batches, threads);
     Thread.ofPlatform().daemon().name("socket").start(socket::accept);
     return socket;
   }
@@ -118,14 +135,24 @@ public final class ClusterFsSocket implements AutoCloseable {
     if (welcome) {
       open.add(peer);
       try {
-        // A virtual thread would need two more wake-ups for each request.
-        Thread.ofPlatform().daemon().name("socket-peer").start(() -> serve(peer));
-      } catch (OutOfMemoryError noThread) { // the host's limit of threads, not the heap
+        start("socket-peer", () -> serve(peer));
+      } catch (IOException noThread) {
         open.remove(peer);
         connections.release();
         peer.close();
-        throw new IOException("cannot start a thread", noThread);
+        throw noThread;
       }
+    }
+  }
+
+  private Thread start(String name, Runnable work) throws IOException {
+    try {
+      Thread thread = threads.newThread(work);
+      thread.setName(name);
+      thread.start();
+      return thread;
+    } catch (OutOfMemoryError noThread) { // the host's limit of threads, not the heap
+      throw new IOException("cannot start a thread", noThread);
     }
   }
 
@@ -201,12 +228,15 @@ public final class ClusterFsSocket implements AutoCloseable {
       watchers.add(watcher);
       watcher.offer(info(node.view()));
     }
-    Thread writer = Thread.ofPlatform().daemon().name("watcher").start(watcher);
     try {
-      awaitEnd(lines);
+      Thread writer = start("watcher", watcher);
+      try {
+        awaitEnd(lines);
+      } finally {
+        writer.interrupt();
+      }
     } finally {
       watchers.remove(watcher);
-      writer.interrupt();
     }
   }
 
@@ -256,6 +286,10 @@ public final class ClusterFsSocket implements AutoCloseable {
     if (!watchers.isEmpty()) {
       watchers.removeIf(watcher -> !watcher.changed(changedPath, version));
     }
+  }
+
+  int watcherCount() {
+    return watchers.size();
   }
 
   private void tell(byte[] line) {

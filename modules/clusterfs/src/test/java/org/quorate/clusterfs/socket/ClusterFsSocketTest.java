@@ -27,6 +27,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -423,5 +424,46 @@ class ClusterFsSocketTest {
       newlines += b == '\n' ? 1 : 0;
     }
     assertThat(count).isEqualTo(newlines);
+  }
+
+  /** Listens again, on a host that can start only as many threads as there are permits. */
+  private void limitThreads(Semaphore left) throws IOException {
+    socket.close();
+    socket =
+        ClusterFsSocket.listen(
+            path,
+            node,
+            records,
+            announcements,
+            _ -> BatchResponse.DECLINED,
+            work -> {
+              if (!left.tryAcquire()) {
+                throw new OutOfMemoryError("unable to create native thread");
+              }
+              return Thread.ofPlatform().daemon().unstarted(work);
+            });
+  }
+
+  @Test
+  void aConnectionWithoutAThreadIsClosedAndDoesNotCountAgainstTheLimit() throws IOException {
+    Semaphore threads = new Semaphore(0);
+    limitThreads(threads);
+    for (int i = 0; i < ClusterFsSocket.CONNECTIONS_MAX; i++) {
+      try (SocketChannel peer = SocketChannel.open(UnixDomainSocketAddress.of(path))) {
+        assertThat(new LineReader(peer).next()).isEmpty();
+      }
+    }
+    threads.release();
+    assertThat(client().info().version()).isEqualTo(5);
+  }
+
+  @Test
+  void aWatchWithoutAThreadIsClosedAndLeavesNoWatcher() throws IOException {
+    limitThreads(new Semaphore(1));
+    try (SocketChannel peer = SocketChannel.open(UnixDomainSocketAddress.of(path))) {
+      peer.write(ByteBuffer.wrap(Lines.bytes(Lines.object().put("op", "watch"))));
+      assertThat(new LineReader(peer).next()).isEmpty();
+    }
+    assertThat(socket.watcherCount()).isZero();
   }
 }
