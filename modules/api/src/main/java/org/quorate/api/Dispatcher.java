@@ -1,8 +1,8 @@
 package org.quorate.api;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
@@ -93,10 +93,10 @@ public final class Dispatcher {
         return others.ask(node, request);
       }
     } else if (!caller.forwarded()) {
-      Optional<NodeName> delegate = delegation.nodeFor(found.method());
-      if (delegate.isPresent()) {
+      List<NodeName> delegates = delegation.nodesFor(found.method());
+      if (!delegates.isEmpty()) {
         var unused = table.check(found, caller, request.parameters());
-        return others.ask(delegate.get(), request);
+        return askFirstReachable(delegates, request);
       }
     }
     UserId user = caller.user();
@@ -118,6 +118,23 @@ public final class Dispatcher {
     AuditLog.record(
         request, answer instanceof String task && task.startsWith("UPID:") ? task : "OK");
     return answer;
+  }
+
+  /** A change that may have reached one node is not sent to the next. */
+  private @Nullable Object askFirstReachable(List<NodeName> nodes, Request request) {
+    for (NodeName node : nodes.subList(0, nodes.size() - 1)) {
+      try {
+        return others.ask(node, request);
+      } catch (ApiException failed) {
+        boolean repeatable =
+            failed.status() == NodeForwarder.CONNECT_FAILED
+                || (failed.status() == NodeForwarder.ANSWER_FAILED && request.verb() == Verb.GET);
+        if (!repeatable) {
+          throw failed;
+        }
+      }
+    }
+    return others.ask(nodes.getLast(), request);
   }
 
   private MethodTable.Found named(MethodTable.Found found) {

@@ -5,7 +5,6 @@ import java.io.InterruptedIOException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletionService;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorCompletionService;
@@ -33,11 +32,11 @@ import tools.jackson.databind.JsonNode;
 public record CephDelegation(CephNode ceph, Supplier<Collection<NodeName>> online)
     implements Delegation {
   @Override
-  public Optional<NodeName> nodeFor(Method method) {
+  public List<NodeName> nodesFor(Method method) {
     if (!method.path().startsWith(CephMethods.CLUSTER + "/") || ceph.hasClient()) {
-      return Optional.empty();
+      return List.of();
     }
-    return monitorNodes().stream().findFirst();
+    return monitorNodes();
   }
 
   /**

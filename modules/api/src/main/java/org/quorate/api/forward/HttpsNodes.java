@@ -59,8 +59,6 @@ public final class HttpsNodes implements NodeForwarder {
   /** Allows a large image over a slow link; the sender may cancel at any time. */
   private static final Duration TRANSFER_TIMEOUT = Duration.ofHours(12);
 
-  private static final int CONNECT_FAILED = 595;
-  private static final int ANSWER_FAILED = 596;
   private static final JsonMapper JSON = JsonMapper.shared();
 
   /** Where a node's API listens. */

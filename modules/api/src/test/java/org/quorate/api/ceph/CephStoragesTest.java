@@ -169,6 +169,31 @@ class CephStoragesTest {
     assertThat(health.apply(Caller.LOCAL_ROOT)).isEqualTo(List.of());
   }
 
+  @Test
+  void theNextMonitorsNodeIsAskedUnlessTheFirstHasAnsweredOrMayHaveMadeTheChange()
+      throws IOException {
+    Files.writeString(pve.resolve("ceph.conf"), "[global]\nfsid = 1\n[mon.node2]\n[mon.node3]\n");
+    assertThat(flagsWhileNode2Fails(Verb.GET, 595)).isEqualTo("node3");
+    assertThat(flagsWhileNode2Fails(Verb.GET, 596)).isEqualTo("node3");
+    assertThat(flagsWhileNode2Fails(Verb.PUT, 595)).isEqualTo("node3");
+    assertThatThrownBy(() -> flagsWhileNode2Fails(Verb.PUT, 596)).hasMessage("node2 failed");
+    assertThatThrownBy(() -> flagsWhileNode2Fails(Verb.GET, 500)).hasMessage("node2 failed");
+  }
+
+  private Object flagsWhileNode2Fails(Verb verb, int status) throws IOException {
+    NodeForwarder others =
+        (node, _) -> {
+          if (node.value().equals("node2")) {
+            throw new ApiException(status, Message.verbatim("node2 failed"));
+          }
+          return node.value();
+        };
+    CephDelegation ceph =
+        new CephDelegation(place, () -> List.of(new NodeName("node2"), new NodeName("node3")));
+    return new Dispatcher(NODE, table, tasks(), others, ChangeAttributor.NOBODY, ceph)
+        .answer(new Request(verb, "/cluster/ceph/flags", Map.of(), Caller.LOCAL_ROOT));
+  }
+
   private CheckOutcome check(NodeForwarder others) throws Exception {
     Files.writeString(pve.resolve("ceph.conf"), "[global]\nfsid = 1\n[mon.node2]\n[mon.node3]\n");
     CephDelegation ceph =
