@@ -3,8 +3,8 @@ package org.quorate.ceph;
 import java.io.IOException;
 import java.util.Optional;
 import org.quorate.model.Progress;
+import org.quorate.model.config.FileText;
 import org.quorate.model.config.Sites;
-import org.quorate.model.io.ReadLimit;
 import org.quorate.model.tree.Mount;
 import tools.jackson.databind.JsonNode;
 
@@ -23,7 +23,8 @@ final class CrushLocations {
 
   /** The nodes of each site. */
   Sites sites() throws IOException {
-    return Mount.read(place.etcPve().resolve(Sites.PATH), ReadLimit.DEFAULT::readString)
+    return Mount.file(place.etcPve().resolve(Sites.PATH))
+        .map(FileText::text)
         .map(Sites::parse)
         .orElse(Sites.NONE);
   }

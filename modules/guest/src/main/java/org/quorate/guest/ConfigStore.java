@@ -26,9 +26,8 @@ import org.quorate.model.NodeName;
 import org.quorate.model.ObjectKind;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
+import org.quorate.model.config.FileText;
 import org.quorate.model.io.DurableFile;
-import org.quorate.model.io.ReadLimit;
-import org.quorate.model.io.TooLargeException;
 import org.quorate.model.process.OperationGuard;
 import org.quorate.model.process.Uninterruptible;
 import org.quorate.model.tree.Batch;
@@ -44,7 +43,7 @@ import org.quorate.model.tree.ReplicatedFiles;
  */
 public class ConfigStore<C extends GuestConfig> {
   /** Larger files are refused: /etc/pve holds none above 1 MiB. */
-  private static final ReadLimit LIMIT = ReadLimit.mebibytes(1);
+  private static final int BYTES_MAX = 1 << 20;
 
   /** Corosync needs a few seconds to form a new membership. */
   private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -115,22 +114,12 @@ public class ConfigStore<C extends GuestConfig> {
 
   /** The guest's configuration when it is that node's, else empty. */
   public Optional<C> read(NodeName owner, VmId vmid) throws IOException {
-    return Mount.read(
-        file(owner, vmid),
-        file -> {
-          try {
-            return parser.apply(LIMIT.readBytes(file));
-          } catch (TooLargeException large) {
-            throw new IOException(
-                "configuration of " + type.label(vmid) + " is larger than the limit of 1 MiB",
-                large);
-          }
-        });
-  }
-
-  /** For a periodic check that writes nothing back: an unchanged file is not read again. */
-  public Optional<C> readCached(VmId vmid) throws IOException {
-    return Mount.file(file(node, vmid)).map(file -> parse(file.text()));
+    Optional<byte[]> content = Mount.file(file(owner, vmid)).map(FileText::bytes);
+    if (content.isPresent() && content.get().length > BYTES_MAX) {
+      throw new IOException(
+          "configuration of " + type.label(vmid) + " is larger than the limit of 1 MiB");
+    }
+    return content.map(parser);
   }
 
   /** Whether the guest's file is seen on this node; false proves nothing. Cheaper than a read. */

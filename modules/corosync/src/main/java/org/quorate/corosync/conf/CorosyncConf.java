@@ -445,7 +445,7 @@ public final class CorosyncConf {
 
   /** The file, with the encoding and the line ends it came with. */
   public byte[] bytes() {
-    return file.bytes(file.text());
+    return file.bytes();
   }
 
   @Override

@@ -16,7 +16,6 @@ import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.config.FileText;
 import org.quorate.model.io.ErrorText;
-import org.quorate.model.io.ReadLimit;
 import org.quorate.model.tree.Mount;
 
 /** Resolves the cluster-wide names in guests' options for a node. */
@@ -38,9 +37,7 @@ public final class ClusterDefinitions {
   }
 
   private String text(String file) throws IOException {
-    return Mount.read(settings.nodes().resolveSibling(file), ReadLimit.DEFAULT::readBytes)
-        .map(bytes -> FileText.of(bytes).text())
-        .orElse("");
+    return Mount.file(settings.nodes().resolveSibling(file)).map(FileText::text).orElse("");
   }
 
   /** A guest's options, resolved for this node. */

@@ -242,7 +242,7 @@ class HealthMonitorTest implements ClusterView {
             });
   }
 
-  /** The clock stands still meanwhile, so no result expires. */
+  /** Waits with a frozen clock, so no result expires. */
   private void runsInNextRound(Callable<HealthReport> round) {
     int before = runs.get();
     nanos.addAndGet(Duration.ofSeconds(5).toNanos());

@@ -1,7 +1,6 @@
 package org.quorate.storage.node;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -75,7 +74,7 @@ public final class Storages {
    */
   private volatile @Nullable Parsed parsed;
 
-  private record Parsed(ByteBuffer bytes, StorageConfig config) {}
+  private record Parsed(FileText file, StorageConfig config) {}
 
   /**
    * @param storageCfg normally {@code /etc/pve/storage.cfg}; may be absent
@@ -93,14 +92,13 @@ public final class Storages {
 
   /** The current content of storage.cfg. */
   public StorageConfig config() throws IOException {
-    Optional<byte[]> text = Mount.file(storageCfg).map(FileText::bytes);
-    if (text.isEmpty()) {
+    FileText file = Mount.file(storageCfg).orElse(null);
+    if (file == null) {
       return StorageConfig.absent();
     }
-    ByteBuffer bytes = ByteBuffer.wrap(text.get());
     Parsed last = parsed;
-    if (last == null || !last.bytes().equals(bytes)) {
-      last = new Parsed(bytes, StorageConfig.parse(FileText.of(bytes.array())));
+    if (last == null || !last.file().equals(file)) {
+      last = new Parsed(file, StorageConfig.parse(file));
       parsed = last;
     }
     return last.config();

@@ -35,12 +35,6 @@ public record ReplicatedGuests(VmConfigStore vms, ContainerStore containers) {
     return vm.isPresent() ? vm : containers.read(vmid);
   }
 
-  /** As {@link ConfigStore#readCached}. */
-  public Optional<? extends GuestConfig> readCached(VmId vmid) throws IOException {
-    Optional<VmConfig> vm = vms.readCached(vmid);
-    return vm.isPresent() ? vm : containers.readCached(vmid);
-  }
-
   /** The configuration of one of that node's guests. */
   public Optional<? extends GuestConfig> read(NodeName owner, VmId vmid) throws IOException {
     Optional<VmConfig> vm = vms.read(owner, vmid);

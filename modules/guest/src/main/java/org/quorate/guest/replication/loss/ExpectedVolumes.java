@@ -40,7 +40,7 @@ record ExpectedVolumes(
       GuestSettings settings, ReplicatedGuests store, ReplicaLookup lookup, VmId guest)
       throws IOException {
     ReplicaRecords records = new ReplicaRecords(settings.replicas());
-    Optional<? extends GuestConfig> config = store.readCached(guest);
+    Optional<? extends GuestConfig> config = store.read(guest);
     return new ExpectedVolumes(
         settings.node(),
         guest,
