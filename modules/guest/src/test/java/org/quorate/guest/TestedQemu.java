@@ -9,6 +9,9 @@ public final class TestedQemu {
   public static final Path SYSTEMS = GuestSettings.of(new NodeName("any")).qemu();
   public static final Path BINARY = Path.of(System.getProperty("qemu", SYSTEMS.toString()));
 
+  /** Enough for multifd, whichever machine runs the tests. */
+  public static final int CPUS = 8;
+
   private TestedQemu() {}
 
   /** A node's settings with it. */
@@ -17,6 +20,10 @@ public final class TestedQemu {
   }
 
   public static GuestSettings settings(NodeName node, Path pve, Path run, Path binary) {
+    return settings(node, pve, run, binary, CPUS);
+  }
+
+  public static GuestSettings settings(NodeName node, Path pve, Path run, Path binary, int cpus) {
     GuestSettings usual = GuestSettings.of(node, pve, run);
     return new GuestSettings(
         usual.node(),
@@ -28,6 +35,7 @@ public final class TestedQemu {
         usual.lockWait(),
         usual.startLimit(),
         usual.quitLimit(),
-        usual.replicas());
+        usual.replicas(),
+        cpus);
   }
 }

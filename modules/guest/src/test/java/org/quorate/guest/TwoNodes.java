@@ -70,6 +70,7 @@ public abstract class TwoNodes {
 
   public boolean quorate = true;
   public boolean singlePassNodes;
+  protected int cpus = TestedQemu.CPUS;
   public final LoopbackRoutes routes = new LoopbackRoutes();
   public final AtomicReference<TargetNode> way = new AtomicReference<>();
   public volatile Function<Guests, ReplicaHost> replicaWay = DirectReplicas::new;
@@ -124,7 +125,7 @@ public abstract class TwoNodes {
 
   public Guests node(NodeName node, String run, Path qemu) {
     return new Guests(
-        TestedQemu.settings(node, dir.resolve("pve"), dir.resolve(run), qemu),
+        TestedQemu.settings(node, dir.resolve("pve"), dir.resolve(run), qemu, cpus),
         new Storages(dir.resolve("pve/" + node + ".cfg"), node),
         new Cluster() {
           @Override

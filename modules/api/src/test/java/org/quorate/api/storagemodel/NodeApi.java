@@ -79,7 +79,8 @@ record NodeApi(
             Host.LIMIT.dividedBy(5),
             Host.LIMIT,
             Host.LIMIT,
-            usual.replicas());
+            usual.replicas(),
+            usual.cpus());
     if (Instrumented.isActive()) { // it runs once in a JVM, so its programs must not be kill points
       var unused =
           DaemonProcess.outside(() -> Uninterruptible.get(HostProbe.of(usual.qemu())::host));

@@ -14,6 +14,7 @@ import java.lang.invoke.MethodHandle;
 import java.nio.ByteOrder;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
 /**
@@ -117,6 +118,8 @@ public final class TcpOptions {
         found |= setOn(socket, end, port, options);
         call(CLOSE, socket);
       }
+    } catch (NoSuchFileException exited) {
+      return false;
     } finally {
       call(CLOSE, process);
     }

@@ -101,6 +101,11 @@ public record RunFiles(String directory) {
     return file(vmid, "state");
   }
 
+  /** The socket through which an outgoing migration is encrypted. */
+  public String relay(VmId vmid) {
+    return file(vmid, "relay");
+  }
+
   /** The record of the options on the guest's cloud-init drive. */
   public String seed(VmId vmid) {
     return file(vmid, "cloudinit");
@@ -126,6 +131,7 @@ public record RunFiles(String directory) {
                 tpm(vmid),
                 vnc(vmid),
                 spice(vmid),
+                relay(vmid),
                 seed(vmid)),
             Stream.concat(
                 IntStream.range(0, SERIAL_PORTS).mapToObj(port -> serial(vmid, port)),

@@ -9,8 +9,8 @@ import org.quorate.model.Quoted;
 import org.quorate.model.process.BoundProcesses;
 import org.quorate.model.process.OomScore;
 
-/** A program that a volume streams through. It ends with the daemon, or when it is closed. */
-final class StreamProgram implements AutoCloseable {
+/** A program that a guest's data streams through. It ends with the daemon, or when it is closed. */
+public final class StreamProgram implements AutoCloseable {
   /** A full file system provokes a message for each file. */
   private static final int MAX_ERROR_CHARS = 1 << 10;
 
@@ -29,7 +29,7 @@ final class StreamProgram implements AutoCloseable {
   /** The last {@link #LOST_ATTRIBUTE} message, or empty. Set by {@link #errorReader}. */
   private volatile String loss = "";
 
-  StreamProgram(List<String> argv) throws IOException {
+  public StreamProgram(List<String> argv) throws IOException {
     name = argv.getFirst();
     ProcessBuilder builder = new ProcessBuilder(argv);
     builder.environment().remove("TAR_OPTIONS");
@@ -68,7 +68,7 @@ final class StreamProgram implements AutoCloseable {
   }
 
   /** Ends its input, and requires that it succeeds. */
-  void finish() throws IOException, InterruptedException {
+  public void finish() throws IOException, InterruptedException {
     try {
       process.getOutputStream().close();
     } catch (IOException exited) {
@@ -82,6 +82,19 @@ final class StreamProgram implements AutoCloseable {
     if (!loss.isEmpty()) {
       throw new IOException(loss + ". Choose a storage that supports ACLs and extended attributes");
     }
+  }
+
+  public boolean isAlive() {
+    return process.isAlive();
+  }
+
+  public long pid() {
+    return process.pid();
+  }
+
+  /** The beginning of its standard error so far. */
+  public String errors() {
+    return errors;
   }
 
   void kill() {

@@ -23,6 +23,7 @@ import org.quorate.operations.journal.Journal;
  * @param startLimit QEMU's start timeout; large guests get more, at one second per GiB of RAM
  * @param quitLimit how long QEMU may take to quit before SIGTERM, and again before SIGKILL
  * @param replicas the persistent state of the replicas on this node
+ * @param cpus the number of CPUs that this node can use
  */
 public record GuestSettings(
     NodeName node,
@@ -34,7 +35,8 @@ public record GuestSettings(
     Duration lockWait,
     Duration startLimit,
     Duration quitLimit,
-    Path replicas) {
+    Path replicas,
+    int cpus) {
   private static final String REPLICAS = "replicas";
 
   /** The defaults of a real node. */
@@ -54,7 +56,8 @@ public record GuestSettings(
         Duration.ofSeconds(10),
         Duration.ofSeconds(30),
         Duration.ofSeconds(5),
-        run.resolve("quorate").resolve(REPLICAS));
+        run.resolve("quorate").resolve(REPLICAS),
+        Runtime.getRuntime().availableProcessors());
   }
 
   /** The node's persistent state, normally {@code /var/lib/quorate}. */
@@ -89,6 +92,7 @@ public record GuestSettings(
         lockWait,
         startLimit,
         quitLimit,
-        state.resolve(REPLICAS));
+        state.resolve(REPLICAS),
+        cpus);
   }
 }

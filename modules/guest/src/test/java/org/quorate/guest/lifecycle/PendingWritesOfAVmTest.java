@@ -71,7 +71,8 @@ class PendingWritesOfAVmTest {
             usual.lockWait(),
             usual.startLimit(),
             Duration.ofMillis(100),
-            usual.replicas());
+            usual.replicas(),
+            usual.cpus());
     wiring =
         new GuestWiring(
             settings,

@@ -567,7 +567,8 @@ class RunningGuestTest {
                 LIMIT,
                 LIMIT,
                 Duration.ofMillis(300),
-                dir.resolve("replicas")),
+                dir.resolve("replicas"),
+                TestedQemu.CPUS),
             new Storages(dir.resolve("pve/storage.cfg"), NODE));
     impatient.driver().stop(VM, false, Progress.SILENT);
     ended(again);

@@ -115,7 +115,8 @@ class GuestsTest {
                 Duration.ofMillis(10),
                 usual.startLimit(),
                 usual.quitLimit(),
-                usual.replicas()),
+                usual.replicas(),
+                usual.cpus()),
             new Storages(dir.resolve("pve/storage.cfg"), NODE));
     String task = "UPID:node1:000000F5:00000013:6B2C2C81:qmigrate:100:root@pam:";
     GuestLocks locks = new GuestLocks(usual.locks());

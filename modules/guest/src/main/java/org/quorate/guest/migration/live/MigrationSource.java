@@ -146,6 +146,7 @@ public final class MigrationSource {
       }
     } finally {
       contact.end();
+      memory.close();
       if (interrupted) {
         Thread.currentThread().interrupt();
       }

@@ -14,8 +14,6 @@ import org.quorate.guest.migration.nodes.StreamAddress;
 import org.quorate.guest.migration.nodes.TargetNode;
 import org.quorate.guest.migration.qmp.SendingQemu;
 import org.quorate.guest.migration.tls.TlsDirectory;
-import org.quorate.guest.process.QemuProcess;
-import org.quorate.guest.process.TcpOptions;
 import org.quorate.guest.qemu.RunningHardware;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.qmp.QmpException;
@@ -66,8 +64,7 @@ final class OutgoingMemory {
   /** A single pass, which is always safe, until {@link #plan} has asked QEMU. */
   private Passes passes;
 
-  /** The stream's address, from its start until its connection's options are set. */
-  private Optional<StreamAddress> untuned = Optional.empty();
+  private final StreamConnection connection;
 
   /** The current downtime limit. */
   private int downtimeMs;
@@ -104,6 +101,7 @@ final class OutgoingMemory {
     this.progress = progress;
     this.guest = new LeavingGuest(processes, vmid, progress);
     this.disks = disks;
+    this.connection = new StreamConnection(settings, processes, vmid, there, options, progress);
     this.switchesOver = switchesOver;
     this.paused = paused;
     this.passes = new Passes(options, true);
@@ -115,7 +113,7 @@ final class OutgoingMemory {
       SendingQemu qemu = new SendingQemu(qmp);
       passes = qemu.passes(hardware, options);
       downtimeMs = passes.downtimeMs(0);
-      return options.stream().offeringMultifd(qemu.canUseMultifd());
+      return options.stream().offeringMultifd(!connection.prefersRelay() && qemu.canUseMultifd());
     } catch (IOException silent) {
       throw new Refused(
           Message.of(
@@ -180,9 +178,8 @@ final class OutgoingMemory {
         return copied;
       }
     }
-    try (QmpClient qmp = processes.qmp(vmid)) {
-      new SendingQemu(qmp).send(to);
-      untuned = Optional.of(to);
+    try {
+      connection.open(to);
       return StageResult.of(StageOutcome.DONE);
     } catch (QmpException no) {
       return new StageResult(
@@ -253,9 +250,8 @@ final class OutgoingMemory {
               announcesEnd = false;
               switchesOver.run();
             }
-            if (untuned.isPresent() && transfer.hasFigures()) {
-              tune(untuned.get());
-              untuned = Optional.empty();
+            if (transfer.hasFigures()) {
+              connection.tuneOnce(passes);
             }
             if (passes.startsPostCopy(transfer) && !goesOver) {
               progress.line(
@@ -281,7 +277,8 @@ final class OutgoingMemory {
           }
           case NONE, FAILED, ENDED -> {
             String why = transfer.error().isEmpty() ? transfer.status() : transfer.error();
-            return new StageResult(StageOutcome.NOT_DONE, "the migration stream ended: " + why);
+            return new StageResult(
+                StageOutcome.NOT_DONE, "the migration stream ended: " + connection.explain(why));
           }
         }
         // With disks to finish, the guest is paused for longer than the target would wait.
@@ -293,24 +290,11 @@ final class OutgoingMemory {
       }
       return StageResult.of(StageOutcome.GOING_ON);
     } catch (IOException unknown) {
+      if (contact.isSilent(false)) {
+        connection.close(); // as in cancel()
+      }
       Thread.sleep(POLL);
       return guest.silent(unknown);
-    }
-  }
-
-  /** If the kernel denies these options, QEMU is only slower. */
-  private void tune(StreamAddress to) throws IOException {
-    boolean limited = passes.single() && !options.postCopy();
-    Optional<QemuProcess> process =
-        limited || !to.encrypted() ? processes.find(vmid) : Optional.empty();
-    if (process.isPresent() && limited) {
-      // QEMU's monitor hangs while it sends the last pages, so nothing could cancel a stream whose
-      // target fails then. After a single pass, these are more than the socket buffers.
-      var unused = TcpOptions.limitSilence(process.get().pid(), to.port());
-    }
-    if (process.isPresent() && !to.encrypted()) {
-      // The last bytes would wait 40 ms. With TLS, each page's header would become a packet.
-      var unused = TcpOptions.sendAtOnce(process.get().pid(), to.port());
     }
   }
 
@@ -364,8 +348,14 @@ final class OutgoingMemory {
       }
       return StageResult.of(StageOutcome.GOING_ON);
     } catch (IOException unknown) {
+      connection.close(); // the monitor hangs while QEMU cannot send the last pages
       Thread.sleep(POLL);
       return guest.silent(unknown);
     }
+  }
+
+  /** Call when the migration is over. */
+  void close() {
+    connection.close();
   }
 }

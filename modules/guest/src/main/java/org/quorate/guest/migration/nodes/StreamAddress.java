@@ -42,7 +42,14 @@ public record StreamAddress(String address, int port, boolean encrypted, boolean
 
   /** As QEMU writes it: {@code tcp:[fd00::1]:60000}. */
   public String uri() {
-    String host = address.indexOf(':') >= 0 ? "[" + address + "]" : address;
-    return "tcp:" + host + ":" + port;
+    return "tcp:" + hostAndPort();
+  }
+
+  public String hostAndPort() {
+    return (isIpv6() ? "[" + address + "]" : address) + ":" + port;
+  }
+
+  public boolean isIpv6() {
+    return address.indexOf(':') >= 0;
   }
 }

@@ -11,6 +11,7 @@ import org.quorate.guest.migration.Passes;
 import org.quorate.guest.migration.TransferStats;
 import org.quorate.guest.migration.nodes.StreamAddress;
 import org.quorate.guest.migration.tls.TlsDirectory;
+import org.quorate.guest.migration.tls.TlsRelay;
 import org.quorate.guest.qemu.EmulatedMemory;
 import org.quorate.guest.qemu.RunningHardware;
 import org.quorate.guest.qmp.QmpClient;
@@ -126,6 +127,12 @@ public final class SendingQemu {
       Multifd.enable(qmp, false);
     }
     qmp.execute("migrate", Map.of("uri", streamAddress.uri()), LIMIT);
+  }
+
+  /** As {@link #send}, but the relay encrypts the stream. */
+  public void sendThrough(TlsRelay relay) throws IOException, InterruptedException {
+    qmp.execute("migrate-set-parameters", Map.of("tls-creds", "", "tls-hostname", ""), LIMIT);
+    qmp.execute("migrate", Map.of("uri", "unix:" + relay.socket()), LIMIT);
   }
 
   /**

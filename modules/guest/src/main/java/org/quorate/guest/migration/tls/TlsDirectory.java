@@ -150,6 +150,20 @@ public final class TlsDirectory implements AutoCloseable {
         + directory.toString().replace(",", ",,");
   }
 
+  /** The same credentials and {@link #STREAM_PRIORITY}, for socat as a client of this node. */
+  String socatOptions(NodeName target) {
+    return String.join(
+        ",",
+        "verify=1",
+        "commonname=" + target.value(),
+        "cafile=" + directory.resolve("ca-cert.pem"),
+        "cert=" + directory.resolve("client-cert.pem"),
+        "key=" + directory.resolve("client-key.pem"),
+        "openssl-min-proto-version=TLS1.2",
+        "openssl-max-proto-version=TLS1.2",
+        "cipher=ECDHE+AES128+AESGCM");
+  }
+
   /** Removes the files. */
   @Override
   public void close() throws IOException {

@@ -2,7 +2,6 @@ package org.quorate.guest.migration.live;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -15,10 +14,6 @@ import org.quorate.guest.ConfigChange;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.TestedQemu;
 import org.quorate.guest.TwoNodes;
-import org.quorate.guest.migration.Migration;
-import org.quorate.guest.migration.StreamOptions;
-import org.quorate.guest.migration.nodes.StreamAddress;
-import org.quorate.guest.qemu.RunningHardware;
 import org.quorate.model.process.Program;
 import org.quorate.testing.Suite;
 
@@ -42,17 +37,10 @@ class LongStreamTest extends TwoNodes {
     source = node(NODE1, "run1", qemu);
     destination = node(NODE2, "run2", qemu);
     source.driver().start(VM, StartOptions.DEFAULT, progress);
-    way.set(
-        new Disturbed(new Direct(destination), () -> {}, () -> {}) {
-          @Override
-          public StreamAddress prepare(
-              Migration migration, RunningHardware hardware, StreamOptions options)
-              throws IOException {
-            return super.prepare(migration, hardware, options.offeringMultifd(false));
-          }
-        });
+    way.set(new Direct(destination));
 
-    source.liveMigration().migrate(VM, NODE2, TERMS, false, progress);
+    // With post-copy, QEMU encrypts the stream itself.
+    source.liveMigration().migrate(VM, NODE2, TERMS.withPostCopy(), false, progress);
 
     assertThat(state(destination)).isEqualTo("running");
     assertThat(cipher).hasContent("AES-128-GCM");
