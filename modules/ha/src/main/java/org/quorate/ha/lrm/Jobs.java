@@ -346,7 +346,11 @@ final class Jobs {
 
   private int workers(Job job) {
     Workers limits = reading.workers();
-    return job.command() == ServiceState.STARTED ? limits.starts() : limits.others();
+    return switch (job.command()) {
+      case STARTED -> limits.starts();
+      case MIGRATE -> limits.migrations();
+      default -> limits.others();
+    };
   }
 
   private boolean withinTheRound() {

@@ -249,7 +249,7 @@ class HaFilesTest {
     assertThat(files.workers())
         .isEqualTo(Workers.forCpus(Runtime.getRuntime().availableProcessors()));
     write("datacenter.cfg", "max_workers: 2\nha: shutdown_policy=migrate\n");
-    assertThat(files.workers()).isEqualTo(new Workers(2, 2));
+    assertThat(files.workers()).isEqualTo(new Workers(2, 2, 2));
     assertThat(files.shutdownPolicy().name()).isEqualTo("MIGRATE");
   }
 

@@ -120,4 +120,10 @@ class StartBurstTest {
     assertThat(begun).hasSize(Workers.DEFAULT);
     assertThat(after(0, true, 1)).isEmpty();
   }
+
+  @Test
+  void aHostWithTwoCpusMigratesTwoGuestsAtATime() {
+    fullRound(ServiceState.MIGRATE, Workers.forCpus(2));
+    assertThat(begun).hasSize(2);
+  }
 }

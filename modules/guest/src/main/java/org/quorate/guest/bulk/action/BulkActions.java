@@ -177,7 +177,7 @@ public final class BulkActions {
       GuestSelection selection, Optional<NodeName> target, boolean copies, Progress log)
       throws IOException, InterruptedException {
     new NodeEvacuation(guests, migrations, ha, copies)
-        .run(selection, target, workers(selection).others(), log);
+        .run(selection, target, workers(selection).migrations(), log);
   }
 
   Workers workers(GuestSelection selection) {
