@@ -75,7 +75,7 @@ public final class ClusterFsClient implements ClusterDaemon {
   }
 
   public ClusterInfo info() throws IOException {
-    ObjectNode answer = ask(op("info"));
+    ObjectNode answer = ask(op("info").put("discarded", false));
     try {
       return Lines.info(answer);
     } catch (InvalidInput broken) {

@@ -3,7 +3,6 @@ package org.quorate.clusterfs.fuse;
 import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
-import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -15,6 +14,7 @@ import java.lang.foreign.StructLayout;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Path;
 
 /** The system calls a FUSE mount needs; results are -errno on failure, as in the kernel. */
@@ -41,25 +41,32 @@ final class Kernel {
       call("open", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT));
   private static final MethodHandle CLOSE =
       call("close", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
+
+  // These run for each request. A pointer that is passed as a number needs no checks of its
+  // segment.
   private static final MethodHandle READ =
-      call("read", FunctionDescriptor.of(JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG));
+      call("read", FunctionDescriptor.of(JAVA_LONG, JAVA_INT, JAVA_LONG, JAVA_LONG));
   private static final MethodHandle WRITE =
-      call("write", FunctionDescriptor.of(JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG));
+      withoutErrno("write", FunctionDescriptor.of(JAVA_LONG, JAVA_INT, JAVA_LONG, JAVA_LONG));
   private static final MethodHandle POLL =
-      call("poll", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_LONG, JAVA_INT));
+      withoutErrno("poll", FunctionDescriptor.of(JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_INT));
+
   private static final MethodHandle MOUNT =
       call("mount", FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS, ADDRESS, JAVA_LONG, ADDRESS));
   private static final MethodHandle UMOUNT =
       call("umount2", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT));
   private static final MethodHandle STRERROR =
-      LINKER.downcallHandle(
-          LINKER.defaultLookup().findOrThrow("strerror"), FunctionDescriptor.of(ADDRESS, JAVA_INT));
+      withoutErrno("strerror", FunctionDescriptor.of(ADDRESS, JAVA_INT));
 
   private Kernel() {}
 
   private static MethodHandle call(String name, FunctionDescriptor type) {
     return LINKER.downcallHandle(
         LINKER.defaultLookup().findOrThrow(name), type, Linker.Option.captureCallState("errno"));
+  }
+
+  private static MethodHandle withoutErrno(String name, FunctionDescriptor type) {
+    return LINKER.downcallHandle(LINKER.defaultLookup().findOrThrow(name), type);
   }
 
   /** A descriptor of /dev/fuse that children do not inherit. */
@@ -137,6 +144,20 @@ final class Kernel {
     }
   }
 
+  /** Native memory. Without C2, a byte buffer is much cheaper to access than its segment. */
+  record Buffer(ByteBuffer bytes, long address) {
+    static Buffer allocate(Arena arena, int size) {
+      MemorySegment memory = arena.allocate(size, 8);
+      return new Buffer(memory.asByteBuffer().order(ByteOrder.nativeOrder()), memory.address());
+    }
+
+    byte[] first(int count) {
+      byte[] copy = new byte[count];
+      bytes.get(0, copy);
+      return copy;
+    }
+  }
+
   /**
    * One thread's buffers for {@code /dev/fuse}, so that a request and its reply allocate nothing.
    *
@@ -144,18 +165,21 @@ final class Kernel {
    * @param in the request
    * @param out the reply
    */
-  record Buffers(MemorySegment state, MemorySegment in, MemorySegment out) {
+  record Buffers(MemorySegment state, Buffer in, Buffer out) {
     static Buffers allocate(Arena arena, int requestMax, int replyMax) {
       return new Buffers(
-          arena.allocate(STATE), arena.allocate(requestMax, 8), arena.allocate(replyMax, 8));
+          arena.allocate(STATE),
+          Buffer.allocate(arena, requestMax),
+          Buffer.allocate(arena, replyMax));
     }
   }
 
   /** Blocks until a request arrives in {@code buffers.in}; its length, or -errno. */
   static int read(int fd, Buffers buffers) {
-    MemorySegment in = buffers.in();
+    Buffer in = buffers.in();
     try {
-      long n = (long) READ.invokeExact(buffers.state(), fd, in, in.byteSize());
+      long n =
+          (long) READ.invokeExact(buffers.state(), fd, in.address(), (long) in.bytes().capacity());
       return n < 0 ? -errno(buffers.state()) : (int) n;
     } catch (Throwable t) {
       throw impossible(t);
@@ -164,36 +188,30 @@ final class Kernel {
 
   /** Whether {@link #read} would return at once. It overwrites {@code buffers.out}. */
   static boolean isReadable(int fd, Buffers buffers) {
-    MemorySegment pollfd = buffers.out();
-    pollfd.set(JAVA_INT, 0, fd);
-    pollfd.set(JAVA_SHORT, 4, POLLIN);
+    Buffer pollfd = buffers.out();
+    pollfd.bytes().putInt(0, fd).putShort(4, POLLIN);
     try {
-      return (int) POLL.invokeExact(buffers.state(), pollfd, 1L, 0) != 0;
+      return (int) POLL.invokeExact(pollfd.address(), 1L, 0) != 0;
     } catch (Throwable t) {
       throw impossible(t);
     }
   }
 
-  /** Writes one complete reply to the kernel, through {@code buffers.out} if it fits. */
-  static int write(int fd, ByteBuffer reply, Buffers buffers) {
-    return reply.remaining() > buffers.out().byteSize()
-        ? write(fd, reply)
-        : write(fd, reply, buffers.out(), buffers.state());
-  }
-
-  /** Writes one complete reply or notification to the kernel. */
-  static int write(int fd, ByteBuffer reply) {
-    try (Arena arena = Arena.ofConfined()) {
-      return write(fd, reply, arena.allocate(reply.remaining()), arena.allocate(STATE));
+  /**
+   * Writes one complete reply or notification to the kernel, through {@code out} if it fits. That
+   * fails only if the kernel no longer has the request or the node.
+   */
+  static void write(int fd, ByteBuffer reply, Buffer out) {
+    int count = reply.remaining();
+    if (count > out.bytes().capacity()) {
+      try (Arena arena = Arena.ofConfined()) {
+        write(fd, reply, Buffer.allocate(arena, count));
+      }
+      return;
     }
-  }
-
-  private static int write(int fd, ByteBuffer reply, MemorySegment out, MemorySegment state) {
-    long count = reply.remaining();
-    MemorySegment.copy(MemorySegment.ofBuffer(reply), 0, out, 0, count);
+    out.bytes().put(0, reply, reply.position(), count);
     try {
-      long n = (long) WRITE.invokeExact(state, fd, out, count);
-      return n < 0 ? -errno(state) : (int) n;
+      long unused = (long) WRITE.invokeExact(fd, out.address(), (long) count);
     } catch (Throwable t) {
       throw impossible(t);
     }

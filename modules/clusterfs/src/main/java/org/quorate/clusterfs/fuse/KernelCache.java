@@ -1,5 +1,6 @@
 package org.quorate.clusterfs.fuse;
 
+import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.time.Duration;
@@ -39,6 +40,9 @@ final class KernelCache {
 
   private final int fd;
   private final Nodes nodes;
+
+  /** For notifications; guarded by its own lock. */
+  private final Kernel.Buffer notice = Kernel.Buffer.allocate(Arena.ofAuto(), INODE_NOTICE);
 
   /** Counts the starts and ends of publications; odd while one is in progress. */
   private final AtomicInteger publications = new AtomicInteger();
@@ -116,7 +120,9 @@ final class KernelCache {
    */
   void forget(long node) {
     if (fd >= 0 && node != 0) {
-      Kernel.write(fd, inodeNotice(node));
+      synchronized (notice) {
+        Kernel.write(fd, inodeNotice(node), notice);
+      }
     }
   }
 

@@ -1,7 +1,7 @@
 package org.quorate.clusterfs.fuse;
 
 import java.lang.foreign.Arena;
-import java.lang.foreign.ValueLayout;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -94,7 +94,7 @@ final class Readers {
           }
           return;
         }
-        needed = take(buffers.in().asSlice(0, n).toArray(ValueLayout.JAVA_BYTE), buffers);
+        needed = take(buffers.in().first(n), buffers);
       }
     } finally {
       stopPolling();
@@ -148,7 +148,7 @@ final class Readers {
     bursts.changed();
     stopPolling();
     if (!changes.tryAcquire()) {
-      Kernel.write(fd, Reply.error(request, Errno.EBUSY).finish());
+      Kernel.write(fd, Reply.error(request, Errno.EBUSY).finish(), buffers.out());
       return true;
     }
     try {
@@ -164,11 +164,14 @@ final class Readers {
 
   private void reply(Request request, boolean mayWait, Kernel.Buffers buffers) {
     try {
-      (mayWait ? operations.answerAfterWaiting(request) : operations.answer(request))
-          .ifPresent(reply -> Kernel.write(fd, reply.finish(), buffers));
+      Optional<Reply> reply =
+          mayWait ? operations.answerAfterWaiting(request) : operations.answer(request);
+      if (reply.isPresent()) {
+        Kernel.write(fd, reply.get().finish(), buffers.out());
+      }
     } catch (RuntimeException bug) {
       LOG.error("the FUSE request {} on /etc/pve failed unexpectedly", request.opcode(), bug);
-      Kernel.write(fd, Reply.error(request, Errno.EIO).finish(), buffers);
+      Kernel.write(fd, Reply.error(request, Errno.EIO).finish(), buffers.out());
     }
   }
 }

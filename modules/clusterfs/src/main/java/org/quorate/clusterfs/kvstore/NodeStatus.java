@@ -16,6 +16,11 @@ public record NodeStatus(Optional<String> ip, PersistentMap<String, Value> value
    */
   public record Value(byte[] bytes, long version, boolean outdated) {}
 
+  /** False for pmxcfs, and for a node that has published nothing yet. */
+  public boolean runsQuorate() {
+    return values.get(StatusTable.QUORATE) != null;
+  }
+
   NodeStatus withIp(String address) {
     return new NodeStatus(Optional.of(address), values);
   }

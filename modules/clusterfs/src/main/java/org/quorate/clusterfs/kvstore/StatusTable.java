@@ -1,5 +1,7 @@
 package org.quorate.clusterfs.kvstore;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.quorate.clusterfs.Errno;
 import org.quorate.clusterfs.Now;
@@ -45,6 +47,20 @@ public record StatusTable(
   public NodeStatus of(int nodeid) {
     NodeStatus status = nodes.get(nodeid);
     return status == null ? NodeStatus.NOTHING : status;
+  }
+
+  /** Whether both give each node the same address, and agree on which nodes run Quorate. */
+  public boolean describesSameNodes(StatusTable other) {
+    List<Integer> changed = new ArrayList<>();
+    nodes.forEachDifference(other.nodes, changed::add);
+    for (int nodeid : changed) {
+      NodeStatus mine = of(nodeid);
+      NodeStatus theirs = other.of(nodeid);
+      if (!mine.ip().equals(theirs.ip()) || mine.runsQuorate() != theirs.runsQuorate()) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** The error if a node may not publish this value; section 10 has the limits. */

@@ -64,12 +64,8 @@ public final class ChangedKeys {
     if (!before.ip().equals(after.ip())) {
       keys.add(ChangeTable.statusKey(node, StatusTable.NODE_IP));
     }
-    for (NodeStatus side : List.of(before, after)) {
-      for (String key : side.values().keys()) {
-        if (before.values().get(key) != after.values().get(key)) {
-          keys.add(ChangeTable.statusKey(node, key));
-        }
-      }
-    }
+    before
+        .values()
+        .forEachDifference(after.values(), key -> keys.add(ChangeTable.statusKey(node, key)));
   }
 }

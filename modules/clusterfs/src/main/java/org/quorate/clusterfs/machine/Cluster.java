@@ -99,6 +99,6 @@ record Cluster(
   }
 
   private static boolean isForeign(NodeStatus status, int nodeid, Identity identity) {
-    return nodeid != identity.nodeid() && status.values().get(StatusTable.QUORATE) == null;
+    return nodeid != identity.nodeid() && !status.runsQuorate();
   }
 }

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.quorate.clusterfs.ClusterInfo;
 import org.quorate.clusterfs.Command;
@@ -74,7 +75,7 @@ public final class ClusterFs implements Machine {
   /** Corosync's last reports: nodes, quorum and reachable members. */
   private Cluster cluster;
 
-  /** The parts of {@link #info} as they were when it was made. */
+  /** The parts of {@link #info} after the last step. */
   private InfoParts parts;
 
   /** The cluster state for readers; its version increases with every change. */
@@ -475,8 +476,9 @@ public final class ClusterFs implements Machine {
             durability.epoch() != 0 && tree.epochs().record().eras().getLast().strong());
     InfoParts next =
         new InfoParts(cluster, synced, durability, continuity, status.online(), status.table());
-    if (!next.isSame(parts)) {
-      parts = next;
+    boolean changed = !next.isSame(parts);
+    parts = next;
+    if (changed) {
       ClusterInfo same = next.info(identity, info.version());
       if (!same.equals(info)) {
         info = next.info(identity, info.version() + 1);
@@ -508,6 +510,7 @@ public final class ClusterFs implements Machine {
         status.log().entries(),
         startTime,
         debug,
-        Collections.synchronizedMap(new HashMap<>()));
+        Collections.synchronizedMap(new HashMap<>()),
+        new AtomicReference<>());
   }
 }

@@ -23,7 +23,7 @@ record InfoParts(
   boolean isSame(InfoParts other) {
     return cluster == other.cluster
         && online == other.online
-        && table == other.table
+        && (table == other.table || table.describesSameNodes(other.table))
         && synced == other.synced
         && isSame(continuity, other.continuity)
         && isSame(durability, other.durability);

@@ -6,6 +6,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 import org.quorate.clusterfs.Attributes;
 import org.quorate.clusterfs.ClusterInfo;
 import org.quorate.clusterfs.ClusterNode;
@@ -29,6 +31,7 @@ import org.quorate.clusterfs.tree.VmList;
  *
  * @param generated a cache of the virtual files' contents, which the kernel requests several times
  *     per reader; read by many threads
+ * @param lastFound the last lookup, which the requests that open and read a file repeat five times
  */
 record Snapshot(
     Tree tree,
@@ -40,9 +43,12 @@ record Snapshot(
     List<LogEntry> entries,
     long startTime,
     boolean debug,
-    Map<String, byte[]> generated)
+    Map<String, byte[]> generated,
+    AtomicReference<@Nullable Found> lastFound)
     implements View {
   private static final int WRITABLE = 0222;
+
+  record Found(String path, Entry entry, Attributes attributes) {}
 
   @Override
   public Attributes attributes(String path) throws FsException {
@@ -53,7 +59,10 @@ record Snapshot(
       int mode = path.equals(VirtualFiles.DEBUG) ? 0640 : 0440;
       return new Attributes(Attributes.Kind.FILE, 0, mode, read(path).length, 0);
     }
-    Entry entry = entry(path);
+    return find(path).attributes();
+  }
+
+  private Attributes attributesOf(Entry entry, String path) {
     int mode = entry.isDirectory() ? 0755 : 0640;
     int visible = Path.isPrivate(path) ? mode & 0700 : mode;
     return new Attributes(
@@ -64,17 +73,23 @@ record Snapshot(
         entry.mtime());
   }
 
-  private Entry entry(String path) throws FsException {
+  private Found find(String path) throws FsException {
+    Found last = lastFound.get();
+    if (last != null && last.path().equals(path)) {
+      return last;
+    }
     Entry entry = tree.find(path);
     if (entry == null) {
       throw new FsException(Errno.ENOENT, path);
     }
-    return entry;
+    Found found = new Found(path, entry, attributesOf(entry, path));
+    lastFound.set(found);
+    return found;
   }
 
   @Override
   public List<String> list(String path) throws FsException {
-    Entry entry = entry(path);
+    Entry entry = find(path).entry();
     if (!entry.isDirectory()) {
       throw new FsException(Errno.ENOTDIR, path);
     }
@@ -110,7 +125,7 @@ record Snapshot(
   }
 
   private byte[] data(String path) throws FsException {
-    Entry entry = entry(path);
+    Entry entry = find(path).entry();
     if (entry.isDirectory()) {
       throw new FsException(Errno.EISDIR, path);
     }

@@ -42,6 +42,7 @@ public final class ClusterFsSocket implements AutoCloseable {
   private final NodeRequests node;
   private final String nodeName;
   private final SocketRequests requests;
+  private final RepeatedLines repeated = new RepeatedLines();
   private final ThreadAuthors announcements;
   private final NodeBatches batches;
   private final ThreadFactory threads;
@@ -190,7 +191,8 @@ public final class ClusterFsSocket implements AutoCloseable {
         if (line.isEmpty()) {
           return;
         }
-        ObjectNode request = Lines.parse(line.get());
+        RepeatedLines.Exchange exchange = repeated.parse(line.get());
+        ObjectNode request = exchange.request();
         switch (request.path("op").asString("")) {
           case "watch" -> {
             watch(peer, lines, request);
@@ -204,7 +206,7 @@ public final class ClusterFsSocket implements AutoCloseable {
             batches(peer, request);
             return;
           }
-          default -> send(peer, requests.answer(request));
+          default -> send(peer, exchange.bytes(requests.answer(request)));
         }
       }
     } catch (InvalidInput broken) {
@@ -213,7 +215,11 @@ public final class ClusterFsSocket implements AutoCloseable {
   }
 
   private static void send(SocketChannel peer, ObjectNode answer) throws IOException {
-    ByteBuffer out = ByteBuffer.wrap(Lines.bytes(answer));
+    send(peer, Lines.bytes(answer));
+  }
+
+  private static void send(SocketChannel peer, byte[] line) throws IOException {
+    ByteBuffer out = ByteBuffer.wrap(line);
     while (out.hasRemaining()) {
       peer.write(out);
     }

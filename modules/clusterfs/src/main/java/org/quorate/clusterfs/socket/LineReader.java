@@ -25,12 +25,16 @@ final class LineReader {
   Optional<byte[]> next() throws IOException {
     ByteArrayOutputStream line = new ByteArrayOutputStream();
     while (true) {
-      while (in.hasRemaining()) {
-        byte b = in.get();
-        if (b == '\n') {
-          return Optional.of(line.toByteArray());
-        }
-        line.write(b);
+      byte[] chunk = in.array();
+      int filled = in.limit();
+      int end = in.position();
+      while (end < filled && chunk[end] != '\n') {
+        end++;
+      }
+      line.write(chunk, in.position(), end - in.position());
+      if (end < filled) {
+        in.position(end + 1);
+        return Optional.of(line.toByteArray());
       }
       if (line.size() >= Lines.MAX_LINE) {
         throw new InvalidInput("the line is longer than " + Lines.MAX_LINE + " bytes");

@@ -70,7 +70,11 @@ final class SocketRequests {
     String op = text(request, "op", NAME_MAX);
     ObjectNode ok = ok();
     return switch (op) {
-      case "info" -> records.discarded(Lines.write(ok, info(node.view())));
+      case "info" -> {
+        Lines.write(ok, info(node.view()));
+        // Listing them reads the disk. A client of 0.3.0 expects them without asking.
+        yield request.path("discarded").asBoolean(true) ? records.discarded(ok) : ok;
+      }
       case "history" -> records.history(ok, text(request, "path", PATH_MAX), request);
       case "history-get" -> records.content(ok, text(request, "path", PATH_MAX), request);
       case "stats" -> records.metrics(ok);
@@ -233,10 +237,19 @@ final class SocketRequests {
 
   private static String key(ObjectNode request) {
     String key = text(request, "key", KEY_MAX);
-    if (key.isEmpty() || key.chars().anyMatch(c -> c < 0x21 || c > 0x7e)) {
+    if (key.isEmpty() || !isPrintable(key)) {
       throw new InvalidInput("'key' must be 1 to 255 printable ASCII characters without spaces");
     }
     return key;
+  }
+
+  private static boolean isPrintable(String key) {
+    for (int i = 0; i < key.length(); i++) {
+      if (key.charAt(i) < 0x21 || key.charAt(i) > 0x7e) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private static byte[] value(ObjectNode request) {

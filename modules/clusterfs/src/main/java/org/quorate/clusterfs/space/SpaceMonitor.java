@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 public final class SpaceMonitor implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SpaceMonitor.class);
 
-  /** A check costs one statfs(2) and reads three values from SQLite's cache. */
+  /** A check costs a few system calls, and asks SQLite only after a write. */
   private static final int CHECK_SECONDS = 2;
 
   /** A refill that fails although there is free space (a quota, say) fails again. */

@@ -308,7 +308,6 @@ public final class SqliteStore implements AutoCloseable {
     long pageBytes = connection.pragma("page_size");
     long allBytes = connection.pragma("page_count") * pageBytes;
     long unusedBytes = connection.pragma("freelist_count") * pageBytes;
-    connection.endReading();
     // If the file cannot take the pages that wait in the log, the log is never reused.
     return allBytes - Files.size(file) > freeBytes ? 0 : unusedBytes;
   }

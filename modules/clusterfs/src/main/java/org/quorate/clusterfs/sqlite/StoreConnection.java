@@ -37,6 +37,9 @@ final class StoreConnection implements AutoCloseable {
   /** By their text; dropped after a failure, because the driver finalizes the one that failed. */
   private final Map<String, PreparedStatement> statements = new HashMap<>();
 
+  /** The values that were read since the last write. No other connection changes them. */
+  private final Map<String, Long> pragmas = new HashMap<>();
+
   /** Work on the database; it may be run twice. */
   interface Work {
     void run() throws SQLException, IOException;
@@ -106,12 +109,18 @@ final class StoreConnection implements AutoCloseable {
     return statement;
   }
 
-  /** The value of a numeric pragma. */
+  /** The value of a numeric pragma; call between transactions. */
   long pragma(String name) throws SQLException {
-    try (Statement statement = statement();
-        ResultSet value = statement.executeQuery("PRAGMA " + name)) {
-      return value.next() ? value.getLong(1) : 0;
+    Long known = pragmas.get(name);
+    if (known == null) {
+      try (Statement statement = statement();
+          ResultSet value = statement.executeQuery("PRAGMA " + name)) {
+        known = value.next() ? value.getLong(1) : 0;
+      }
+      endReading();
+      pragmas.put(name, known);
     }
+    return known;
   }
 
   /** Ends a transaction that has only read. */
@@ -124,6 +133,7 @@ final class StoreConnection implements AutoCloseable {
    * transaction runs once more, in the blocks that the log already has.
    */
   void write(Work work) throws SQLException, IOException {
+    pragmas.clear();
     try {
       attempt(work);
     } catch (SQLException failure) {

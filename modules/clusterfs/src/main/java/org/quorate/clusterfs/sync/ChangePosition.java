@@ -1,10 +1,9 @@
 package org.quorate.clusterfs.sync;
 
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Optional;
 import org.quorate.clusterfs.Digest;
+import org.quorate.clusterfs.Sha256;
 import org.quorate.clusterfs.sync.MessageQueue.Queued;
 import org.quorate.clusterfs.wire.WireReader;
 import org.quorate.clusterfs.wire.WireWriter;
@@ -18,9 +17,6 @@ import org.quorate.clusterfs.wire.WireWriter;
 record ChangePosition(long position, Digest chain) {
   static final ChangePosition START = new ChangePosition(0, new Digest(new byte[Digest.BYTES]));
 
-  /** Only copied: looking up the algorithm costs more than hashing a link. */
-  private static final MessageDigest SHA_256 = lookUp();
-
   private static final int BYTES = 8 + Digest.BYTES;
 
   /** The place of the next change. */
@@ -31,23 +27,7 @@ record ChangePosition(long position, Digest chain) {
             .putInt(change.sender().nodeid())
             .putInt(change.sender().pid())
             .putLong(change.message().count());
-    return new ChangePosition(position + 1, new Digest(sha256().digest(link.array())));
-  }
-
-  private static MessageDigest sha256() {
-    try {
-      return (MessageDigest) SHA_256.clone();
-    } catch (CloneNotSupportedException otherProvider) {
-      return lookUp();
-    }
-  }
-
-  private static MessageDigest lookUp() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException impossible) {
-      throw new IllegalStateException(impossible);
-    }
+    return new ChangePosition(position + 1, new Digest(Sha256.begin().digest(link.array())));
   }
 
   byte[] encode() {

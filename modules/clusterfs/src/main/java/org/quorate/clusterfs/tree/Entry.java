@@ -3,11 +3,11 @@ package org.quorate.clusterfs.tree;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import org.jspecify.annotations.Nullable;
 import org.quorate.clusterfs.Digest;
 import org.quorate.clusterfs.FileState;
 import org.quorate.clusterfs.Row;
+import org.quorate.clusterfs.Sha256;
 import org.quorate.clusterfs.wire.RawText;
 import org.quorate.clusterfs.wire.UpdateEntry;
 
@@ -71,7 +71,7 @@ public record Entry(
   }
 
   private Digest computeIndexDigest() {
-    MessageDigest sha = sha256();
+    MessageDigest sha = Sha256.begin();
     feed(sha);
     return new Digest(sha.digest());
   }
@@ -103,7 +103,7 @@ public record Entry(
 
   /** The digest that names a lock directory's state: inode first. */
   public Digest lockDigest() {
-    MessageDigest sha = sha256();
+    MessageDigest sha = Sha256.begin();
     feedWithInode(sha);
     return new Digest(sha.digest());
   }
@@ -121,14 +121,6 @@ public record Entry(
     sha.update(fixed.flip());
     sha.update(RawText.encode(name));
     sha.update(data);
-  }
-
-  static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException impossible) {
-      throw new IllegalStateException("every JDK has SHA-256", impossible);
-    }
   }
 
   /** The database row; the root's has another name and type 8 after an operation. */

@@ -1,9 +1,9 @@
 package org.quorate.clusterfs.tree;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,6 +72,38 @@ public final class PersistentMap<K, V> {
     return out;
   }
 
+  /**
+   * Reports, at least once, each key whose value is not the same object in the other map. Skips the
+   * parts that both share.
+   */
+  public void forEachDifference(PersistentMap<K, V> other, Consumer<K> action) {
+    compare(root, other.root, other, action);
+  }
+
+  @SuppressWarnings("ReferenceEquality")
+  private void compare(
+      Node<K, V> mine, Node<K, V> theirs, PersistentMap<K, V> other, Consumer<K> action) {
+    if (mine == theirs) {
+      return;
+    }
+    if (mine instanceof Branch<K, V> left
+        && theirs instanceof Branch<K, V> right
+        && left.bitmap() == right.bitmap()) {
+      for (int i = 0; i < left.children().length; i++) {
+        compare(left.children()[i], right.children()[i], other, action);
+      }
+      return;
+    }
+    BiConsumer<K, V> check =
+        (key, _) -> {
+          if (get(key) != other.get(key)) {
+            action.accept(key);
+          }
+        };
+    mine.forEach(check);
+    theirs.forEach(check);
+  }
+
   private static int spread(Object key) {
     int hash = key.hashCode() * 0x9E3779B9;
     return hash ^ (hash >>> 16);
@@ -94,7 +126,8 @@ public final class PersistentMap<K, V> {
   private record Leaf<K, V>(int hash, List<Pair<K, V>> pairs) implements Node<K, V> {
     @Override
     public @Nullable V get(int wanted, int shift, K key) {
-      for (Pair<K, V> pair : pairs) {
+      for (int i = 0; i < pairs.size(); i++) {
+        Pair<K, V> pair = pairs.get(i);
         if (pair.key().equals(key)) {
           return pair.value();
         }
@@ -201,7 +234,9 @@ public final class PersistentMap<K, V> {
 
     @Override
     public void forEach(BiConsumer<? super K, ? super V> action) {
-      Arrays.stream(children).forEach(child -> child.forEach(action));
+      for (Node<K, V> child : children) {
+        child.forEach(action);
+      }
     }
   }
 }

@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.quorate.clusterfs.Digest;
+import org.quorate.clusterfs.Sha256;
 import org.quorate.clusterfs.wire.Index;
 import org.quorate.clusterfs.wire.Index.IndexEntry;
 
@@ -168,7 +169,7 @@ public final class Tree {
 
   /** What the hourly verification compares. */
   public Digest checksum() {
-    MessageDigest sha = Entry.sha256();
+    MessageDigest sha = Sha256.begin();
     sorted().forEach(entry -> entry.feedWithInode(sha));
     return new Digest(sha.digest());
   }

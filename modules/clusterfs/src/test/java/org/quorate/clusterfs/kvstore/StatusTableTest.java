@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.quorate.clusterfs.Errno;
@@ -85,5 +86,14 @@ class StatusTableTest {
     StatusTable table = say(StatusTable.EMPTY, "nodeip", "10.0.0.2\0".getBytes(UTF_8));
     assertThat(table.of(2).ip()).contains("10.0.0.2");
     assertThat(table.of(2).values().size()).isZero();
+  }
+
+  @Test
+  void onlyAnAddressOrTheMarkOfQuorateChangesTheDescriptionOfANode() {
+    for (String key : List.of("load", StatusTable.NODE_IP, StatusTable.QUORATE)) {
+      StatusTable next =
+          StatusTable.EMPTY.with(2, new StatusUpdate(key, new byte[] {'1', 0}), new Now(0, 0));
+      assertThat(next.describesSameNodes(StatusTable.EMPTY)).as(key).isEqualTo(key.equals("load"));
+    }
   }
 }

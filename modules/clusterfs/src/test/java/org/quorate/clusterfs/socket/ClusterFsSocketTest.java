@@ -28,6 +28,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -63,6 +64,8 @@ class ClusterFsSocketTest {
   @TempDir Path dir;
   private final List<String> asked = new CopyOnWriteArrayList<>();
   private final AtomicReference<Runnable> duringView = new AtomicReference<>(() -> {});
+  private final AtomicInteger listings = new AtomicInteger();
+  private volatile int version = 5;
   private ClusterFsSocket socket;
   private Path path;
 
@@ -71,7 +74,7 @@ class ClusterFsSocketTest {
         @Override
         public View view() {
           duringView.getAndSet(() -> {}).run();
-          return new ScriptedMachine.FixedView(5);
+          return new ScriptedMachine.FixedView(version);
         }
 
         @Override
@@ -129,6 +132,7 @@ class ClusterFsSocketTest {
 
         @Override
         public List<DiscardedMerge> discarded() {
+          listings.incrementAndGet();
           return List.of(
               new DiscardedMerge(Instant.ofEpochSecond(1_700_000_000), 3, "/var/discarded/1"));
         }
@@ -465,5 +469,15 @@ class ClusterFsSocketTest {
       assertThat(new LineReader(peer).next()).isEmpty();
     }
     assertThat(socket.watcherCount()).isZero();
+  }
+
+  @Test
+  void aRepeatedQuestionAboutQuorumGetsTheCurrentAnswerWithoutReadingTheDisk() throws IOException {
+    ClusterFsClient client = client();
+    for (int next : new int[] {5, 5, 6, 5}) {
+      version = next;
+      assertThat(client.info().version()).isEqualTo(next);
+    }
+    assertThat(listings).hasValue(0);
   }
 }

@@ -3,8 +3,11 @@ package org.quorate.clusterfs.tree;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.IntRange;
 import org.quorate.testing.property.Property;
@@ -29,6 +32,7 @@ class PersistentMapTest {
 
   private static void compare(List<Integer> ops, boolean collide) {
     PersistentMap<Object, Integer> map = PersistentMap.empty();
+    PersistentMap<Object, Integer> older = map;
     Map<Object, Integer> model = new HashMap<>();
     for (int i = 0; i < ops.size(); i++) {
       int op = ops.get(i);
@@ -46,6 +50,9 @@ class PersistentMapTest {
       assertThat(content(map)).isEqualTo(model);
       assertThat(map.size()).isEqualTo(model.size());
       assertThat(map.get(key)).isEqualTo(model.get(key));
+      checkDifferences(before, map);
+      checkDifferences(map, older);
+      older = i % 10 == 0 ? map : older;
     }
   }
 
@@ -53,5 +60,15 @@ class PersistentMapTest {
     Map<Object, Integer> out = new HashMap<>();
     map.forEach(out::put);
     return out;
+  }
+
+  private static void checkDifferences(
+      PersistentMap<Object, Integer> one, PersistentMap<Object, Integer> other) {
+    Set<Object> expected = new HashSet<>(one.keys());
+    expected.addAll(other.keys());
+    expected.removeIf(key -> Objects.equals(one.get(key), other.get(key)));
+    Set<Object> found = new HashSet<>();
+    one.forEachDifference(other, found::add);
+    assertThat(found).isEqualTo(expected);
   }
 }

@@ -1,12 +1,11 @@
 package org.quorate.corosync.cpg;
 
-import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
-import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.lang.ref.Reference;
 import java.time.Duration;
 import java.util.function.Supplier;
 import org.quorate.corosync.CorosyncUnavailable;
@@ -27,6 +26,12 @@ public final class Cpg implements AutoCloseable {
   private static final int CPG_MODEL_V1 = 1;
   private static final int CPG_TYPE_AGREED = 2;
   private static final long NAME_BYTES = 4 + GroupName.MAX_BYTES; // struct cpg_name
+
+  /** Longer messages are rare, and get memory of their own. */
+  private static final int USUAL_MESSAGE_BYTES = 16 << 10;
+
+  /** Used only within the handle's requests, which are serialized. */
+  private final Iovec usual = new Iovec(Arena.ofAuto(), USUAL_MESSAGE_BYTES);
 
   private final CpgFunctions functions;
   private final CorosyncHandle handle;
@@ -118,29 +123,30 @@ public final class Cpg implements AutoCloseable {
 
   /** As {@link #mcast(byte[])}, with another limit for the retries. */
   public SendOutcome mcast(byte[] message, Duration limit) {
-    try (Arena arena = Arena.ofConfined()) {
-      MemorySegment iovec = iovec(arena, message);
-      return send(() -> handle.request(h -> mcastJoined(h, iovec)), limit);
-    }
+    return send(() -> attempt(message), limit);
   }
 
   /** As {@link #mcast}, but tries once: BUSY also when Corosync only needs a moment. */
   public SendOutcome tryMcast(byte[] message) {
+    return outcome(attempt(message));
+  }
+
+  private CsResult attempt(byte[] message) {
+    if (message.length <= USUAL_MESSAGE_BYTES) {
+      try {
+        return attempt(message, usual);
+      } finally {
+        Reference.reachabilityFence(usual);
+      }
+    }
     try (Arena arena = Arena.ofConfined()) {
-      MemorySegment iovec = iovec(arena, message);
-      return outcome(handle.request(h -> mcastJoined(h, iovec)));
+      return attempt(message, new Iovec(arena, message.length));
     }
   }
 
-  private static MemorySegment iovec(Arena arena, byte[] message) {
-    MemorySegment iovec = arena.allocate(16, 8); // struct iovec { void *base; size_t len; }
-    iovec.set(ADDRESS, 0, arena.allocateFrom(JAVA_BYTE, message));
-    iovec.set(JAVA_LONG, 8, message.length);
-    return iovec;
-  }
-
-  private CsResult mcastJoined(long cpg, MemorySegment iovec) {
-    return functions.mcastJoined().call(cpg, CPG_TYPE_AGREED, iovec, 1);
+  private CsResult attempt(byte[] message, Iovec iovec) {
+    return handle.request(
+        h -> functions.mcastJoined().call(h, CPG_TYPE_AGREED, iovec.fill(message), 1));
   }
 
   /** A fragmented message that a membership change has interrupted is sent again, too. */

@@ -27,7 +27,7 @@ record CpgFunctions(
         CPG.function("cpg_dispatch", JAVA_LONG, JAVA_INT),
         CPG.function("cpg_join", JAVA_LONG, ADDRESS),
         CPG.function("cpg_leave", JAVA_LONG, ADDRESS),
-        CPG.function("cpg_mcast_joined", JAVA_LONG, JAVA_INT, ADDRESS, JAVA_INT),
+        CPG.function("cpg_mcast_joined", JAVA_LONG, JAVA_INT, JAVA_LONG, JAVA_INT),
         CPG.function("cpg_local_get", JAVA_LONG, ADDRESS));
   }
 }

@@ -21,6 +21,9 @@ final class CpgUpcalls {
   private static final long MODEL_V1_BYTES = 40; // cpg_model_v1_data_t
   private static final long ADDRESS_BYTES = 12; // struct cpg_address { u32 nodeid, pid, reason; }
 
+  /** A message's pointers arrive as numbers: making segments of them costs more than the copy. */
+  private static final MemorySegment MEMORY = MemorySegment.NULL.reinterpret(Long.MAX_VALUE);
+
   private final CpgListener listener;
   private final Consumer<Runnable> guard;
 
@@ -39,7 +42,8 @@ final class CpgUpcalls {
         8,
         upcalls.stub(
             "deliver",
-            FunctionDescriptor.ofVoid(JAVA_LONG, ADDRESS, JAVA_INT, JAVA_INT, ADDRESS, JAVA_LONG),
+            FunctionDescriptor.ofVoid(
+                JAVA_LONG, JAVA_LONG, JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_LONG),
             arena));
     model.set(
         ADDRESS,
@@ -63,12 +67,14 @@ final class CpgUpcalls {
   }
 
   @SuppressWarnings("unused") // called by libcpg: cpg_deliver_fn_t
-  private void deliver(
-      long handle, MemorySegment group, int nodeId, int pid, MemorySegment message, long bytes) {
-    guard.accept(
-        () ->
-            listener.deliver(
-                new CpgMember(nodeId, pid), message.reinterpret(bytes).toArray(JAVA_BYTE)));
+  private void deliver(long handle, long group, int nodeId, int pid, long message, long bytes) {
+    guard.accept(() -> listener.deliver(new CpgMember(nodeId, pid), copy(message, bytes)));
+  }
+
+  private static byte[] copy(long address, long bytes) {
+    byte[] copy = new byte[Math.toIntExact(bytes)];
+    MemorySegment.copy(MEMORY, JAVA_BYTE, address, copy, 0, copy.length);
+    return copy;
   }
 
   @SuppressWarnings("unused") // called by libcpg: cpg_confchg_fn_t

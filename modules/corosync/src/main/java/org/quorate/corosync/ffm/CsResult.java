@@ -38,7 +38,7 @@ public record CsResult(int code) {
   }
 
   public boolean ok() {
-    return equals(OK);
+    return code == OK.code;
   }
 
   /**

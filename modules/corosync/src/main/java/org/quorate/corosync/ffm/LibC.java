@@ -1,6 +1,5 @@
 package org.quorate.corosync.ffm;
 
-import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT;
@@ -16,7 +15,7 @@ final class LibC {
   private static final short POLLIN = 1;
   private static final long POLLFD_BYTES = 8; // struct pollfd { int fd; short events, revents; }
 
-  private static final NativeFunction POLL = function("poll", ADDRESS, JAVA_LONG, JAVA_INT);
+  private static final NativeFunction POLL = function("poll", JAVA_LONG, JAVA_LONG, JAVA_INT);
   private static final NativeFunction EVENTFD = function("eventfd", JAVA_INT, JAVA_INT);
   private static final NativeFunction EVENTFD_WRITE =
       function("eventfd_write", JAVA_INT, JAVA_LONG);
@@ -53,7 +52,7 @@ final class LibC {
 
   /** Waits until one of the descriptors is readable or broken, or a signal arrives. */
   static void await(MemorySegment pollSet) {
-    POLL.callInt(pollSet, pollSet.byteSize() / POLLFD_BYTES, -1);
+    POLL.callInt(pollSet.address(), pollSet.byteSize() / POLLFD_BYTES, -1);
   }
 
   private static NativeFunction function(String name, MemoryLayout... parameters) {
