@@ -7,7 +7,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.quorate.clusterfs.ClusterInfo;
 import org.quorate.clusterfs.Command;
@@ -511,6 +510,6 @@ public final class ClusterFs implements Machine {
         startTime,
         debug,
         Collections.synchronizedMap(new HashMap<>()),
-        new AtomicReference<>());
+        new Snapshot.LastFound());
   }
 }

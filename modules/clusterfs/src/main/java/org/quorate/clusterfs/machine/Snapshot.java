@@ -6,7 +6,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.quorate.clusterfs.Attributes;
 import org.quorate.clusterfs.ClusterInfo;
@@ -44,11 +43,16 @@ record Snapshot(
     long startTime,
     boolean debug,
     Map<String, byte[]> generated,
-    AtomicReference<@Nullable Found> lastFound)
+    LastFound lastFound)
     implements View {
   private static final int WRITABLE = 0222;
 
-  record Found(String path, Entry entry, Attributes attributes) {}
+  private record Found(String path, Entry entry, Attributes attributes) {}
+
+  /** Replaced by any reader that looks up another path. */
+  static final class LastFound {
+    private volatile @Nullable Found value;
+  }
 
   @Override
   public Attributes attributes(String path) throws FsException {
@@ -74,7 +78,7 @@ record Snapshot(
   }
 
   private Found find(String path) throws FsException {
-    Found last = lastFound.get();
+    Found last = lastFound.value;
     if (last != null && last.path().equals(path)) {
       return last;
     }
@@ -83,7 +87,7 @@ record Snapshot(
       throw new FsException(Errno.ENOENT, path);
     }
     Found found = new Found(path, entry, attributesOf(entry, path));
-    lastFound.set(found);
+    lastFound.value = found;
     return found;
   }
 

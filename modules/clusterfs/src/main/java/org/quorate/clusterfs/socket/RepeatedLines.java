@@ -10,7 +10,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Spares the JSON conversions for the few requests that the daemons repeat all day. Each answer is
- * still computed anew. Thread-safe.
+ * still computed each time. Thread-safe.
  */
 final class RepeatedLines {
   /** Enough for the locks and status values of 16 nodes. */
