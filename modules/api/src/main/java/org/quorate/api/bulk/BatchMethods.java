@@ -126,7 +126,7 @@ public final class BatchMethods implements MethodSet {
   private static @Nullable Object data(@Nullable Object answer) {
     return switch (answer) {
       case Page page -> page.rows();
-      case PlainText(String text, _) -> text;
+      case PlainText plain -> plain.text();
       case null, default -> answer;
     };
   }

@@ -90,7 +90,7 @@ public final class HealthMethods implements MethodSet {
             "Get the cluster's metrics in the text format of Prometheus; also served as /metrics.",
             call ->
                 new PlainText(
-                    metrics.text(subject -> maySee(call, subject)),
+                    metrics.collect(subject -> maySee(call, subject))::writeTo,
                     Optional.of(Exposition.CONTENT_TYPE))));
   }
 

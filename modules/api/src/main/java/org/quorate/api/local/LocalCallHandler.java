@@ -39,7 +39,7 @@ final class LocalCallHandler {
         out.put(
             "data",
             switch (data) {
-              case PlainText(String text, _) -> text;
+              case PlainText plain -> plain.text();
               case CachedAnswer prepared -> prepared.data();
               case null, default -> data;
             });

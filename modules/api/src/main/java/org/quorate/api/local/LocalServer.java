@@ -94,7 +94,7 @@ public final class LocalServer implements AutoCloseable {
                           warning -> warnings.accept(warning.text())));
               return switch (data) {
                 case Page page -> page.rows();
-                case PlainText(String text, _) -> text;
+                case PlainText plain -> plain.text();
                 case CachedAnswer prepared -> prepared.data();
                 case null, default -> data;
               };

@@ -9,13 +9,11 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Arrays;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
@@ -70,11 +68,8 @@ final class Replies {
       ReplyFormat formatter,
       @Nullable Object data) {
     response.status(Status.OK_200);
-    if (data instanceof PlainText(String text, Optional<String> type)) {
-      if (type.isEmpty()) {
-        response.header(HeaderNames.CONTENT_DISPOSITION, "attachment; filename=\"log.txt\"");
-      }
-      send(request, response, type.orElse(PlainText.TYPE), text.getBytes(StandardCharsets.UTF_8));
+    if (data instanceof PlainText text) {
+      sendText(request, response, text);
       return;
     }
     if (data instanceof CachedAnswer prepared && formatter == ReplyFormat.JSON) {
@@ -87,6 +82,18 @@ final class Replies {
       return;
     }
     send(request, response, JSON_TYPE, ReplyFormat.bytes(formatter.ok(data)));
+  }
+
+  private static void sendText(ServerRequest request, ServerResponse response, PlainText text) {
+    String type = text.contentType().orElse(PlainText.TYPE);
+    if (text.contentType().isEmpty()) {
+      response.header(HeaderNames.CONTENT_DISPOSITION, "attachment; filename=\"log.txt\"");
+      send(request, response, type, text.bytes());
+    } else {
+      boolean compressed = acceptsGzip(request);
+      headers(response, type, compressed);
+      write(response, compressed ? gzip(text) : text.bytes());
+    }
   }
 
   static void error(
@@ -112,6 +119,12 @@ final class Replies {
       String type,
       byte[] body,
       UnaryOperator<byte[]> compress) {
+    boolean compressed = body.length > COMPRESS_ABOVE_BYTES && acceptsGzip(request);
+    headers(response, type, compressed);
+    write(response, compressed ? compress.apply(body) : body);
+  }
+
+  private static void headers(ServerResponse response, String type, boolean compressed) {
     String now = now();
     response.header(HeaderNames.CONTENT_TYPE, type);
     response.header(HeaderNames.SERVER, SERVER);
@@ -119,12 +132,9 @@ final class Replies {
     response.header(PRAGMA, "no-cache");
     response.header(HeaderNames.DATE, now);
     response.header(HeaderNames.EXPIRES, now);
-    if (body.length > COMPRESS_ABOVE_BYTES && acceptsGzip(request)) {
+    if (compressed) {
       response.header(HeaderNames.CONTENT_ENCODING, "gzip");
       response.header(HeaderNames.VARY, "Accept-Encoding");
-      write(response, compress.apply(body));
-    } else {
-      write(response, body);
     }
   }
 
@@ -150,10 +160,17 @@ final class Replies {
   }
 
   static byte[] gzip(byte[] body) {
-    ByteArrayOutputStream out = new ByteArrayOutputStream(body.length / 8);
-    try (GZIPOutputStream gzip =
-        body.length > FAST_ABOVE_BYTES ? new FastGzip(out) : new GZIPOutputStream(out)) {
-      gzip.write(body);
+    return gzip(out -> out.write(body), body.length > FAST_ABOVE_BYTES);
+  }
+
+  private static byte[] gzip(PlainText text) {
+    return gzip(text.body(), true);
+  }
+
+  private static byte[] gzip(PlainText.Body body, boolean fast) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    try (GZIPOutputStream gzip = fast ? new FastGzip(out) : new GZIPOutputStream(out)) {
+      body.writeTo(gzip);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

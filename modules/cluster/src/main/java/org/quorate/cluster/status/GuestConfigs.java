@@ -18,6 +18,7 @@ import org.quorate.model.io.ReadLimit;
 import org.quorate.model.reference.FileReferences;
 import org.quorate.model.reference.ReferenceTable;
 import org.quorate.model.tree.StoredGuest;
+import org.quorate.model.tree.StoredGuests;
 import org.quorate.model.tree.Tree;
 
 /** The guests that have a configuration, whatever node they belong to. */
@@ -74,20 +75,29 @@ public final class GuestConfigs {
    */
   public List<Guest> all() {
     try {
-      List<Guest> all = new ArrayList<>();
-      for (StoredGuest stored : tree.guests().all()) {
-        try {
-          all.add(stored.get(GUEST));
-        } catch (NoSuchFileException removed) {
-          // It is no longer a guest.
-        }
-      }
+      List<Guest> all = existing(tree.guests());
       if (all.isEmpty() && !tree.exists("nodes") && tree.guestsVersion().isEmpty()) {
         throw new NoSuchFileException(etcPve.resolve("nodes").toString());
       }
       return all;
     } catch (IOException e) {
       throw EtcPve.unavailable(e);
+    }
+  }
+
+  private static List<Guest> existing(StoredGuests guests) throws IOException {
+    try {
+      return guests.get(GUEST);
+    } catch (NoSuchFileException oneWasRemoved) {
+      List<Guest> all = new ArrayList<>();
+      for (StoredGuest stored : guests.all()) {
+        try {
+          all.add(stored.get(GUEST));
+        } catch (NoSuchFileException removed) {
+          // It is no longer a guest.
+        }
+      }
+      return all;
     }
   }
 

@@ -28,15 +28,17 @@ final class GuestRowCache {
   private final Map<Guest, Made> before;
 
   /** Keyed by identity: the object stays the same while the guest's file is unchanged. */
-  private final Map<Guest, Made> now = new IdentityHashMap<>();
+  private final Map<Guest, Made> now;
 
   GuestRowCache() {
     before = Map.of();
+    now = new IdentityHashMap<>();
   }
 
   /** Starts the cache of a new query. */
   GuestRowCache(GuestRowCache last) {
     before = last.now;
+    now = new IdentityHashMap<>(before.size());
   }
 
   GuestRow row(

@@ -16,7 +16,7 @@ public record ReportedUsage(
     @Nullable Number netout,
     @Nullable Number diskread,
     @Nullable Number diskwrite) {
-  static final ReportedUsage UNKNOWN = of(new RowFields(Map.of()));
+  public static final ReportedUsage UNKNOWN = of(new RowFields(Map.of()));
 
   static ReportedUsage of(RowFields fields) {
     return new ReportedUsage(

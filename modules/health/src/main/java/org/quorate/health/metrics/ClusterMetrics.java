@@ -3,6 +3,7 @@ package org.quorate.health.metrics;
 import java.io.IOException;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -10,8 +11,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.BiPredicate;
+import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.quorate.cluster.status.ReportedGuest;
 import org.quorate.cluster.status.ReportedNode;
 import org.quorate.clusterfs.client.ClusterInfo;
@@ -19,6 +21,8 @@ import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.corosync.conf.ConfSettings;
 import org.quorate.guest.backup.job.BackupCoverage;
 import org.quorate.ha.status.ManagerStatus;
+import org.quorate.ha.status.ServiceRecord;
+import org.quorate.ha.status.Values;
 import org.quorate.health.CheckOutcome;
 import org.quorate.health.Finding;
 import org.quorate.health.HealthReport;
@@ -35,6 +39,7 @@ import org.quorate.health.node.NodeReport;
 import org.quorate.health.run.HealthMonitor;
 import org.quorate.metrics.prometheus.Exposition;
 import org.quorate.model.NodeName;
+import org.quorate.model.ServiceId;
 import org.quorate.model.VmId;
 import org.quorate.model.tree.StoredGuest;
 
@@ -51,16 +56,31 @@ public record ClusterMetrics(
     BackupRecords backups,
     Callable<BackupCoverage> backupJobs,
     ApiRelease version) {
+  private static final StoredGuest.Fact<Optional<VmId>> ONBOOT =
+      guest -> Optional.of(guest.id()).filter(_ -> guest.config().flag("onboot"));
+
+  private static final Function<Map<ServiceId, ServiceRecord>, Map<VmId, String>> HA_STATES =
+      services -> {
+        Map<VmId, String> states = HashMap.newHashMap(services.size());
+        services.forEach(
+            (sid, service) -> {
+              if (VmId.isValid(sid.name())) {
+                states.put(VmId.parse(sid.name()), service.state().text());
+              }
+            });
+        return states;
+      };
+
   /** The labels of {@code pve_version_info}. */
   public record ApiRelease(String release, String repoid, String version) {}
 
   /**
    * @param shown whether the caller may see an object, given by the labels of {@link Finding}
    */
-  public String text(Predicate<Map<String, String>> shown) throws Exception {
+  public Exposition collect(Predicate<Map<String, String>> shown) throws Exception {
     Exposition out = new Exposition();
     ClusterInfo info = cluster.info();
-    HealthReport report = monitor.periodic();
+    HealthReport report = monitor.scraped();
     out.gauge(
         "pve_version_info",
         "The version of the API.",
@@ -73,7 +93,7 @@ public record ClusterMetrics(
         version.version());
     if (info.clustered()) {
       String id = "cluster/" + info.cluster();
-      new ResourceMetrics(out).up(id, info.quorate());
+      new ResourceMetrics(out).cluster(id, info.quorate());
       out.gauge(
           "pve_cluster_info",
           "The cluster.",
@@ -101,7 +121,7 @@ public record ClusterMetrics(
       incidents(out);
       new ImpairmentMetrics(out, shown).write(cluster);
     }
-    return out.text();
+    return out;
   }
 
   private static void holds(Exposition out, List<ReportedGuest> guests) {
@@ -154,34 +174,40 @@ public record ClusterMetrics(
       throws IOException {
     ResourceMetrics metrics = new ResourceMetrics(out);
     ManagerStatus ha = cluster.ha().managerStatus();
-    Set<NodeName> reporting = cluster.reporting().reports().keySet();
+    Set<NodeName> reporting = new HashSet<>(cluster.reporting().reports().keySet());
+    List<ResourceMetrics.Node> nodes = new ArrayList<>();
     for (ReportedNode row : cluster.nodeStates()) {
       NodeName node = row.node();
       boolean detailed = reporting.contains(node) && shown.test(Map.of(Finding.NODE, node.value()));
-      metrics.node(
-          detailed ? row : row.withoutUsage(),
-          cluster.info().node(node).map(ClusterNode::nodeid).orElse(0),
-          Optional.ofNullable(ha.nodes().get(node)).map(state -> state.text()).orElse(""));
+      nodes.add(
+          new ResourceMetrics.Node(
+              detailed ? row : row.withoutUsage(),
+              cluster.info().node(node).map(ClusterNode::nodeid).orElse(0),
+              Optional.ofNullable(ha.nodes().get(node)).map(state -> state.text()).orElse("")));
     }
-    Set<NodeName> members = cluster.members();
-    Map<String, String> states = new HashMap<>();
-    ha.services().forEach((sid, service) -> states.put(sid.name(), service.state().text()));
-    Set<VmId> onboot =
-        cluster.ha().tree().guests().all().stream()
-            .filter(guest -> guest.config().flag("onboot"))
-            .map(StoredGuest::id)
-            .collect(Collectors.toSet());
-    for (ReportedGuest row : guests) {
-      metrics.guest(
-          row,
-          reporting.contains(row.node()),
-          members.contains(row.node()),
-          onboot.contains(row.vmid()),
-          states.getOrDefault(row.vmid().toString(), ""));
+    metrics.nodes(nodes);
+    Set<NodeName> members = new HashSet<>(cluster.members());
+    Map<VmId, String> states = Values.derived(ha.services(), HA_STATES);
+    Set<VmId> onboot = new HashSet<>();
+    for (Optional<VmId> guest : cluster.ha().tree().guests().get(ONBOOT)) {
+      guest.ifPresent(onboot::add);
     }
-    cluster.storages().stream()
-        .filter(row -> shown.test(Map.of(Finding.STORAGE, row.storage())))
-        .forEach(metrics::storage);
+    metrics.guests(
+        guests.stream()
+            .map(
+                row ->
+                    new ResourceMetrics.Guest(
+                        row,
+                        row.usage(),
+                        reporting.contains(row.node()),
+                        members.contains(row.node()),
+                        onboot.contains(row.vmid()),
+                        states.getOrDefault(row.vmid(), "")))
+            .toList());
+    metrics.storages(
+        cluster.storages().stream()
+            .filter(row -> shown.test(Map.of(Finding.STORAGE, row.storage())))
+            .toList());
     cluster
         .reported(NodeReport::rootDisk)
         .forEach(
@@ -269,12 +295,13 @@ public record ClusterMetrics(
     BackupCoverage jobs = backupJobs.call();
     Map<VmId, BackupRecord> records = backups.all(cluster.nodes());
     LocalDateTime now = LocalDateTime.ofInstant(cluster.clock().instant(), ZoneId.systemDefault());
+    BiPredicate<VmId, NodeName> scheduled = jobs.scheduledAfter(now);
     int uncovered = 0;
     Predicate<NodeName> withoutReports = cluster.withoutReports();
     for (ReportedGuest row : guests) {
       VmId vmid = row.vmid();
       String id = row.id();
-      if (jobs.nextRun(vmid, row.node(), now).isEmpty()) {
+      if (!scheduled.test(vmid, row.node())) {
         uncovered++;
         out.gauge(
             "pve_not_backed_up_info", "A guest that no enabled backup job selects.", 1, "id", id);
@@ -315,62 +342,65 @@ public record ClusterMetrics(
 
   private void replication(
       Exposition out, List<ReportedGuest> guests, Predicate<Map<String, String>> shown) {
+    Map<NodeName, List<NodeReport.ReplicationStatus>> reported =
+        cluster.reported(NodeReport::replication);
+    if (reported.values().stream().allMatch(List::isEmpty)) {
+      return;
+    }
     Map<String, String> ids = new HashMap<>();
     guests.forEach(row -> ids.put(row.vmid().toString(), row.id()));
     Set<String> seen = new HashSet<>(); // two nodes report a job while its guest migrates
-    cluster
-        .reported(NodeReport::replication)
-        .forEach(
-            (node, jobs) -> {
-              for (NodeReport.ReplicationStatus job : jobs) {
-                if (shown.test(Map.of(Finding.VMID, job.vmid())) && seen.add(job.id())) {
-                  out.gauge(
-                      "pve_replication_info",
-                      "A replication job.",
-                      1,
-                      "id",
-                      job.id(),
-                      "guest",
-                      ids.getOrDefault(job.vmid(), "qemu/" + job.vmid()),
-                      "source",
-                      "node/" + node,
-                      "target",
-                      "node/" + job.target(),
-                      "type",
-                      "local");
-                  out.gauge(
-                      "pve_replication_duration_seconds",
-                      "The duration of the last sync.",
-                      job.duration(),
-                      "id",
-                      job.id());
-                  out.gauge(
-                      "pve_replication_last_sync_timestamp_seconds",
-                      "The recovery point of the replica.",
-                      job.lastSync(),
-                      "id",
-                      job.id());
-                  out.gauge(
-                      "pve_replication_last_try_timestamp_seconds",
-                      "When the last sync began.",
-                      job.lastTry(),
-                      "id",
-                      job.id());
-                  out.gauge(
-                      "pve_replication_next_sync_timestamp_seconds",
-                      "When the next sync is due.",
-                      job.nextSync(),
-                      "id",
-                      job.id());
-                  out.gauge(
-                      "pve_replication_failed_syncs",
-                      "The number of consecutive failed syncs.",
-                      job.failures(),
-                      "id",
-                      job.id());
-                }
-              }
-            });
+    reported.forEach(
+        (node, jobs) -> {
+          for (NodeReport.ReplicationStatus job : jobs) {
+            if (shown.test(Map.of(Finding.VMID, job.vmid())) && seen.add(job.id())) {
+              out.gauge(
+                  "pve_replication_info",
+                  "A replication job.",
+                  1,
+                  "id",
+                  job.id(),
+                  "guest",
+                  ids.getOrDefault(job.vmid(), "qemu/" + job.vmid()),
+                  "source",
+                  "node/" + node,
+                  "target",
+                  "node/" + job.target(),
+                  "type",
+                  "local");
+              out.gauge(
+                  "pve_replication_duration_seconds",
+                  "The duration of the last sync.",
+                  job.duration(),
+                  "id",
+                  job.id());
+              out.gauge(
+                  "pve_replication_last_sync_timestamp_seconds",
+                  "The recovery point of the replica.",
+                  job.lastSync(),
+                  "id",
+                  job.id());
+              out.gauge(
+                  "pve_replication_last_try_timestamp_seconds",
+                  "When the last sync began.",
+                  job.lastTry(),
+                  "id",
+                  job.id());
+              out.gauge(
+                  "pve_replication_next_sync_timestamp_seconds",
+                  "When the next sync is due.",
+                  job.nextSync(),
+                  "id",
+                  job.id());
+              out.gauge(
+                  "pve_replication_failed_syncs",
+                  "The number of consecutive failed syncs.",
+                  job.failures(),
+                  "id",
+                  job.id());
+            }
+          }
+        });
   }
 
   private void incidents(Exposition out) throws IOException {

@@ -14,7 +14,7 @@ import org.quorate.metrics.prometheus.Exposition;
 /**
  * The metrics of the nodes' impairments.
  *
- * @param shown as for {@link ClusterMetrics#text}
+ * @param shown as for {@link ClusterMetrics#collect}
  */
 record ImpairmentMetrics(Exposition out, Predicate<Map<String, String>> shown) {
   void write(ClusterFacts cluster) throws IOException {

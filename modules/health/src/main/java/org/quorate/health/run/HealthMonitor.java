@@ -40,6 +40,9 @@ public final class HealthMonitor {
   /** Keeps a command's response under one second if there are previous results. */
   private static final Duration WAIT = Duration.ofMillis(500);
 
+  /** Enough for the checks that do not look at thousands of guests. */
+  private static final Duration SCRAPE_WAIT = Duration.ofMillis(100);
+
   /** Nodes that do not report the findings keep a result ready for commands. */
   private static final Duration STANDBY = Duration.ofMinutes(1);
 
@@ -148,17 +151,19 @@ public final class HealthMonitor {
         FIRST_RESULT);
   }
 
-  /**
-   * For alerts and metrics: each check runs at its own interval, unless its inputs are unchanged.
-   */
+  /** For alerts: each check runs at its own interval, unless its inputs are unchanged. */
   public HealthReport periodic() throws InterruptedException {
-    return report(
-        checks,
-        (one, membership) ->
-            canSkip(one, membership) ? UnchangedInputs.LIFETIME : one.check().interval(),
-        _ -> false,
-        WAIT,
-        Duration.ZERO);
+    return report(checks, HealthMonitor::interval, _ -> false, WAIT, Duration.ZERO);
+  }
+
+  /** As {@link #periodic}, for metrics, which state each result's age and so need not wait long. */
+  public HealthReport scraped() throws InterruptedException {
+    return report(checks, HealthMonitor::interval, _ -> false, SCRAPE_WAIT, WAIT);
+  }
+
+  private static Duration interval(Monitored one, Membership membership)
+      throws InterruptedException {
+    return canSkip(one, membership) ? UnchangedInputs.LIFETIME : one.check().interval();
   }
 
   /** Inputs that fail or are slow to read count as changed. */

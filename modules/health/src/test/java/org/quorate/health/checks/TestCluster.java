@@ -3,7 +3,9 @@ package org.quorate.health.checks;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -414,6 +416,11 @@ final class TestCluster implements ClusterView, AutoCloseable {
   }
 
   String metrics() throws Exception {
-    return module.metrics(new ClusterMetrics.ApiRelease("9.0", "0", "9.0.0")).text(_ -> true);
+    ByteArrayOutputStream text = new ByteArrayOutputStream();
+    module
+        .metrics(new ClusterMetrics.ApiRelease("9.0", "0", "9.0.0"))
+        .collect(_ -> true)
+        .writeTo(text);
+    return text.toString(StandardCharsets.UTF_8);
   }
 }

@@ -4,10 +4,7 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -18,9 +15,6 @@ import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.tree.StoredGuest.Place;
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Caches the guests' configurations. Each call reads {@code .version}, and rereads the guests whose
@@ -44,7 +38,7 @@ final class GuestConfigCache {
    *     directory, so that all files are compared
    * @param guests each with the version of its configuration
    */
-  private record Listing(Optional<TreeVersion.Guests> version, Map<Place, Long> guests) {
+  private record Listing(Optional<TreeVersion.Guests> version, List<GuestList.Entry> guests) {
     boolean continues(Listing before) {
       return version.isPresent()
           && before.version.isPresent()
@@ -52,7 +46,25 @@ final class GuestConfigCache {
     }
   }
 
-  private record Reading(Listing listing, StoredGuests guests) {
+  /**
+   * @param found the entry of each of the guests
+   */
+  private record Reading(Listing listing, List<GuestList.Entry> found, StoredGuests guests) {
+    /** The first position, from that one on, whose ID is not lower. */
+    int skipTo(VmId id, int from) {
+      int position = from;
+      while (position < found.size() && found.get(position).place().id().compareTo(id) < 0) {
+        position++;
+      }
+      return position;
+    }
+
+    boolean has(GuestList.Entry entry, int position) {
+      return position < found.size()
+          && found.get(position).version() == entry.version()
+          && found.get(position).place().equals(entry.place());
+    }
+
     boolean isComplete() {
       return listing.guests().size() == guests.all().size();
     }
@@ -67,7 +79,7 @@ final class GuestConfigCache {
 
   /** Replaced by each reading. */
   private volatile Reading known =
-      new Reading(new Listing(Optional.empty(), Map.of()), StoredGuests.NONE);
+      new Reading(new Listing(Optional.empty(), List.of()), List.of(), StoredGuests.NONE);
 
   /** Replaced by each reading that fails. */
   private volatile @Nullable IOException lastFailure;
@@ -117,7 +129,7 @@ final class GuestConfigCache {
     do {
       Optional<TreeVersion.Guests> version = tree.guestsVersion();
       if (!known.isAt(version)) {
-        known = readChanged(tree, list(tree, version), known);
+        known = readChanged(tree, list(tree), known);
       }
     } while (!known.isComplete() && ++reads < READS_MAX);
     return known.guests();
@@ -125,89 +137,69 @@ final class GuestConfigCache {
 
   private static Reading readChanged(Tree tree, Listing listing, Reading before)
       throws IOException {
-    Map<Place, Long> versions =
-        listing.continues(before.listing()) ? before.listing().guests() : Map.of();
+    List<GuestList.Entry> listed = listing.guests();
+    boolean continues = listing.continues(before.listing());
     int room = KEPT_BYTES_MAX;
-    Map<String, StoredGuest> guests = new LinkedHashMap<>();
-    List<Place> changed = new ArrayList<>();
-    for (Map.Entry<Place, Long> listed : listing.guests().entrySet()) {
-      Place place = listed.getKey();
-      String path = place.path();
-      StoredGuest guest = before.guests().at(path).orElse(null);
-      if (guest != null && listed.getValue().equals(versions.get(place))) {
-        guests.put(path, guest);
+    @Nullable StoredGuest[] unchanged = new StoredGuest[listed.size()];
+    int old = 0;
+    for (int i = 0; continues && i < listed.size(); i++) {
+      old = before.skipTo(listed.get(i).place().id(), old);
+      if (before.has(listed.get(i), old)) {
+        StoredGuest guest = before.guests().all().get(old);
+        unchanged[i] = guest;
         room -= guest.keptBytes();
-      } else {
-        changed.add(place);
       }
     }
-    for (Place place : changed) {
-      String path = place.path();
-      byte[] content = tree.content(path).orElse(null);
-      if (content == null) {
-        continue; // it has moved or was removed
+    List<GuestList.Entry> found = new ArrayList<>(listed.size());
+    List<StoredGuest> guests = new ArrayList<>(listed.size());
+    for (int i = 0; i < listed.size(); i++) {
+      StoredGuest guest = unchanged[i];
+      if (guest == null) {
+        guest = readGuest(tree, listed.get(i).place(), before.guests(), room).orElse(null);
+        if (guest == null) {
+          continue; // it has moved or was removed
+        }
+        room -= guest.keptBytes();
       }
-      boolean fits = content.length <= room;
-      // A restart or a synchronization renumbers unchanged files too.
-      StoredGuest guest =
-          before
-              .guests()
-              .at(path)
-              .filter(old -> fits && old.hasContent(content))
-              .orElseGet(() -> new StoredGuest(tree, place, content, fits));
-      guests.put(path, guest);
-      room -= guest.keptBytes();
+      found.add(listed.get(i));
+      guests.add(guest);
     }
-    return new Reading(listing, new StoredGuests(guests));
+    return new Reading(listing, found, before.guests().followedBy(guests));
   }
 
-  private static Listing list(Tree tree, Optional<TreeVersion.Guests> version) throws IOException {
-    Optional<Map<Place, Long>> listed =
-        version.isEmpty() ? Optional.empty() : tree.guestList().flatMap(GuestConfigCache::parse);
-    // After a restart, the list has other numbers than those that belong to this version.
-    return listed.isPresent()
-            && tree.guestsVersion()
-                .map(TreeVersion.Guests::start)
-                .equals(version.map(TreeVersion.Guests::start))
-        ? new Listing(version, listed.get())
-        : new Listing(Optional.empty(), scan(tree));
+  private static Optional<StoredGuest> readGuest(
+      Tree tree, Place place, StoredGuests before, int room) throws IOException {
+    return tree.content(place.path())
+        .map(
+            content -> {
+              boolean fits = content.length <= room;
+              // A restart or a synchronization renumbers unchanged files too.
+              return before
+                  .at(place.path())
+                  .filter(old -> fits && old.hasContent(content))
+                  .orElseGet(() -> new StoredGuest(tree, place, content, fits));
+            });
   }
 
-  private static Map<Place, Long> scan(Tree tree) throws IOException {
-    Map<Place, Long> found = new LinkedHashMap<>();
+  private static Listing list(Tree tree) throws IOException {
+    Optional<GuestList> list = GuestList.read(tree.root(), tree::guestsVersion, tree::guestList);
+    return new Listing(
+        list.map(GuestList::version), list.isPresent() ? list.get().entries() : scan(tree));
+  }
+
+  private static List<GuestList.Entry> scan(Tree tree) throws IOException {
+    List<GuestList.Entry> found = new ArrayList<>();
     for (NodeName node :
         tree.list("nodes").stream().flatMap(name -> NodeName.of(name).stream()).toList()) {
       for (GuestType type : GuestType.values()) {
         for (String file : tree.list(type.configDirectory(node))) {
           Matcher name = FILE.matcher(file);
           if (name.matches()) {
-            found.put(new Place(node, type, VmId.parse(name.group(1))), 0L);
+            found.add(new GuestList.Entry(new Place(node, type, VmId.parse(name.group(1))), 0));
           }
         }
       }
     }
-    return found;
-  }
-
-  /** Empty if the list has another format. Entries that are no VM or container are skipped. */
-  private static Optional<Map<Place, Long>> parse(byte[] list) {
-    Map<Place, Long> guests = new LinkedHashMap<>();
-    Map<String, Optional<NodeName>> nodes = new HashMap<>();
-    Map<String, Optional<GuestType>> types = new HashMap<>();
-    try {
-      for (var guest : JsonMapper.shared().readTree(list).path("ids").properties()) {
-        JsonNode entry = guest.getValue();
-        var node = nodes.computeIfAbsent(entry.required("node").asString(), NodeName::of);
-        var type = types.computeIfAbsent(entry.required("type").asString(), GuestType::ofApiName);
-        if (node.isPresent() && type.isPresent() && VmId.isValid(guest.getKey())) {
-          guests.put(
-              new Place(node.get(), type.get(), VmId.parse(guest.getKey())),
-              entry.required("version").asLong());
-        }
-      }
-    } catch (JacksonException other) {
-      return Optional.empty();
-    }
-    return Optional.of(guests);
+    return GuestList.sorted(found);
   }
 }

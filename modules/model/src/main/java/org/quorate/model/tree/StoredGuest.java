@@ -43,6 +43,20 @@ public final class StoredGuest {
     String path() {
       return type.configPath(node, id);
     }
+
+    // The generated methods use method handles, which are slow until C2 has compiled them.
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Place that
+          && id.equals(that.id)
+          && type == that.type
+          && node.equals(that.node);
+    }
+
+    @Override
+    public int hashCode() {
+      return id.hashCode();
+    }
   }
 
   private record Derived(GuestConfig config, Map<Object, Object> facts) {}

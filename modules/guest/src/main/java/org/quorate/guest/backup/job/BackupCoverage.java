@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.quorate.model.InvalidInput;
@@ -20,7 +21,7 @@ import org.quorate.operations.schedule.JobSchedule;
 /** Which guests the backup jobs cover. */
 public final class BackupCoverage {
   /** Each job is parsed when the first of thousands of guests is compared with it. */
-  private final Map<Section, Predicate<VmId>> selections =
+  private final Map<Section, BiPredicate<VmId, NodeName>> selections =
       Collections.synchronizedMap(new IdentityHashMap<>());
 
   private record Run(LocalDateTime after, Optional<LocalDateTime> next) {}
@@ -62,6 +63,23 @@ public final class BackupCoverage {
         .min(Comparator.naturalOrder());
   }
 
+  /** Whether a guest on a node has a {@link #nextRun}; for a loop over all guests. */
+  public BiPredicate<VmId, NodeName> scheduledAfter(LocalDateTime after) {
+    List<BiPredicate<VmId, NodeName>> due =
+        jobs.all().stream()
+            .filter(job -> next(job, after).isPresent())
+            .map(this::selector)
+            .toList();
+    return (vmid, node) -> {
+      for (BiPredicate<VmId, NodeName> job : due) {
+        if (job.test(vmid, node)) {
+          return true;
+        }
+      }
+      return false;
+    };
+  }
+
   private Optional<LocalDateTime> next(Section job, LocalDateTime after) {
     return runs.compute(
             job,
@@ -84,8 +102,13 @@ public final class BackupCoverage {
 
   /** Whether the job selects the guest. */
   public boolean selects(Section job, VmId vmid, NodeName node) {
-    return job.get("node").map(node.value()::equals).orElse(true)
-        && selections.computeIfAbsent(job, this::selection).test(vmid);
+    return selections.computeIfAbsent(job, this::selector).test(vmid, node);
+  }
+
+  private BiPredicate<VmId, NodeName> selector(Section job) {
+    String only = job.get("node").orElse(null);
+    Predicate<VmId> guests = selection(job);
+    return (vmid, node) -> (only == null || only.equals(node.value())) && guests.test(vmid);
   }
 
   private Predicate<VmId> selection(Section job) {
