@@ -191,11 +191,14 @@ public record PlacementReading(
       Map<ServiceId, Demand> taken,
       SortedMap<ServiceId, Guest> guests,
       Map<NodeName, Integer> omitted) {
+    private static final Function<Map<ServiceId, Demand>, Map<ServiceId, Long>> MEMORY_BYTES =
+        maxima -> Values.mapped(maxima, Demand::memoryBytes);
+
     public Loads {
       sizes = Collections.unmodifiableSortedMap(new TreeMap<>(sizes));
       measured = Collections.unmodifiableSortedMap(new TreeMap<>(measured));
-      maxima = Map.copyOf(maxima);
-      taken = Map.copyOf(taken);
+      maxima = Values.unmodifiable(maxima);
+      taken = Values.unmodifiable(taken);
       guests = Collections.unmodifiableSortedMap(new TreeMap<>(guests));
       omitted = Map.copyOf(omitted);
     }
@@ -230,8 +233,7 @@ public record PlacementReading(
     public NodeMemory memory() {
       Map<NodeName, Long> nodeBytes = new HashMap<>();
       sizes.forEach((node, size) -> nodeBytes.put(node, size.maxMemoryBytes()));
-      Map<ServiceId, Long> guestBytes = new HashMap<>();
-      maxima.forEach((sid, most) -> guestBytes.put(sid, most.memoryBytes()));
+      Map<ServiceId, Long> guestBytes = Values.derived(maxima, MEMORY_BYTES);
       Map<ServiceId, NodeName> running = new HashMap<>();
       guests.forEach(
           (sid, guest) -> {

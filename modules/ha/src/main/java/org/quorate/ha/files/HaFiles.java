@@ -89,12 +89,17 @@ public final class HaFiles {
     }
   }
 
+  private record GuestDirectory(NodeName node, String type, List<String> files) {}
+
   private record Homes(TreeVersion.Guests version, Map<ServiceId, NodeName> nodes) {}
 
   /** The last listing, with the version that was read before it; null = none yet. */
   private volatile @Nullable Homes listed;
 
   private final Tree tree;
+  private final ParseCache<List<GuestDirectory>, Map<ServiceId, NodeName>> listedHomes =
+      new ParseCache<>();
+  private final PlacementFactsCache placementFacts = new PlacementFactsCache();
   private final ParseCache<String, SectionConfig> resourceSections = new ParseCache<>();
   private final boolean besideProxmoxVe;
   private final ParseCache<FenceText, FenceConfig> fence = new ParseCache<>();
@@ -126,6 +131,10 @@ public final class HaFiles {
 
   public Tree tree() {
     return tree;
+  }
+
+  PlacementFactsCache placementFacts() {
+    return placementFacts;
   }
 
   public ManagerStatus managerStatus() throws IOException {
@@ -171,28 +180,38 @@ public final class HaFiles {
     if (last != null && version.equals(Optional.of(last.version()))) {
       return last.nodes();
     }
-    Map<ServiceId, NodeName> homes = Values.sorted(listHomes());
+    Map<ServiceId, NodeName> homes = listedHomes.of(guestDirectories(), HaFiles::homesIn);
     listed = version.map(before -> new Homes(before, homes)).orElse(null);
     return homes;
   }
 
-  private Map<ServiceId, NodeName> listHomes() throws IOException {
-    Map<ServiceId, NodeName> homes = new TreeMap<>();
+  private List<GuestDirectory> guestDirectories() throws IOException {
+    List<GuestDirectory> directories = new ArrayList<>();
     for (String name : tree.list("nodes")) {
       NodeName node = NodeName.of(name).orElse(null);
       if (node == null) {
         continue;
       }
       for (Map.Entry<String, String> kind : GUEST_DIRECTORIES.entrySet()) {
-        for (String file : tree.list("nodes/" + name + "/" + kind.getValue())) {
-          var id = GUEST_FILE.matcher(file);
-          if (id.matches()) {
-            homes.put(new ServiceId(kind.getKey(), id.group(1)), node);
-          }
+        directories.add(
+            new GuestDirectory(
+                node, kind.getKey(), tree.list("nodes/" + name + "/" + kind.getValue())));
+      }
+    }
+    return directories;
+  }
+
+  private static Map<ServiceId, NodeName> homesIn(List<GuestDirectory> directories) {
+    Map<ServiceId, NodeName> homes = new TreeMap<>();
+    for (GuestDirectory directory : directories) {
+      for (String file : directory.files()) {
+        var id = GUEST_FILE.matcher(file);
+        if (id.matches()) {
+          homes.put(new ServiceId(directory.type(), id.group(1)), directory.node());
         }
       }
     }
-    return homes;
+    return Values.sorted(homes);
   }
 
   public Resources resources() throws IOException {

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.quorate.corosync.conf.Votes;
 import org.quorate.ha.NodePresence;
@@ -14,6 +15,7 @@ import org.quorate.ha.crm.PlacementReading;
 import org.quorate.ha.forecast.FailoverTarget;
 import org.quorate.ha.impairment.ImpairmentReport;
 import org.quorate.ha.order.OrderFile;
+import org.quorate.ha.placement.HostConstraints;
 import org.quorate.ha.placement.StartConstraints;
 import org.quorate.ha.probe.HealthCheck;
 import org.quorate.ha.scheduling.Demand;
@@ -24,6 +26,7 @@ import org.quorate.ha.situation.Situation;
 import org.quorate.ha.situation.StorageText;
 import org.quorate.ha.status.LrmStatus;
 import org.quorate.ha.status.ManagerStatus;
+import org.quorate.ha.status.MapDraft;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.ha.status.ServiceConfig;
 import org.quorate.ha.status.ServiceRecord;
@@ -122,20 +125,21 @@ public final class SituationFiles {
     Votes votes = Votes.parse(files.tree().read("corosync.conf").orElse(""));
     SortedMap<NodeName, Situation.Member> members = members(votes, status, live);
     StoredGuests configs = files.tree().guests();
-    SortedMap<ServiceId, Situation.Guest> guests = guests(status, services, live, configs);
-    TieFiles ties = new TieFiles(files, configs);
-    StartConstraints starts = starts(services, members.keySet(), live, ties);
+    PlacementFactsCache.Facts facts = files.placementFacts().read(files, configs, services);
+    Map<ServiceId, Situation.Guest> guests =
+        guests(facts.guests(), status, services, live, configs);
+    StartConstraints starts = starts(members.keySet(), live, facts.ties());
     return new Situation(
         members,
         votes.rules().withDeviceVoting(live.witnessVotes()),
         status,
         lrms(members),
         services,
-        placement(loads(members, guests, services, live), configs)
+        placement(loads(members, guests, facts.sizes(), services, live), configs)
             .with(starts)
             .with(
                 new ImpairmentFiles(files)
-                    .read(reports(members.keySet(), live), status, ties.needs())),
+                    .read(reports(members.keySet(), live), status, facts.needs())),
         guests,
         StorageText.parse(files.tree().read("storage.cfg").orElse("")),
         OrderFile.parse(files.tree().read(OrderFile.PATH).orElse("")).rules(),
@@ -197,17 +201,27 @@ public final class SituationFiles {
     return lrms;
   }
 
-  private static SortedMap<ServiceId, Situation.Guest> guests(
-      ManagerStatus status, Map<ServiceId, ServiceConfig> services, Live live, StoredGuests configs)
-      throws IOException {
-    SortedMap<ServiceId, Situation.Guest> guests = new TreeMap<>();
-    for (StoredGuest guest : configs.all()) {
-      ServiceId sid = guest.service();
-      boolean running =
-          live.running(sid, guest.node())
-              .orElseGet(() -> seemsToRun(status.services().get(sid), services.get(sid), guest));
-      guests.put(sid, guest.get(PlacementFacts.KEPT).guest().withRunning(running));
-    }
+  private static Map<ServiceId, Situation.Guest> guests(
+      Map<ServiceId, Situation.Guest> allRunning,
+      ManagerStatus status,
+      Map<ServiceId, ServiceConfig> services,
+      Live live,
+      StoredGuests configs) {
+    Map<ServiceId, Situation.Guest> guests = new MapDraft<>(allRunning);
+    allRunning.forEach(
+        (sid, guest) -> {
+          Optional<Boolean> reported = live.running(sid, guest.home());
+          boolean running =
+              reported.isPresent()
+                  ? reported.get()
+                  : seemsToRun(
+                      status.services().get(sid),
+                      services.get(sid),
+                      () -> configs.at(HaFiles.guestPath(sid, guest.home())).orElseThrow());
+          if (!running) {
+            guests.put(sid, guest.withRunning(false));
+          }
+        });
     return guests;
   }
 
@@ -216,27 +230,27 @@ public final class SituationFiles {
    * run.
    */
   private static boolean seemsToRun(
-      @Nullable ServiceRecord record, @Nullable ServiceConfig config, StoredGuest guest) {
+      @Nullable ServiceRecord record, @Nullable ServiceConfig config, Supplier<StoredGuest> guest) {
     if (record != null) {
       return record.state() == ServiceState.STARTED && record.failedNodes().isEmpty();
     }
     return config == null
-        ? guest.config().flag("onboot")
+        ? guest.get().config().flag("onboot")
         : config.requested() == RequestedState.STARTED;
   }
 
   private static PlacementReading.Loads loads(
       SortedMap<NodeName, Situation.Member> members,
-      SortedMap<ServiceId, Situation.Guest> guests,
+      Map<ServiceId, Situation.Guest> guests,
+      Map<ServiceId, Demand> maxima,
       Map<ServiceId, ServiceConfig> services,
       Live live) {
     SortedMap<NodeName, NodeLoad> measured = new TreeMap<>();
     members.keySet().forEach(node -> live.load(node).ifPresent(load -> measured.put(node, load)));
-    Map<ServiceId, Demand> maxima = new HashMap<>();
+
     SortedMap<ServiceId, PlacementReading.Guest> others = new TreeMap<>();
     guests.forEach(
         (sid, guest) -> {
-          maxima.put(sid, guest.size());
           if (!services.containsKey(sid)) {
             others.put(sid, new PlacementReading.Guest(guest.home(), guest.running()));
           }
@@ -250,12 +264,11 @@ public final class SituationFiles {
     return all;
   }
 
-  private StartConstraints starts(
-      Map<ServiceId, ServiceConfig> services, Set<NodeName> nodes, Live live, TieFiles ties)
-      throws IOException {
+  private static StartConstraints starts(
+      Set<NodeName> nodes, Live live, Map<ServiceId, HostConstraints> ties) {
     Map<NodeName, StartReport> reports = new TreeMap<>();
     nodes.forEach(node -> live.starts(node).ifPresent(report -> reports.put(node, report)));
-    return new StartConstraints(ties.read(services, home -> true), reports, live.stalled());
+    return new StartConstraints(ties, reports, live.stalled());
   }
 
   private PlacementReading placement(PlacementReading.Loads loads, StoredGuests configs)

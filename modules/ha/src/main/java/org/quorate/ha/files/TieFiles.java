@@ -3,8 +3,10 @@ package org.quorate.ha.files;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
@@ -30,7 +32,7 @@ import org.quorate.model.tree.StoredGuests;
  */
 public final class TieFiles {
   /** The files that concern every guest. */
-  private record Texts(String storages, String jobs, ContainerSupport containers) {}
+  record Texts(String storages, String jobs, ContainerSupport containers) {}
 
   private record Answer(HostConstraints ties, Set<Facility> needs) {}
 
@@ -51,6 +53,11 @@ public final class TieFiles {
   private Map<String, Situation.Storage> storages = StorageText.parse("");
 
   private final StoredGuests alreadyRead;
+
+  /**
+   * The services for which the last reading needed more than {@link #alreadyRead} and the texts.
+   */
+  private final Set<ServiceId> unversioned = new HashSet<>();
 
   public TieFiles(HaFiles files) {
     this(files, StoredGuests.NONE);
@@ -89,11 +96,21 @@ public final class TieFiles {
       needs = Map.of();
       return Map.of();
     }
+    return read(services, texts(services), reread);
+  }
+
+  Texts texts(Map<ServiceId, ServiceConfig> services) throws IOException {
     ContainerSupport containers =
         services.keySet().stream().anyMatch(GuestType.CONTAINER::matches)
             ? ContainerSupport.read(files)
             : ContainerSupport.UNRESTRICTED;
-    Texts now = new Texts(text("storage.cfg"), text(ReplicationJob.FILE), containers);
+    return new Texts(text("storage.cfg"), text(ReplicationJob.FILE), containers);
+  }
+
+  Map<ServiceId, HostConstraints> read(
+      Map<ServiceId, ServiceConfig> services, Texts now, Predicate<NodeName> reread)
+      throws IOException {
+    unversioned.clear();
     if (!now.equals(texts)) {
       answers.clear();
       texts = now;
@@ -105,6 +122,10 @@ public final class TieFiles {
   /** The storages and uplinks of the services of the last {@link #read}. */
   public Map<ServiceId, Set<Facility>> needs() {
     return needs;
+  }
+
+  Set<ServiceId> unversioned() {
+    return Set.copyOf(unversioned);
   }
 
   /** Re-reads the ties of one guest, without counting replicas as copies of its disks. */
@@ -133,6 +154,9 @@ public final class TieFiles {
         stored != null
             ? stored.get(PlacementFacts.KEPT)
             : PlacementFacts.of(sid, home, GuestConfig.parse(text(path)));
+    if (stored == null || !facts.mappings().isEmpty()) {
+      unversioned.add(sid);
+    }
     List<HostConstraints.Tie> all =
         new ArrayList<>(GuestConstraints.of(facts.guest(), known, replicated).ties());
     all.addAll(mappings.of(facts.mappings()));
@@ -145,7 +169,12 @@ public final class TieFiles {
   private Map<ServiceId, HostConstraints> ties(
       Map<ServiceId, ServiceConfig> services, Predicate<NodeName> reread) throws IOException {
 
-    ReplicaLookup lookup = new ReplicaLookup(files.tree()::read);
+    ReplicaLookup lookup =
+        new ReplicaLookup(
+            path ->
+                path.equals(ReplicationJob.FILE)
+                    ? Optional.of(texts.jobs())
+                    : files.tree().read(path));
     MappingConstraints mappings = new MappingConstraints(files.tree()::read);
     Map<ServiceId, HostConstraints> tied = new HashMap<>();
     Map<ServiceId, Set<Facility>> needed = new HashMap<>();

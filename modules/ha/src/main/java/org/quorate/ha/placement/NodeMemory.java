@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.quorate.ha.scheduling.Occupancy;
 import org.quorate.ha.status.ServiceRecord;
+import org.quorate.ha.status.Values;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
@@ -30,7 +31,7 @@ public record NodeMemory(
 
   public NodeMemory {
     nodeBytes = Map.copyOf(nodeBytes);
-    guestBytes = Map.copyOf(guestBytes);
+    guestBytes = Values.unmodifiable(guestBytes);
     running = Map.copyOf(running);
   }
 

@@ -1,6 +1,7 @@
 package org.quorate.ha.situation;
 
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -34,7 +35,7 @@ import org.quorate.model.ServiceId;
  * @param quorum the rules that determine quorum when nodes are lost
  * @param lrms of the nodes whose status is readable
  * @param services under HA management
- * @param guests all, under HA management or not
+ * @param guests all, under HA management or not, in ascending order
  * @param storages by name
  * @param order the effective start order rules
  * @param probes the effective guest probes
@@ -47,7 +48,7 @@ public record Situation(
     Map<NodeName, LrmStatus> lrms,
     Map<ServiceId, ServiceConfig> services,
     PlacementReading placement,
-    SortedMap<ServiceId, Guest> guests,
+    Map<ServiceId, Guest> guests,
     Map<String, Storage> storages,
     List<OrderRule> order,
     Map<ServiceId, HealthCheck> probes,
@@ -143,7 +144,7 @@ public record Situation(
     members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
     lrms = Map.copyOf(lrms);
     services = Values.sorted(services);
-    guests = Collections.unmodifiableSortedMap(new TreeMap<>(guests));
+    guests = Values.sorted(guests);
     storages = Map.copyOf(storages);
     order = List.copyOf(order);
     probes = Map.copyOf(probes);
@@ -200,8 +201,8 @@ public record Situation(
         maxWorkers);
   }
 
-  private static <V> SortedMap<ServiceId, V> subset(Map<ServiceId, V> all, List<ServiceId> kept) {
-    SortedMap<ServiceId, V> subset = new TreeMap<>();
+  private static <V> Map<ServiceId, V> subset(Map<ServiceId, V> all, List<ServiceId> kept) {
+    Map<ServiceId, V> subset = LinkedHashMap.newLinkedHashMap(kept.size());
     kept.forEach(sid -> subset.computeIfAbsent(sid, all::get));
     return subset;
   }

@@ -3,6 +3,7 @@ package org.quorate.ha.status;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -24,7 +25,7 @@ final class OrderedMap<K, V> extends AbstractMap<K, V> {
   /** Never changed; {@link #hasKeysOf} may replace it by an equal one. */
   private volatile Map<K, Integer> positions;
 
-  private final List<Entry<K, V>> entries;
+  private final SimpleImmutableEntry<K, V>[] entries;
 
   /** The results of {@link #derived}; filled by any thread. */
   private final Map<Object, Object> derived = Collections.synchronizedMap(new HashMap<>());
@@ -32,7 +33,7 @@ final class OrderedMap<K, V> extends AbstractMap<K, V> {
   /**
    * @param entries immutable, in order
    */
-  private OrderedMap(Map<K, Integer> positions, List<Entry<K, V>> entries) {
+  private OrderedMap(Map<K, Integer> positions, SimpleImmutableEntry<K, V>[] entries) {
     this.positions = positions;
     this.entries = entries;
   }
@@ -41,12 +42,12 @@ final class OrderedMap<K, V> extends AbstractMap<K, V> {
     if (map instanceof OrderedMap<K, V> ordered) {
       return ordered;
     }
-    List<Entry<K, V>> entries = new ArrayList<>(map.size());
+    List<SimpleImmutableEntry<K, V>> entries = new ArrayList<>(map.size());
     map.forEach((key, value) -> entries.add(new SimpleImmutableEntry<>(key, value)));
     entries.sort(Entry.comparingByKey()); // linear when it is in order already
     Map<K, Integer> positions = HashMap.newHashMap(entries.size());
     entries.forEach(entry -> positions.put(entry.getKey(), positions.size()));
-    return new OrderedMap<>(positions, entries);
+    return new OrderedMap<>(positions, entries.toArray(OrderedMap.<K, V>array(entries.size())));
   }
 
   /** After the first comparison, both maps and their later versions share one table. */
@@ -61,7 +62,7 @@ final class OrderedMap<K, V> extends AbstractMap<K, V> {
   @Override
   public boolean equals(Object other) {
     return other instanceof OrderedMap<?, ?> ordered
-        ? entries.equals(ordered.entries)
+        ? Arrays.equals(entries, ordered.entries)
         : super.equals(other);
   }
 
@@ -70,15 +71,28 @@ final class OrderedMap<K, V> extends AbstractMap<K, V> {
     return entrySet().hashCode();
   }
 
+  <T> OrderedMap<K, T> mapped(Function<V, T> change) {
+    SimpleImmutableEntry<K, T>[] changed = array(entries.length);
+    Arrays.setAll(
+        changed,
+        i -> new SimpleImmutableEntry<>(entries[i].getKey(), change.apply(entries[i].getValue())));
+    return new OrderedMap<>(positions, changed);
+  }
+
+  @SuppressWarnings("unchecked") // the array never leaves this class
+  private static <K, V> SimpleImmutableEntry<K, V>[] array(int length) {
+    return (SimpleImmutableEntry<K, V>[]) new SimpleImmutableEntry<?, ?>[length];
+  }
+
   /** A copy for {@link #set}. */
   OrderedMap<K, V> copy() {
-    return new OrderedMap<>(positions, new ArrayList<>(entries));
+    return new OrderedMap<>(positions, entries.clone());
   }
 
   /** Only for a copy that has not been published. */
   void set(K key, V value) {
     int position = Objects.requireNonNull(positions.get(key), "a draft's keys are fixed");
-    entries.set(position, new SimpleImmutableEntry<>(entries.get(position).getKey(), value));
+    entries[position] = new SimpleImmutableEntry<>(entries[position].getKey(), value);
   }
 
   @SuppressWarnings("unchecked") // each value was computed by its key
@@ -96,7 +110,7 @@ final class OrderedMap<K, V> extends AbstractMap<K, V> {
 
           @Override
           public boolean hasNext() {
-            return next < entries.size();
+            return next < entries.length;
           }
 
           @Override
@@ -104,27 +118,27 @@ final class OrderedMap<K, V> extends AbstractMap<K, V> {
             if (!hasNext()) {
               throw new NoSuchElementException();
             }
-            return entries.get(next++);
+            return entries[next++];
           }
         };
       }
 
       @Override
       public int size() {
-        return entries.size();
+        return entries.length;
       }
     };
   }
 
   @Override
   public int size() {
-    return entries.size();
+    return entries.length;
   }
 
   @Override
   public @Nullable V get(Object key) {
     Integer position = positions.get(key);
-    return position == null ? null : entries.get(position).getValue();
+    return position == null ? null : entries[position].getValue();
   }
 
   @Override
@@ -134,7 +148,7 @@ final class OrderedMap<K, V> extends AbstractMap<K, V> {
 
   @Override
   public void forEach(BiConsumer<? super K, ? super V> action) {
-    for (Entry<K, V> entry : entries) {
+    for (SimpleImmutableEntry<K, V> entry : entries) {
       action.accept(entry.getKey(), entry.getValue());
     }
   }

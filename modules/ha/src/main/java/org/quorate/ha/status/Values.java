@@ -31,4 +31,15 @@ public final class Values {
         ? ordered.derived(derivation)
         : derivation.apply(map);
   }
+
+  /** As {@link #sorted}, with other values; it shares the keys of a sorted map. */
+  public static <K extends Comparable<K>, V, T> Map<K, T> mapped(
+      Map<K, V> map, Function<V, T> change) {
+    return OrderedMap.of(sorted(map)).mapped(change);
+  }
+
+  /** As {@link Map#copyOf}, but a result of {@link #sorted} is returned as it is. */
+  public static <K, V> Map<K, V> unmodifiable(Map<K, V> map) {
+    return map instanceof OrderedMap<K, V> ? map : Map.copyOf(map);
+  }
 }

@@ -6,9 +6,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
@@ -58,7 +60,19 @@ public final class PublishedStatus {
    */
   private static final Map<NodeName, Published> PARSED = new ConcurrentHashMap<>();
 
-  private record Published(byte[] text, Map<String, Map<String, Object>> guests) {}
+  private record Published(
+      byte[] text, Map<String, Map<String, Object>> guests, Set<String> running) {
+    Published(byte[] text, Map<String, Map<String, Object>> guests) {
+      this(
+          text,
+          guests,
+          Collections.unmodifiableSet(
+              guests.entrySet().stream()
+                  .filter(guest -> "running".equals(guest.getValue().get("status")))
+                  .map(Map.Entry::getKey)
+                  .collect(Collectors.toSet())));
+    }
+  }
 
   /** The last known status, which may be from an earlier boot: a guest in it may still run. */
   public PublishedStatus(ClusterView cluster) {
@@ -82,10 +96,19 @@ public final class PublishedStatus {
 
   /** The node's guests that run or were seen there, by VMID. */
   public Map<String, Map<String, Object>> guests(NodeName node) {
+    return published(node).guests();
+  }
+
+  /** The IDs of the node's guests that have a process; empty if it has published no states. */
+  public Optional<Set<String>> running(NodeName node) {
+    return values.apply(node, GUESTS).map(_ -> published(node).running());
+  }
+
+  private Published published(NodeName node) {
     Optional<byte[]> compressed = values.apply(node, MANY_GUESTS);
     byte[] text = compressed.or(() -> values.apply(node, GUESTS)).orElse(null);
     if (text == null) {
-      return Map.of();
+      return new Published(new byte[0], Map.of());
     }
     Published last = PARSED.get(node);
     if (last == null || !Arrays.equals(last.text(), text)) {
@@ -98,7 +121,7 @@ public final class PublishedStatus {
                       : parsed(text)));
       PARSED.put(node, last);
     }
-    return last.guests();
+    return last;
   }
 
   /** {@link #guests}, and the stopped guests whose start waits. */

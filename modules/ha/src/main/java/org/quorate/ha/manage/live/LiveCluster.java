@@ -34,6 +34,7 @@ public final class LiveCluster implements SituationFiles.Live {
   private final List<NodeName> unresponsive;
   private final PublishedStatus published;
   private final Map<NodeName, Optional<Function<VmId, GuestState>>> states = new HashMap<>();
+  private final Map<NodeName, Optional<Set<String>>> running = new HashMap<>();
 
   /** Whether each node's states include its containers; read once, like the states. */
   private final Map<NodeName, Boolean> containers = new HashMap<>();
@@ -110,8 +111,13 @@ public final class LiveCluster implements SituationFiles.Live {
   /** Empty if the node is offline, or has published nothing. */
   @Override
   public Optional<Boolean> running(ServiceId sid, NodeName home) {
-    return online(home).orElse(false)
-        ? state(sid, home).map(guest -> guest.status().equals("running"))
+    Set<String> ids = running.computeIfAbsent(home, this::runningOn).orElse(null);
+    return ids != null && (GuestType.VM.matches(sid) || reportsContainers(home))
+        ? Optional.of(ids.contains(sid.name()))
         : Optional.empty();
+  }
+
+  private Optional<Set<String>> runningOn(NodeName node) {
+    return online(node).orElse(false) ? published.running(node) : Optional.empty();
   }
 }
