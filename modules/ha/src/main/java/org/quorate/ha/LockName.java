@@ -1,5 +1,6 @@
 package org.quorate.ha;
 
+import java.util.Objects;
 import org.quorate.model.NodeName;
 
 /**
@@ -18,5 +19,16 @@ public record LockName(String directory) implements Comparable<LockName> {
   @Override
   public int compareTo(LockName other) {
     return directory.compareTo(other.directory);
+  }
+
+  // The generated methods use method handles, which are slow until C2 has compiled them.
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof LockName(var itsDirectory) && Objects.equals(directory, itsDirectory);
+  }
+
+  @Override
+  public int hashCode() {
+    return directory.hashCode();
   }
 }

@@ -36,7 +36,13 @@ public sealed interface Step<M, C> {
    */
   static <M, C, X extends Exception> Done<M, C> untilDone(
       Function<Answers, Step<M, C>> machine, World<X> world) throws X {
-    Answers answers = Answers.none();
+    return untilDone(Answers.none(), machine, world);
+  }
+
+  /** The same with answers that are known beforehand. */
+  static <M, C, X extends Exception> Done<M, C> untilDone(
+      Answers known, Function<Answers, Step<M, C>> machine, World<X> world) throws X {
+    Answers answers = known;
     while (true) {
       switch (machine.apply(answers)) {
         case Ask<M, C>(Question question) -> answers = world.answer(answers, question);

@@ -52,8 +52,9 @@ public record NodeName(String value) implements Comparable<NodeName> {
 
   // The generated methods use method handles, which are slow until C2 has compiled them.
   @Override
+  @SuppressWarnings("ReferenceEquality") // the strings are interned
   public boolean equals(Object other) {
-    return other instanceof NodeName that && value.equals(that.value);
+    return other instanceof NodeName that && value == that.value;
   }
 
   @Override

@@ -75,8 +75,9 @@ public record ServiceId(String type, String name) implements Comparable<ServiceI
   }
 
   @Override
+  @SuppressWarnings("ReferenceEquality") // the strings are interned
   public boolean equals(Object other) {
-    return other instanceof ServiceId that && name.equals(that.name) && type.equals(that.type);
+    return other instanceof ServiceId that && name == that.name && type == that.type;
   }
 
   /**

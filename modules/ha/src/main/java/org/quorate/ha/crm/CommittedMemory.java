@@ -60,6 +60,7 @@ final class CommittedMemory {
                 unmanaged.merge(node, bytes(sid), Long::sum);
               }
             });
+    managed.putAll(sizes.omittedBytes());
     round.services.forEach(this::add);
     findContested();
   }

@@ -155,7 +155,7 @@ final class Manager {
         changed = false;
         List<ServiceId> services =
             round.priorities.ordered(
-                only == null ? new SettledServices(round).others(table) : only);
+                only == null ? new SettledServices(round, nodes).others(table) : only);
         for (ServiceId sid : services) {
           changed |= table.adoptIfMoved(sid);
         }

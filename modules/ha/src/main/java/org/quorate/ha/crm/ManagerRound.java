@@ -1,5 +1,8 @@
 package org.quorate.ha.crm;
 
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -307,11 +310,11 @@ final class ManagerRound {
 
   /** The observation may be older than this round's files. */
   boolean isUnresponsive(NodeName node) {
+    if (!reading.attendance().unresponsive().contains(node)) {
+      return false;
+    }
     LrmStatus lrm = reading.lrmStatuses().get(node);
-    return reading.attendance().unresponsive().contains(node)
-        && lrm != null
-        && lrm.stopsByItself()
-        && disarm == null;
+    return lrm != null && lrm.stopsByItself() && disarm == null;
   }
 
   /** Stores which nodes are unresponsive, for their LRMs and for the next master. */
@@ -403,20 +406,19 @@ final class ManagerRound {
     put(sid, at == null ? after : after.withNode(at));
     scheduling.moved(sid);
     priorities.changed();
-    Map<String, Object> fields = new LinkedHashMap<>();
-    fields.put("service", sid);
-    fields.put("from", before.state().text());
-    fields.put("to", next.text());
+    List<Object> fields =
+        new ArrayList<>(
+            Arrays.asList("service", sid, "from", before.state().text(), "to", next.text()));
     if (at != null) {
-      fields.put("at", at);
+      Collections.addAll(fields, "at", at);
     }
     if (target != null) {
-      fields.put("target", target);
+      Collections.addAll(fields, "target", target);
     }
     if (timeout != null) {
-      fields.put("timeout", seconds(timeout));
+      Collections.addAll(fields, "timeout", seconds(timeout));
     }
-    report(new HaEvent("service_state", fields));
+    report(HaEvent.of("service_state", fields.toArray()));
   }
 
   /** A timeout as an event field: a number if it is numeric. */

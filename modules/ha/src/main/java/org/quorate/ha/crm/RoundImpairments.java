@@ -56,10 +56,12 @@ final class RoundImpairments {
       if (round.isByQuorate(node) || failures.containsKey(node)) {
         NodeFailures before = failures.getOrDefault(node, NodeFailures.NONE);
         boolean failed = !round.isOperational(node) && (before.down() || isUnannounced(node));
-        change(
-            node,
-            before.step(failed, impairments.settings(), round.reading.wallSeconds()),
-            "stable");
+        if (failed || failures.containsKey(node)) {
+          change(
+              node,
+              before.step(failed, impairments.settings(), round.reading.wallSeconds()),
+              "stable");
+        }
       }
     }
   }

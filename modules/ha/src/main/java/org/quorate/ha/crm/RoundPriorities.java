@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ha.HaEvent;
 import org.quorate.ha.status.Displacement;
@@ -18,6 +19,7 @@ import org.quorate.ha.status.ManagerStatus;
 import org.quorate.ha.status.ServiceConfig;
 import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
+import org.quorate.ha.status.Values;
 import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
@@ -43,6 +45,18 @@ final class RoundPriorities {
    * memory.
    */
   private static final int DISPLACED_MAX = 500;
+
+  private static final Function<Map<ServiceId, ServiceRecord>, List<ServiceId>> AWAITING_MEMORY =
+      services -> {
+        List<ServiceId> waiting = new ArrayList<>();
+        services.forEach(
+            (sid, service) -> {
+              if (service.isMarked(Displacement.AWAITS_MEMORY)) {
+                waiting.add(sid);
+              }
+            });
+        return waiting;
+      };
 
   private final ManagerRound round;
   private final ManagerStatus before;
@@ -313,12 +327,7 @@ final class RoundPriorities {
 
   /** Lets guests start as the memory becomes free, the most important first. */
   private void releaseStarts() {
-    List<ServiceId> waiting = new ArrayList<>();
-    for (Map.Entry<ServiceId, ServiceRecord> service : round.services.entrySet()) {
-      if (service.getValue().isMarked(Displacement.AWAITS_MEMORY)) {
-        waiting.add(service.getKey());
-      }
-    }
+    List<ServiceId> waiting = Values.derived(round.services, AWAITING_MEMORY);
     Map<NodeName, Long> laterBytes = new HashMap<>();
     for (ServiceId sid : ordered(waiting).reversed()) {
       NodeName node = round.record(sid).node();
@@ -377,12 +386,15 @@ final class RoundPriorities {
   }
 
   private long formerBytes(NodeName node) {
-    return before.servicesOn(node).stream()
-        .filter(service -> service.getValue().isActive())
-        .map(Map.Entry::getKey)
-        .filter(sid -> round.isWanted(sid) && Displacement.waiting(before, sid).isEmpty())
-        .mapToLong(memory()::bytes)
-        .sum();
+    long omitted =
+        round.reading.placement().replicas().memory().omittedBytes().getOrDefault(node, 0L);
+    return omitted
+        + before.servicesOn(node).stream()
+            .filter(service -> service.getValue().isActive())
+            .map(Map.Entry::getKey)
+            .filter(sid -> round.isWanted(sid) && Displacement.waiting(before, sid).isEmpty())
+            .mapToLong(memory()::bytes)
+            .sum();
   }
 
   private Displacement entry(ServiceId sid) {

@@ -12,13 +12,15 @@ import org.quorate.ha.status.LrmMode;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.ha.status.ServiceConfig;
 import org.quorate.ha.status.ServiceRecord;
+import org.quorate.ha.status.ServiceState;
 import org.quorate.ha.status.Values;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
 /**
- * Finds the services that a pass of the {@link ServiceTable} can skip: they run where and as they
- * should, and nothing draws them elsewhere. Even during a failover, these are almost all.
+ * Finds the services that a pass of the {@link ServiceTable} can skip: they run or start where and
+ * as they should, and nothing draws them elsewhere; or they wait for their node to be fenced. Even
+ * during a failover, these are almost all.
  */
 final class SettledServices {
   private static final Function<Map<ServiceId, ServiceConfig>, Set<ServiceId>> UNWANTED =
@@ -29,6 +31,7 @@ final class SettledServices {
               .collect(Collectors.toSet());
 
   private final ManagerRound round;
+  private final NodeTable nodes;
   private final Set<ServiceId> unwanted;
 
   /** The nodes that can have such services, each with whether its LRM rechecks them by itself. */
@@ -36,8 +39,12 @@ final class SettledServices {
 
   private final Set<ServiceId> waiting;
 
+  /** Whether each other node is away, but not lost yet; filled on demand. */
+  private final Map<NodeName, Boolean> away = new HashMap<>();
+
   /** For one pass, since fencing changes the nodes' states. */
-  SettledServices(ManagerRound round) {
+  SettledServices(ManagerRound round, NodeTable nodes) {
+    this.nodes = nodes;
     this.round = round;
     this.unwanted = Values.derived(round.configs, UNWANTED);
     this.waiting = round.priorities.everDisplaced();
@@ -66,15 +73,38 @@ final class SettledServices {
   }
 
   private boolean isSettled(ServiceId sid, ServiceRecord service) {
-    Boolean rechecks = rechecking.get(service.node());
-    if (rechecks == null || !service.isPlainlyRunning()) {
+    if (service.state() == ServiceState.FENCE) {
+      return service.command().isEmpty();
+    }
+    if (service.state() != ServiceState.STARTED || !service.command().isEmpty()) {
       return false;
     }
+    Boolean rechecks = rechecking.get(service.node());
+    if (rechecks == null) {
+      return isOnlyAway(service);
+    }
     Integer result = round.result(service);
-    return (result == null || (result == ExitCode.SUCCESS && rechecks))
+    return (result == null
+            ? service.maintenanceNode() == null
+            : result == ExitCode.SUCCESS && rechecks && service.isPlainlyRunning())
         && !unwanted.contains(sid)
         && !waiting.contains(sid)
         && !round.rules.compiled().mentions(sid);
+  }
+
+  /** Only on an unresponsive node does the answer differ between services. */
+  private boolean isOnlyAway(ServiceRecord service) {
+    NodeName node = service.node();
+    Boolean known = away.get(node);
+    if (known == null) {
+      known =
+          !round.isOperational(node)
+              && !round.isUnresponsive(node)
+              && round.lrmMode(node) != LrmMode.RESTART
+              && !nodes.isLost(service);
+      away.put(node, known);
+    }
+    return known;
   }
 
   /** With assertions, as in all tests and simulations of the gate, the table confirms each skip. */

@@ -126,10 +126,14 @@ public final class HaFileNotices {
     return settings;
   }
 
-  private static void add(List<FileNotice> notices, String path, FileText file) {
+  private void add(List<FileNotice> notices, String path, FileText file) {
     file.notices().forEach(notice -> notices.add(notice.in(path)));
     if (!path.equals(HaFiles.FENCE)) {
-      for (Section section : SectionConfig.parse(file.text()).sections()) {
+      SectionConfig config =
+          path.equals(HaFiles.RESOURCES)
+              ? files.resourcesConfig(file.text())
+              : SectionConfig.parse(file.text());
+      for (Section section : config.sections()) {
         KnownOptions options = OPTIONS.get(section.type());
         if (options != null) {
           notices.addAll(options.notices(path, section));

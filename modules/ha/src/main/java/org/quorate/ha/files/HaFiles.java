@@ -1,6 +1,7 @@
 package org.quorate.ha.files;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -29,6 +30,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
+import org.quorate.model.config.FileDigest;
 import org.quorate.model.config.GuestConfig;
 import org.quorate.model.config.PropertyString;
 import org.quorate.model.config.Section;
@@ -97,6 +99,7 @@ public final class HaFiles {
   private volatile @Nullable Homes listed;
 
   private final Tree tree;
+  private final ParseCache<List<String>, String> digests = new ParseCache<>();
   private final ParseCache<List<GuestDirectory>, Map<ServiceId, NodeName>> listedHomes =
       new ParseCache<>();
   private final PlacementFactsCache placementFacts = new PlacementFactsCache();
@@ -131,6 +134,12 @@ public final class HaFiles {
 
   public Tree tree() {
     return tree;
+  }
+
+  /** Of the concatenated texts; the last one is kept. */
+  String digest(List<String> texts) {
+    return digests.of(
+        texts, all -> FileDigest.of(String.join("", all).getBytes(StandardCharsets.UTF_8)));
   }
 
   PlacementFactsCache placementFacts() {
@@ -237,9 +246,11 @@ public final class HaFiles {
   }
 
   public SectionConfig resourcesConfig() throws IOException {
-    return tree.read(RESOURCES)
-        .map(text -> resourceSections.of(text, SectionConfig::parse))
-        .orElseGet(SectionConfig::empty);
+    return tree.read(RESOURCES).map(this::resourcesConfig).orElseGet(SectionConfig::empty);
+  }
+
+  SectionConfig resourcesConfig(String text) {
+    return resourceSections.of(text, SectionConfig::parse);
   }
 
   /** Call with the lock "domain-ha" held. */

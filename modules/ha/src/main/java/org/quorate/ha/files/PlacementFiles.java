@@ -1,7 +1,6 @@
 package org.quorate.ha.files;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import org.quorate.ha.crm.PlacementReading;
@@ -13,7 +12,6 @@ import org.quorate.ha.rules.NonStrictRules;
 import org.quorate.ha.rules.RulesFile;
 import org.quorate.ha.scheduling.SchedulerSettings;
 import org.quorate.model.NodeName;
-import org.quorate.model.config.FileDigest;
 import org.quorate.model.config.PropertyString;
 import org.quorate.model.config.Section;
 import org.quorate.model.config.SectionConfig;
@@ -61,11 +59,11 @@ public final class PlacementFiles {
     String rules = tree.read(RULES).orElse("");
     String groups = tree.read(GROUPS).orElse("");
     String resources = tree.read(HaFiles.RESOURCES).orElse("");
-    String all = rules.length() + " " + groups.length() + "\n" + rules + groups + resources;
+    String lengths = rules.length() + " " + groups.length() + "\n";
     return new PlacementReading(
         RulesFile.parse(rules, tree.read(NonStrictRules.PATH).orElse("")),
         GroupsFile.parse(groups),
-        FileDigest.of(all.getBytes(StandardCharsets.UTF_8)),
+        files.digest(List.of(lengths, rules, groups, resources)),
         settings,
         loads,
         versions,

@@ -9,7 +9,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -49,12 +48,9 @@ final class FailureSimulation {
   /** The steady state from which each forecast starts; computed by the first forecast. */
   private @Nullable ForecastCluster calm;
 
-  /**
-   * @param omittedBytes the memory of each node's running guests that the situation omits
-   */
-  FailureSimulation(Situation situation, ForecastTimings pace, Map<NodeName, Long> omittedBytes) {
+  FailureSimulation(Situation situation, ForecastTimings pace) {
     this.situation = situation;
-    this.before = new ForecastCluster(situation, pace, omittedBytes);
+    this.before = new ForecastCluster(situation, pace);
     if (situation.count(situation.online()).isQuorate()) {
       before.playWithoutMoves(BEFORE_MS);
     }
@@ -102,6 +98,11 @@ final class FailureSimulation {
       }
     }
     return new WithFaults(forecast, arrivals, ForecastFaults.verdicts(after));
+  }
+
+  /** Whether any forecast so far has come to the point where load balancing chooses a guest. */
+  boolean mayHaveRebalanced() {
+    return before.mayRebalance.get();
   }
 
   /** The nodes on which a job may have waited for a worker before the failure. */
@@ -194,7 +195,7 @@ final class FailureSimulation {
     private final List<Forecast.Stranded> stranded = new ArrayList<>();
     private final List<Forecast.Move> moves = new ArrayList<>();
     private final List<Message> warnings = new ArrayList<>();
-    private final Map<ServiceId, List<ForecastCluster.GuestAction>> starts = new TreeMap<>();
+    private final Map<ServiceId, List<ForecastCluster.GuestAction>> starts = new HashMap<>();
 
     Story(ForecastCluster after, SortedSet<NodeName> lost) {
       this.after = after;
@@ -363,14 +364,16 @@ final class FailureSimulation {
     }
 
     private List<Forecast.Wait> waits(ServiceId sid, long orderedMs) {
-      return after.waited.getOrDefault(sid, Map.of()).values().stream()
-          .map(
-              wait ->
-                  new Forecast.Wait(
-                      wait.rule(),
-                      wait.after(),
-                      wait.untilMs().isPresent() && wait.untilMs().getAsLong() <= orderedMs))
-          .toList();
+      return !after.waited.containsKey(sid)
+          ? List.of()
+          : after.waited.get(sid).values().stream()
+              .map(
+                  wait ->
+                      new Forecast.Wait(
+                          wait.rule(),
+                          wait.after(),
+                          wait.untilMs().isPresent() && wait.untilMs().getAsLong() <= orderedMs))
+              .toList();
     }
 
     private static List<Message> refusals(List<ForecastCluster.GuestAction> actions) {

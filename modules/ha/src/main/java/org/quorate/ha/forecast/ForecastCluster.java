@@ -11,6 +11,8 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ha.HaEvent;
@@ -82,13 +84,16 @@ final class ForecastCluster {
   final ForecastTimings pace;
   final GuestFit fit;
 
+  /** Set before a round in which load balancing may choose a guest; shared by all copies. */
+  final AtomicBoolean mayRebalance;
+
   /** The simulation's clock; monotonic. */
   long nowMs;
 
   /** What the master wrote last. */
   ManagerStatus status;
 
-  final TreeMap<NodeName, LrmStatus> lrms;
+  final Map<NodeName, LrmStatus> lrms;
 
   /** The ready services in {@link #lrms}; a node's entry is removed when it writes its status. */
   private final Map<NodeName, Set<ServiceId>> ready = new HashMap<>();
@@ -102,7 +107,7 @@ final class ForecastCluster {
   PlacementReading placement;
 
   /** Guests that run on each node, lost ones included until they are recovered. */
-  private final Map<NodeName, Set<ServiceId>> running = new TreeMap<>();
+  private final Map<NodeName, Set<ServiceId>> running = new HashMap<>();
 
   /**
    * The copies of {@link #running} that rounds share; a node's is removed when its guests change.
@@ -123,6 +128,9 @@ final class ForecastCluster {
 
   /** Guest operations in progress. */
   final List<GuestAction> underWay = new ArrayList<>();
+
+  /** Those of {@link #underWay} that bring a guest to each node. */
+  private final Map<NodeName, List<GuestAction>> arriving = new HashMap<>();
 
   /**
    * The guests that their nodes are to stop for lack of a storage; set by {@link ForecastFaults}.
@@ -171,17 +179,18 @@ final class ForecastCluster {
    */
   private boolean nothingMoves;
 
-  ForecastCluster(Situation situation, ForecastTimings pace, Map<NodeName, Long> omittedBytes) {
+  ForecastCluster(Situation situation, ForecastTimings pace) {
+    this.mayRebalance = new AtomicBoolean();
     this.situation = situation;
     this.pace = pace;
     this.fit = new GuestFit(situation);
     this.order =
         pace.everyNodeProven() ? ForecastStartOrder.atOnce(situation.order()) : situation.order();
     this.status = situation.status();
-    this.lrms = new TreeMap<>(situation.lrms());
+    this.lrms = new HashMap<>(situation.lrms());
     this.services = new MapDraft<>(situation.services());
     this.placement = situation.placement();
-    runningBytes.putAll(omittedBytes);
+    runningBytes.putAll(placement.replicas().memory().omittedBytes());
     NodeName master = status.masterNode();
     situation
         .guests()
@@ -213,10 +222,11 @@ final class ForecastCluster {
     situation = original.situation;
     pace = original.pace;
     fit = original.fit;
+    mayRebalance = original.mayRebalance;
     order = original.order;
     nowMs = original.nowMs;
     status = original.status;
-    lrms = new TreeMap<>(original.lrms);
+    lrms = new HashMap<>(original.lrms);
     services = new MapDraft<>(original.services);
     placement = original.placement;
     original.running.forEach((node, there) -> running.put(node, new HashSet<>(there)));
@@ -224,7 +234,7 @@ final class ForecastCluster {
     runningBytes.putAll(original.runningBytes);
     lost.addAll(original.lost);
     provenOff.addAll(original.provenOff);
-    original.underWay.forEach(action -> underWay.add(action.goingOn(nowMs + pace.moveMs())));
+    original.underWay.forEach(action -> begin(action.goingOn(nowMs + pace.moveMs())));
     startedMs.putAll(original.startedMs);
     proofsMs.putAll(original.proofsMs);
     locks.putAll(original.locks);
@@ -237,7 +247,7 @@ final class ForecastCluster {
     lossMs = OptionalLong.of(nowMs);
     lost.addAll(nodes);
     daemons.keySet().removeAll(nodes);
-    underWay.removeIf(action -> nodes.contains(action.node()));
+    drop(action -> nodes.contains(action.node()));
     for (NodeName node : nodes) {
       there(node).forEach(sid -> setRunning(sid, node, false));
       proofMs(node).ifPresent(after -> proofsMs.put(node, nowMs + after));
@@ -385,7 +395,7 @@ final class ForecastCluster {
         daemons(action.node()).finished(ended);
       }
     }
-    underWay.removeIf(action -> action.endMs() <= nowMs);
+    drop(action -> action.endMs() <= nowMs);
   }
 
   private ForecastDaemons daemons(NodeName node) {
@@ -496,7 +506,24 @@ final class ForecastCluster {
         };
     long endMs =
         nothingMoves && work instanceof LrmCommand.MoveGuest ? STANDS_STILL : nowMs + takesMs;
-    underWay.add(new GuestAction(sid, node, work, nowMs, endMs, refusal.orElse(null)));
+    begin(new GuestAction(sid, node, work, nowMs, endMs, refusal.orElse(null)));
+  }
+
+  private void begin(GuestAction action) {
+    underWay.add(action);
+    NodeName arrival =
+        action.work() instanceof LrmCommand.StartGuest
+            ? action.node()
+            : action.work().job().target();
+    if (arrival != null && action.refusal() == null) {
+      arriving.computeIfAbsent(arrival, _ -> new ArrayList<>()).add(action);
+    }
+  }
+
+  private void drop(Predicate<GuestAction> over) {
+    if (underWay.removeIf(over)) {
+      arriving.values().forEach(actions -> actions.removeIf(over));
+    }
   }
 
   /** A stopped guest needs no memory on its target. */
@@ -528,12 +555,8 @@ final class ForecastCluster {
     long bytes =
         runningBytes.getOrDefault(node, 0L)
             - (there(node).contains(without) ? fit.size(without) : 0);
-    for (GuestAction action : underWay) {
-      NodeName arrival =
-          action.work() instanceof LrmCommand.StartGuest
-              ? action.node()
-              : action.work().job().target();
-      if (node.equals(arrival) && action.refusal() == null && !action.sid().equals(without)) {
+    for (GuestAction action : arriving.getOrDefault(node, List.of())) {
+      if (!action.sid().equals(without)) {
         bytes += fit.size(action.sid());
       }
     }
@@ -550,18 +573,26 @@ final class ForecastCluster {
     }
   }
 
-  LockAnswer take(LockName lock, NodeName node, Set<NodeName> breakIfHeldBy) {
+  /** Whether {@link #take} would be refused, which changes nothing. */
+  boolean isRefused(LockName lock, NodeName node, Set<NodeName> breakIfHeldBy) {
+    Held held = alive(lock);
+    return held != null && !held.node().equals(node) && !breakIfHeldBy.contains(held.node());
+  }
+
+  private @Nullable Held alive(LockName lock) {
     Held held = locks.get(lock);
-    boolean alive = held != null && nowMs - held.touchedMs() <= ForecastTimings.LOCK_LIFETIME_MS;
-    if (held != null && alive && held.node().equals(node)) {
-      locks.put(lock, new Held(node, nowMs));
-      return LockAnswer.KEPT;
-    }
-    if (held != null && alive && !breakIfHeldBy.contains(held.node())) {
+    return held != null && nowMs - held.touchedMs() <= ForecastTimings.LOCK_LIFETIME_MS
+        ? held
+        : null;
+  }
+
+  LockAnswer take(LockName lock, NodeName node, Set<NodeName> breakIfHeldBy) {
+    if (isRefused(lock, node, breakIfHeldBy)) {
       return LockAnswer.REFUSED;
     }
+    Held held = alive(lock);
     locks.put(lock, new Held(node, nowMs));
-    return LockAnswer.TAKEN;
+    return held != null && held.node().equals(node) ? LockAnswer.KEPT : LockAnswer.TAKEN;
   }
 
   void release(LockName lock, NodeName node) {
@@ -615,7 +646,7 @@ final class ForecastCluster {
   }
 
   void write(NodeName node, LrmStatus next) {
-    Set<ServiceId> wasReady = ready(node);
+    Set<ServiceId> wasReady = order.isEmpty() ? Set.of() : ready(node);
     LrmStatus before = lrms.put(node, next);
     ready.remove(node);
     boolean news =
@@ -626,7 +657,7 @@ final class ForecastCluster {
     if (news) {
       daemons.values().forEach(ForecastDaemons::wakeMaster);
     }
-    if (before != null && !wasReady.equals(ready(node))) {
+    if (before != null && !order.isEmpty() && !wasReady.equals(ready(node))) {
       daemons.values().forEach(ForecastDaemons::wakeIfWaiting);
     }
   }

@@ -3,10 +3,12 @@ package org.quorate.ha.forecast;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ha.Answers;
+import org.quorate.ha.LockAnswer;
 import org.quorate.ha.LockName;
 import org.quorate.ha.Question;
 import org.quorate.ha.Step;
@@ -15,14 +17,18 @@ import org.quorate.ha.crm.CrmCommand;
 import org.quorate.ha.crm.CrmMemory;
 import org.quorate.ha.crm.CrmReading;
 import org.quorate.ha.crm.CrmState;
+import org.quorate.ha.crm.ManagerMemory;
 import org.quorate.ha.lrm.FinishedJob;
 import org.quorate.ha.lrm.Lrm;
 import org.quorate.ha.lrm.LrmCommand;
 import org.quorate.ha.lrm.LrmMemory;
 import org.quorate.ha.lrm.LrmReading;
 import org.quorate.ha.lrm.Remedy;
+import org.quorate.ha.placement.Rebalancing;
+import org.quorate.ha.status.LrmState;
 import org.quorate.ha.status.LrmStatus;
 import org.quorate.ha.status.ManagerStatus;
+import org.quorate.ha.status.NodeState;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.model.config.Workers;
@@ -32,6 +38,7 @@ final class ForecastDaemons {
 
   private final ForecastCluster world;
   private final NodeName node;
+  private final LockName agentLock;
 
   /** Finished jobs not yet passed to the LRM; its next round consumes them. */
   private final List<FinishedJob> finished = new ArrayList<>();
@@ -57,6 +64,7 @@ final class ForecastDaemons {
   ForecastDaemons(ForecastCluster world, NodeName node, long firstMs) {
     this.world = world;
     this.node = node;
+    this.agentLock = LockName.agent(node);
     this.order = new ForecastStartOrder(world, node);
     this.crmAtMs = firstMs;
     this.lrmAtMs = firstMs;
@@ -135,11 +143,39 @@ final class ForecastDaemons {
   }
 
   private void crmRound() {
+    long entropy = world.entropy();
+    if (staysSlave()) {
+      assert crmStep(entropy).equals(new Step.Done<>(crm, List.of())) : node + " is no idle slave";
+      return;
+    }
+    if (mayRebalance()) {
+      world.mayRebalance.set(true);
+    }
+    var done = crmStep(entropy);
+    crm = done.memory();
+    done.commands().forEach(this::carryOut);
+    world.releaseOthers(node);
+  }
+
+  private boolean staysSlave() {
+    return crm.state() == CrmState.SLAVE
+        && !world.services.isEmpty()
+        && world.status.fenced(node) == 0
+        && world.isRefused(LockName.MANAGER, node, world.provenOff);
+  }
+
+  private boolean mayRebalance() {
+    ManagerMemory manager = crm.manager();
+    return Rebalancing.mayChoose(
+        manager == null ? 0 : manager.rebalanceRounds(), world.placement.settings());
+  }
+
+  private Step.Done<CrmMemory, CrmCommand> crmStep(long entropy) {
     CrmReading reading =
         new CrmReading(
             world.nowMs,
             wallSeconds(),
-            world.entropy(),
+            entropy,
             node,
             true,
             true,
@@ -153,10 +189,19 @@ final class ForecastDaemons {
             false,
             world.attendance(),
             false);
-    var done = Step.untilDone(answers -> Crm.step(crm, reading, answers), this::answer);
-    crm = done.memory();
-    done.commands().forEach(this::carryOut);
-    world.releaseOthers(node);
+    Answers known =
+        crm.state() == CrmState.MASTER ? taking(LockName.MANAGER, world.provenOff) : Answers.none();
+    for (NodeName lost : world.lost) {
+      if (world.isRefused(LockName.agent(lost), node, world.provenOff)) {
+        known = known.with(LockName.agent(lost), LockAnswer.REFUSED);
+      }
+    }
+    return Step.untilDone(known, answers -> Crm.step(crm, reading, answers), this::answer);
+  }
+
+  /** Answers a question that is sure to come, which would otherwise restart the round. */
+  private Answers taking(LockName lock, Set<NodeName> breakIfHeldBy) {
+    return new Answers(Map.of(lock, world.take(lock, node, breakIfHeldBy)), null, List.of());
   }
 
   private void lrmRound() {
@@ -181,7 +226,10 @@ final class ForecastDaemons {
             waiting(),
             false,
             false,
-            world.relocations.stream().collect(Collectors.toMap(sid -> sid, _ -> Remedy.RELOCATE)),
+            world.relocations.isEmpty()
+                ? Map.of()
+                : world.relocations.stream()
+                    .collect(Collectors.toMap(sid -> sid, _ -> Remedy.RELOCATE)),
             false,
             Set.of(),
             Set.of(),
@@ -189,7 +237,7 @@ final class ForecastDaemons {
     finished.clear();
     if (idle != null
         && idle.isRepeatedBy(reading)
-        && world.take(LockName.agent(node), node, Set.of()).held()) {
+        && world.take(agentLock, node, Set.of()).held()) {
       assert idle.isConfirmedBy(lrmStep(reading), reading) : "the LRM of " + node + " is not idle";
       world.write(node, order.told(idle.status(reading)));
       return;
@@ -201,13 +249,24 @@ final class ForecastDaemons {
   }
 
   private Step.Done<LrmMemory, LrmCommand> lrmStep(LrmReading reading) {
-    return Step.untilDone(answers -> Lrm.step(lrm, reading, answers), this::answer);
+    boolean refreshes =
+        lrm.state() == LrmState.ACTIVE
+            && world.status.fenced(node) == 0
+            && world.status.node(node) != NodeState.FENCE;
+    return Step.untilDone(
+        refreshes ? taking(agentLock, Set.of()) : Answers.none(),
+        answers -> Lrm.step(lrm, reading, answers),
+        this::answer);
   }
 
   /** The services waiting for the start order or for an obstacle that the node reports. */
   private Set<ServiceId> waiting() {
+    Set<ServiceId> blocked = world.placement.starts().report(node).obstacles().keySet();
+    if (blocked.isEmpty()) {
+      return order.waiting();
+    }
     Set<ServiceId> waiting = new HashSet<>(order.waiting());
-    waiting.addAll(world.placement.starts().report(node).obstacles().keySet());
+    waiting.addAll(blocked);
     return waiting;
   }
 
@@ -240,7 +299,7 @@ final class ForecastDaemons {
     switch (command) {
       case LrmCommand.Work work -> world.order(node, work);
       case LrmCommand.WriteLrmStatus(LrmStatus status) -> world.write(node, order.told(status));
-      case LrmCommand.ReleaseAgentLock ignored -> world.release(LockName.agent(node), node);
+      case LrmCommand.ReleaseAgentLock ignored -> world.release(agentLock, node);
       case LrmCommand.OpenWatchdog ignored -> {}
       case LrmCommand.FeedWatchdog ignored -> {}
       case LrmCommand.CloseWatchdog ignored -> {}

@@ -5,9 +5,12 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ha.forecast.ForecastData.ForecastCause;
 import org.quorate.ha.forecast.ForecastData.ForecastFencing;
@@ -17,12 +20,22 @@ import org.quorate.ha.situation.GuestConstraints;
 import org.quorate.ha.situation.Situation;
 import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
+import org.quorate.ha.status.Values;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
 /** {@link ForecastData} with the memory of the remaining nodes, the fencing times and causes. */
 public record ForecastDetails(Situation situation, ForecastTimings pace) {
+  private static final Function<Map<ServiceId, Situation.Guest>, Map<NodeName, Long>>
+      RUNNING_BYTES =
+          guests ->
+              guests.values().stream()
+                  .filter(Situation.Guest::running)
+                  .collect(
+                      Collectors.toMap(
+                          Situation.Guest::home, guest -> guest.size().memoryBytes(), Long::sum));
+
   public ForecastData of(Forecast forecast) {
     return of(forecast, null);
   }
@@ -41,26 +54,26 @@ public record ForecastDetails(Situation situation, ForecastTimings pace) {
   }
 
   private List<ForecastTarget> targets(Forecast forecast) {
-    Set<ServiceId> stranded = new HashSet<>();
-    forecast.stranded().forEach(guest -> stranded.add(guest.sid()));
+    Set<ServiceId> leaving = new HashSet<>();
+    forecast.stranded().forEach(guest -> leaving.add(guest.sid()));
     Map<ServiceId, NodeName> arrivals = new HashMap<>();
     forecast.restarts().forEach(restart -> arrivals.put(restart.sid(), restart.to()));
     forecast.moves().forEach(move -> arrivals.put(move.sid(), move.to()));
-    Map<NodeName, Long> used = new HashMap<>();
+    Map<NodeName, Long> used = new HashMap<>(Values.derived(situation.guests(), RUNNING_BYTES));
     Map<NodeName, Long> arriving = new HashMap<>();
-    situation
-        .guests()
-        .forEach(
-            (sid, guest) -> {
-              NodeName target = arrivals.get(sid);
-              long bytes = guest.size().memoryBytes();
-              if (target != null) {
-                used.merge(target, bytes, Long::sum);
-                arriving.merge(target, bytes, Long::sum);
-              } else if (guest.running() && !stranded.contains(sid)) {
-                used.merge(guest.home(), bytes, Long::sum);
-              }
-            });
+    leaving.addAll(arrivals.keySet());
+    for (ServiceId sid : leaving) {
+      Situation.Guest guest = Objects.requireNonNull(situation.guests().get(sid));
+      NodeName target = arrivals.get(sid);
+      long bytes = guest.size().memoryBytes();
+      if (guest.running()) {
+        used.merge(guest.home(), -bytes, Long::sum);
+      }
+      if (target != null) {
+        used.merge(target, bytes, Long::sum);
+        arriving.merge(target, bytes, Long::sum);
+      }
+    }
     List<ForecastTarget> targets = new ArrayList<>();
     situation
         .members()

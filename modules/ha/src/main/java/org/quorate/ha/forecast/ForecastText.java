@@ -130,14 +130,18 @@ public final class ForecastText {
   }
 
   private static String restart(int number, Forecast.Restart row) {
-    return String.format(
-        Locale.ROOT,
-        "    %3d. %s on %s: start after %s, running after %s",
-        number,
-        guest(row.sid(), row.name()),
-        row.to(),
-        seconds(row.orderedMs()),
-        seconds(row.runsMs()));
+    // String.format would take a tenth of the time of a large cluster's forecasts.
+    String position = Integer.toString(number);
+    return " ".repeat(Math.max(4, 7 - position.length()))
+        + position
+        + ". "
+        + guest(row.sid(), row.name())
+        + " on "
+        + row.to()
+        + ": start after "
+        + seconds(row.orderedMs())
+        + ", running after "
+        + seconds(row.runsMs());
   }
 
   private static List<String> notes(Forecast.Restart restart) {
@@ -185,7 +189,7 @@ public final class ForecastText {
   }
 
   private static String seconds(long ms) {
-    return String.format(Locale.ROOT, "%.0f s", ForecastData.toSeconds(ms));
+    return Math.round(ForecastData.toSeconds(ms)) + " s";
   }
 
   private static String join(Collection<?> words, String by) {

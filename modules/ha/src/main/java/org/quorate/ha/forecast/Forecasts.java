@@ -89,6 +89,9 @@ public final class Forecasts {
       return simulate(withBusy, forecast);
     }
     T result = forecast.apply(reduced);
+    if (reduced.mayHaveRebalanced()) {
+      return completely(forecast); // it chooses among all guests
+    }
     assert result.equals(completely(forecast)) : "an omitted guest changes the forecast";
     return result;
   }
@@ -96,7 +99,7 @@ public final class Forecasts {
   /** Unlike the reduced simulations, this one is shared. */
   private synchronized <T> T completely(Function<FailureSimulation, T> forecast) {
     if (complete == null) {
-      complete = new FailureSimulation(situation, pace, Map.of());
+      complete = new FailureSimulation(situation, pace);
     }
     return forecast.apply(complete);
   }

@@ -61,10 +61,10 @@ record IdleLrmRound(LrmMemory memory, LrmReading reading, LrmStatus written) {
         && orders.maintenanceRequests().equals(seen.maintenanceRequests())
         && Objects.equals(orders.disarm(), seen.disarm())
         && orders.unresponsive().equals(seen.unresponsive())
-        && orders.active(self) == seen.active(self)
-        && orders.servicesOn(self).equals(seen.servicesOn(self))
         && (orders.services().equals(seen.services())
-            || orders.uids().containsAll(memory.results().keySet()));
+            || (orders.active(self) == seen.active(self)
+                && orders.servicesOn(self).equals(seen.servicesOn(self))
+                && orders.uids().containsAll(memory.results().keySet())));
   }
 
   private boolean hasSameConfigs(@Nullable Map<ServiceId, ServiceConfig> next) {

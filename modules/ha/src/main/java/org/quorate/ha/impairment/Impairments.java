@@ -85,7 +85,9 @@ public record Impairments(
 
   /** A lasting fault of that kind that concerns the guest. */
   public Optional<Impairment> fault(ServiceId sid, NodeName node, ImpairmentKind kind) {
-    return of(sid, node).filter(one -> one.kind() == kind && one.isActive()).findFirst();
+    return of(node).isEmpty()
+        ? Optional.empty()
+        : of(sid, node).filter(one -> one.kind() == kind && one.isActive()).findFirst();
   }
 
   public Set<Facility> needs(ServiceId sid) {

@@ -2,6 +2,7 @@ package org.quorate.ha.lrm;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,7 +36,7 @@ final class Jobs {
   private static final Set<String> TYPES = Set.of("vm", "ct", "fa");
 
   private static final Set<ServiceState> MOVES =
-      Set.of(ServiceState.MIGRATE, ServiceState.RELOCATE, ServiceState.REQUEST_START_BALANCE);
+      EnumSet.of(ServiceState.MIGRATE, ServiceState.RELOCATE, ServiceState.REQUEST_START_BALANCE);
 
   /** The start that follows the stop of an unhealthy guest does not count as a retry. */
   private static final int BEFORE_THE_FIRST_TRY = -1;
@@ -152,11 +153,13 @@ final class Jobs {
   /** Whether the recheck of a running guest would only repeat its result, and so needs no job. */
   private boolean isConfirmed(ServiceId sid, ServiceRecord service) {
     JobResult known = results.get(service.uid());
+    if (known == null) {
+      return false;
+    }
     ServiceConfig config = reading.services() == null ? null : reading.services().get(sid);
     return reading.rechecks()
         && reading.fresh()
         && service.state() == ServiceState.STARTED
-        && known != null
         && known.exitCode() == ExitCode.SUCCESS
         && config != null
         && config.home().equals(reading.self())
@@ -293,7 +296,9 @@ final class Jobs {
           Comparator.comparing(job -> importance(job, configs, seen), Importance.HIGHEST_FIRST));
     }
     for (Job job : waiting) {
-      if (!withinTheRound() && busyWorkers(job, seen) >= workers(job)) {
+      if (!withinTheRound()
+          && running.size() >= workers(job)
+          && busyWorkers(job, seen) >= workers(job)) {
         passedOver.merge(job.service(), 1, Integer::sum);
         continue;
       }
@@ -339,9 +344,11 @@ final class Jobs {
         job.command() == ServiceState.STARTED
             || job.command() == ServiceState.REQUEST_STOP
                 && Displacement.waiting(seen, job.service()).isPresent();
-    return urgent
-        ? running.values().stream().filter(other -> !MOVES.contains(other.command())).count()
-        : running.size();
+    long busy = 0;
+    for (Job other : running.values()) {
+      busy += urgent && MOVES.contains(other.command()) ? 0 : 1;
+    }
+    return busy;
   }
 
   private int workers(Job job) {

@@ -16,11 +16,13 @@ import org.quorate.model.ServiceId;
  * @param nodeBytes the memory of each node
  * @param guestBytes the configured memory of each guest
  * @param running the node of each running guest; the HA manager's records take precedence
+ * @param omittedBytes the memory of each node's running HA guests that a forecast omits
  */
 public record NodeMemory(
     Map<NodeName, Long> nodeBytes,
     Map<ServiceId, Long> guestBytes,
-    Map<ServiceId, NodeName> running) {
+    Map<ServiceId, NodeName> running,
+    Map<NodeName, Long> omittedBytes) {
   public static final NodeMemory UNKNOWN = new NodeMemory(Map.of(), Map.of(), Map.of());
 
   /** The memory reserved for the host on a node that has more than eight times as much. */
@@ -33,6 +35,18 @@ public record NodeMemory(
     nodeBytes = Map.copyOf(nodeBytes);
     guestBytes = Values.unmodifiable(guestBytes);
     running = Map.copyOf(running);
+    omittedBytes = Map.copyOf(omittedBytes);
+  }
+
+  public NodeMemory(
+      Map<NodeName, Long> nodeBytes,
+      Map<ServiceId, Long> guestBytes,
+      Map<ServiceId, NodeName> running) {
+    this(nodeBytes, guestBytes, running, Map.of());
+  }
+
+  public NodeMemory omitting(Map<NodeName, Long> bytes) {
+    return new NodeMemory(nodeBytes, guestBytes, running, bytes);
   }
 
   /** Why the guest does not fit alongside the guests that are on the node or migrating to it. */
@@ -43,7 +57,7 @@ public record NodeMemory(
       return Optional.empty();
     }
     Set<NodeName> only = Set.of(node);
-    long used = 0;
+    long used = omittedBytes.getOrDefault(node, 0L);
     for (Map.Entry<ServiceId, ServiceRecord> service : services.entrySet()) {
       ServiceRecord record = service.getValue();
       if ((node.equals(record.node()) || node.equals(record.target()))

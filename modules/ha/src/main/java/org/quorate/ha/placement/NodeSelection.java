@@ -1,8 +1,5 @@
 package org.quorate.ha.placement;
 
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +10,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.quorate.ha.rules.CompiledRules;
 import org.quorate.ha.rules.NonStrictRules;
 import org.quorate.ha.scheduling.Usage;
@@ -206,6 +204,9 @@ public record NodeSelection(
    * memory.
    */
   SortedSet<NodeName> leastViolating(ServiceId sid, SortedSet<NodeName> candidates) {
+    if (nonStrict.services().isEmpty()) {
+      return candidates;
+    }
     List<ServiceId> bundle = Bundles.following(sid, rules, services);
     if (bundle.stream().noneMatch(nonStrict.services()::contains)) {
       return candidates;
@@ -251,15 +252,35 @@ public record NodeSelection(
 
   private Choice byScore(
       ServiceId sid, NodeName current, Preference preference, SortedSet<NodeName> preferred) {
-    List<NodeName> order = new ArrayList<>(preferred);
     Optional<? extends Map<NodeName, Double>> known = usage.scoresToStart(sid);
-    if (known.isPresent()) {
-      Map<NodeName, Double> scores = new HashMap<>(known.get());
-      order.sort(Comparator.comparingDouble((NodeName node) -> scores.getOrDefault(node, 0.0)));
+    Map<NodeName, Double> scores = known.isPresent() ? known.get() : Map.of();
+    Rank here =
+        preference == Preference.TRY_NEXT && preferred.contains(current)
+            ? rank(current, current, scores)
+            : null;
+    Rank best = null;
+    Rank next = null;
+    for (NodeName node : preferred) {
+      Rank rank = rank(node, current, scores);
+      best = rank.precedes(best) ? rank : best;
+      next = here != null && here.precedes(rank) && rank.precedes(next) ? rank : next;
     }
-    order.sort(Comparator.comparing((NodeName node) -> !sites.together(current, node)));
-    int here = order.indexOf(current);
-    boolean next = preference == Preference.TRY_NEXT && here >= 0 && here + 1 < order.size();
-    return new Choice(Optional.of(order.get(next ? here + 1 : 0)), known.isPresent());
+    return new Choice(
+        Optional.ofNullable(next == null ? best : next).map(Rank::node), known.isPresent());
+  }
+
+  private Rank rank(NodeName node, NodeName current, Map<NodeName, Double> scores) {
+    Double score = scores.get(node);
+    return new Rank(sites.together(current, node), score == null ? 0 : score, node);
+  }
+
+  private record Rank(boolean sameSite, double score, NodeName node) {
+    boolean precedes(@Nullable Rank other) {
+      if (other == null || sameSite != other.sameSite) {
+        return other == null || sameSite;
+      }
+      int byScore = Double.compare(score, other.score);
+      return (byScore != 0 ? byScore : node.compareTo(other.node)) < 0;
+    }
   }
 }

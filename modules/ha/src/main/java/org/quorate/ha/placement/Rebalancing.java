@@ -17,6 +17,7 @@ import org.quorate.ha.scheduling.Demand;
 import org.quorate.ha.scheduling.Migration;
 import org.quorate.ha.scheduling.NodeLoad;
 import org.quorate.ha.scheduling.RatedMigration;
+import org.quorate.ha.scheduling.SchedulerMode;
 import org.quorate.ha.scheduling.SchedulerSettings;
 import org.quorate.ha.scheduling.Scores;
 import org.quorate.ha.scheduling.Usage;
@@ -94,6 +95,13 @@ public final class Rebalancing {
     }
     return new Step(
         0, best(loads, before, settings, usage, rules, services, configs, eligibility, nonStrict));
+  }
+
+  /** False if the round after so many rounds of imbalance is sure to look at no single service. */
+  public static boolean mayChoose(int rounds, SchedulerSettings settings) {
+    return settings.autoRebalance()
+        && settings.effectiveMode() != SchedulerMode.BASIC
+        && rounds + 1 >= settings.holdRounds();
   }
 
   private static Set<NodeName> pressured(Eligibility eligibility) {

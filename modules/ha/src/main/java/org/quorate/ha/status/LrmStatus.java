@@ -3,6 +3,7 @@ package org.quorate.ha.status;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
@@ -50,6 +51,9 @@ public record LrmStatus(
 
   /** Returns a copy with that field set; null removes it. */
   private LrmStatus with(String field, @Nullable Object value) {
+    if (Objects.equals(extra.get(field), value)) {
+      return this;
+    }
     Map<String, Object> more = new HashMap<>(extra);
     more.remove(field);
     if (value != null) {

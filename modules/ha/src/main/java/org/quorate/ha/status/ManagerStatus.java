@@ -102,6 +102,9 @@ public record ManagerStatus(
         || services.size() != other.services.size()) {
       return false;
     }
+    if (services.equals(other.services)) {
+      return true;
+    }
     Iterator<Map.Entry<ServiceId, ServiceRecord>> others = other.services.entrySet().iterator();
     for (Map.Entry<ServiceId, ServiceRecord> ours : services.entrySet()) {
       Map.Entry<ServiceId, ServiceRecord> theirs = others.next();

@@ -64,6 +64,11 @@ public final class MapDraft<K extends Comparable<K>, V> extends AbstractMap<K, V
   }
 
   @Override
+  public int size() {
+    return content.size();
+  }
+
+  @Override
   public boolean containsKey(Object key) {
     return content.containsKey(key);
   }

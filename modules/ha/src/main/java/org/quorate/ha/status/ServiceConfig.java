@@ -1,5 +1,6 @@
 package org.quorate.ha.status;
 
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.NodeName;
 
@@ -79,5 +80,34 @@ public record ServiceConfig(
   public ServiceConfig with(Importance other) {
     return new ServiceConfig(
         requested, home, failback, autoRebalance, maxRestart, maxRelocate, group, other);
+  }
+
+  // The generated methods use method handles, which are slow until C2 has compiled them.
+  @Override
+  public boolean equals(Object other) {
+    return other
+            instanceof
+            ServiceConfig(
+                var itsRequested,
+                var itsHome,
+                var itsFailback,
+                var itsAutoRebalance,
+                var itsMaxRestart,
+                var itsMaxRelocate,
+                var itsGroup,
+                var itsImportance)
+        && requested == itsRequested
+        && Objects.equals(home, itsHome)
+        && failback == itsFailback
+        && autoRebalance == itsAutoRebalance
+        && maxRestart == itsMaxRestart
+        && maxRelocate == itsMaxRelocate
+        && Objects.equals(group, itsGroup)
+        && Objects.equals(importance, itsImportance);
+  }
+
+  @Override
+  public int hashCode() {
+    return Objects.hash(requested, home);
   }
 }

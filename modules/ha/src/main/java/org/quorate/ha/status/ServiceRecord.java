@@ -3,6 +3,7 @@ package org.quorate.ha.status;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.NodeName;
@@ -119,31 +120,35 @@ public record ServiceRecord(
   }
 
   public ServiceRecord withTarget(@Nullable NodeName newTarget) {
-    return new ServiceRecord(
-        state,
-        node,
-        uid,
-        newTarget,
-        timeout,
-        command,
-        running,
-        failedNodes,
-        maintenanceNode,
-        extra);
+    return Objects.equals(target, newTarget)
+        ? this
+        : new ServiceRecord(
+            state,
+            node,
+            uid,
+            newTarget,
+            timeout,
+            command,
+            running,
+            failedNodes,
+            maintenanceNode,
+            extra);
   }
 
   public ServiceRecord withTimeout(@Nullable String newTimeout) {
-    return new ServiceRecord(
-        state,
-        node,
-        uid,
-        target,
-        newTimeout,
-        command,
-        running,
-        failedNodes,
-        maintenanceNode,
-        extra);
+    return Objects.equals(timeout, newTimeout)
+        ? this
+        : new ServiceRecord(
+            state,
+            node,
+            uid,
+            target,
+            newTimeout,
+            command,
+            running,
+            failedNodes,
+            maintenanceNode,
+            extra);
   }
 
   public ServiceRecord withCommand(List<String> newCommand) {
@@ -186,6 +191,9 @@ public record ServiceRecord(
 
   /** Returns a copy with this extra field, which lasts until the next state change. */
   public ServiceRecord marked(String field) {
+    if (extra.isEmpty()) {
+      return withExtra(Map.of(field, 1));
+    }
     Map<String, Object> more = new HashMap<>(extra);
     more.put(field, 1);
     return withExtra(more);
@@ -194,6 +202,9 @@ public record ServiceRecord(
   public ServiceRecord unmarked(String field) {
     if (!isMarked(field)) {
       return this;
+    }
+    if (extra.size() == 1) {
+      return withExtra(Map.of());
     }
     Map<String, Object> fewer = new HashMap<>(extra);
     fewer.remove(field);
@@ -250,5 +261,38 @@ public record ServiceRecord(
   /** Whether the records differ at most in what confirms a start. */
   boolean isSameOrderAs(ServiceRecord other) {
     return equals(other.withUid(uid).withRunning(running));
+  }
+
+  // The generated methods use method handles, which are slow until C2 has compiled them.
+  @Override
+  public boolean equals(Object other) {
+    return other
+            instanceof
+            ServiceRecord(
+                var itsState,
+                var itsNode,
+                var itsUid,
+                var itsTarget,
+                var itsTimeout,
+                var itsCommand,
+                var itsRunning,
+                var itsFailedNodes,
+                var itsMaintenanceNode,
+                var itsExtra)
+        && state == itsState
+        && Objects.equals(node, itsNode)
+        && Objects.equals(uid, itsUid)
+        && Objects.equals(target, itsTarget)
+        && Objects.equals(timeout, itsTimeout)
+        && Objects.equals(command, itsCommand)
+        && running == itsRunning
+        && Objects.equals(failedNodes, itsFailedNodes)
+        && Objects.equals(maintenanceNode, itsMaintenanceNode)
+        && Objects.equals(extra, itsExtra);
+  }
+
+  @Override
+  public int hashCode() {
+    return uid.hashCode();
   }
 }

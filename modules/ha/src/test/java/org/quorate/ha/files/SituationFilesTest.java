@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -65,6 +66,31 @@ class SituationFilesTest {
     assertThat(losingAlpha().restarts())
         .extracting(Forecast.Restart::sid)
         .containsExactlyInAnyOrder(vm(3001), vm(3002));
+  }
+
+  @Test
+  void aDaemonSeesEachChangeAsANewReaderDoes() throws IOException {
+    String web = "nodes/alpha/qemu-server/3001.conf";
+    List<Map.Entry<String, String>> changes =
+        List.of(
+            Map.entry(web, "memory: 512\nname: www\nscsi0: filer:3001/a.raw\n"),
+            Map.entry(web, "scsi0: local:3001/a.raw\nnet0: virtio,bridge=vmbr1\n"),
+            Map.entry(web, "virtiofs0: share\n"),
+            Map.entry("mapping/directory.cfg", "share\n\tmap node=alpha,path=/srv\n"),
+            Map.entry("mapping/directory.cfg", "share\n\tmap node=beta,path=/srv\n"),
+            Map.entry("storage.cfg", "dir: filer\n\tpath /srv\n"),
+            Map.entry("nodes/beta/qemu-server/3003.conf", "scsi0: filer:3003/a.raw\n"),
+            Map.entry("ha/resources.cfg", "vm: 3003\n\tstate started\n"));
+    try (Tree tree = new Tree(pve, Duration.ofSeconds(20))) {
+      SituationFiles daemon = new SituationFiles(new HaFiles(tree));
+      Situation before = daemon.read(SituationFiles.FILES_ONLY);
+      for (Map.Entry<String, String> change : changes) {
+        write(change.getKey(), change.getValue());
+        Situation after = daemon.read(SituationFiles.FILES_ONLY);
+        assertThat(after).as("%s", change).isNotEqualTo(before).isEqualTo(situation());
+        before = after;
+      }
+    }
   }
 
   @Test

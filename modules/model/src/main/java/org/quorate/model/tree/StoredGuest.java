@@ -59,7 +59,7 @@ public final class StoredGuest {
     }
   }
 
-  private record Derived(GuestConfig config, Map<Object, Object> facts) {}
+  record Derived(GuestConfig config, Map<Object, Object> facts) {}
 
   private final Tree tree;
   private final Place place;
@@ -85,7 +85,7 @@ public final class StoredGuest {
                 .getBytes(StandardCharsets.UTF_8);
   }
 
-  private Derived derived() {
+  Derived derived() {
     Derived known = derived.get();
     if (known == null) {
       known =

@@ -16,7 +16,10 @@ public final class StoredGuests {
   public static final StoredGuests NONE =
       new StoredGuests(List.of(), Map.of(), new ConcurrentHashMap<>());
 
-  private record Column(StoredGuests guests, List<?> values) {}
+  /**
+   * @param inUse keeps what the guests have derived, which would look unused to the collector
+   */
+  private record Column(StoredGuests guests, List<?> values, List<Object> inUse) {}
 
   private final List<StoredGuest> all;
 
@@ -85,17 +88,21 @@ public final class StoredGuests {
   public <T> List<T> get(StoredGuest.Fact<T> fact) throws IOException {
     Column last = Optional.ofNullable(columns.get(fact)).map(SoftReference::get).orElse(null);
     List<T> values = new ArrayList<>(all.size());
+    List<Object> inUse = new ArrayList<>(all.size());
     if (last == null) {
       for (StoredGuest guest : all) {
         values.add(guest.get(fact));
+        inUse.add(guest.derived());
       }
     } else {
       values.addAll((List<T>) last.values());
+      inUse.addAll(last.inUse());
       for (int position : differences(last.guests().all)) {
         values.set(position, all.get(position).get(fact));
+        inUse.set(position, all.get(position).derived());
       }
     }
-    columns.put(fact, new SoftReference<>(new Column(this, values)));
+    columns.put(fact, new SoftReference<>(new Column(this, values, inUse)));
     return Collections.unmodifiableList(values);
   }
 }
