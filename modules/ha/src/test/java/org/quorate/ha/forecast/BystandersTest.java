@@ -50,7 +50,7 @@ class BystandersTest {
   private static final int NODES = 6;
   private static final int GUESTS = 90;
   private static final int SEEDS = 45;
-  private static final int MIXED_SEEDS = 20;
+  private static final int MIXED_SEEDS = 24;
 
   @Test
   void omittingThemChangesNoForecast() {
@@ -87,15 +87,15 @@ class BystandersTest {
               : situation;
       ForecastTimings pace = seed % 3 == 0 ? ForecastTimings.AT_ONCE : ForecastTimings.WATCHING;
       SortedSet<NodeName> lost = Cluster.nodes(1 + random.nextInt(NODES));
-      Forecast forecast = new Forecasts(situation, pace).losing(lost);
-      assertThat(forecast)
-          .as("seed %d", seed)
-          .isEqualTo(new FailureSimulation(situation, pace).losing(lost));
-      if (new Bystanders(situation).areMajority(lost)) {
-        reduced.add(forecast);
+      FailureSimulation without = new Bystanders(situation).simulation(lost, pace);
+      if (lost.containsAll(without.busyNodes())) {
+        reduced.add(without.losing(lost));
+        assertThat(reduced.getLast())
+            .as("seed %d", seed)
+            .isEqualTo(new FailureSimulation(situation, pace).losing(lost));
       }
     }
-    assertThat(reduced.size()).isGreaterThan(MIXED_SEEDS / 4);
+    assertThat(reduced.size()).isGreaterThan(MIXED_SEEDS / 2);
     assertThat(reduced).flatMap(Forecast::stranded).anyMatch(Forecast.Stranded::displaced);
     assertThat(reduced).flatMap(Forecast::restarts).anyMatch(one -> one.replica().isPresent());
   }
@@ -121,14 +121,14 @@ class BystandersTest {
     for (boolean balanced : List.of(true, false)) {
       Cluster cluster =
           Cluster.of(NODES, 200)
-              .guests(GUESTS, balanced ? NODES : NODES - 2, 2)
+              .guests(60, balanced ? NODES : NODES - 2, 2)
               .guest(190, 2, balanced ? 2 : 40)
               .withoutFenceDevices();
       Situation situation =
           withLoads(
               cluster.now(),
               new SplittableRandom(1),
-              Map.of("ha", "static", "ha-auto-rebalance", "1", "ha-auto-rebalance-margin", "0"));
+              Map.of("ha", "static", "ha-auto-rebalance", "1"));
       SortedSet<NodeName> lost = Cluster.nodes(1);
       Bystanders bystanders = new Bystanders(situation);
       FailureSimulation reduced = bystanders.simulation(lost, ForecastTimings.WATCHING);
@@ -140,6 +140,15 @@ class BystandersTest {
       assertThat(new Forecasts(situation, ForecastTimings.WATCHING).losing(lost))
           .isEqualTo(complete);
     }
+  }
+
+  @Test
+  void prioritiesLeaveThemTheMajority() {
+    Situation plain = Cluster.of(NODES, 36).guests(GUESTS, NODES, 2).now();
+    assertThat(
+            new Bystanders(withPriorities(plain, new SplittableRandom(1)))
+                .areMajority(Cluster.nodes(1)))
+        .isTrue();
   }
 
   private static Situation with(Situation plain, PlacementReading placement) {
