@@ -131,6 +131,9 @@ final class GuestConfigCache {
       if (!known.isAt(version)) {
         known = readChanged(tree, list(tree), known);
       }
+      if (!known.isComplete()) {
+        GuestList.forget();
+      }
     } while (!known.isComplete() && ++reads < READS_MAX);
     return known.guests();
   }

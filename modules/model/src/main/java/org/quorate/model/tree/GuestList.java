@@ -75,6 +75,11 @@ public final class GuestList {
     return Optional.of(list);
   }
 
+  /** For a reader that has found the list outdated. */
+  static void forget() {
+    last = null;
+  }
+
   /** Read before the list. */
   public TreeVersion.Guests version() {
     return version;
