@@ -102,7 +102,7 @@ final class FailureSimulation {
 
   /** Whether any forecast so far has come to the point where load balancing chooses a guest. */
   boolean mayHaveRebalanced() {
-    return before.mayRebalance.get();
+    return before.mayRebalance;
   }
 
   /** The nodes on which a job may have waited for a worker before the failure. */

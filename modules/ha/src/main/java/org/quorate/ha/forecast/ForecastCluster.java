@@ -11,7 +11,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -84,8 +83,11 @@ final class ForecastCluster {
   final ForecastTimings pace;
   final GuestFit fit;
 
-  /** Set before a round in which load balancing may choose a guest; shared by all copies. */
-  final AtomicBoolean mayRebalance;
+  /** Set before a round in which load balancing may choose a guest; only in the {@link #origin}. */
+  boolean mayRebalance;
+
+  /** The cluster that this one is a copy of, or itself. */
+  final ForecastCluster origin;
 
   /** The simulation's clock; monotonic. */
   long nowMs;
@@ -180,7 +182,7 @@ final class ForecastCluster {
   private boolean nothingMoves;
 
   ForecastCluster(Situation situation, ForecastTimings pace) {
-    this.mayRebalance = new AtomicBoolean();
+    this.origin = this;
     this.situation = situation;
     this.pace = pace;
     this.fit = new GuestFit(situation);
@@ -222,7 +224,7 @@ final class ForecastCluster {
     situation = original.situation;
     pace = original.pace;
     fit = original.fit;
-    mayRebalance = original.mayRebalance;
+    origin = original.origin;
     order = original.order;
     nowMs = original.nowMs;
     status = original.status;

@@ -149,7 +149,7 @@ final class ForecastDaemons {
       return;
     }
     if (mayRebalance()) {
-      world.mayRebalance.set(true);
+      world.origin.mayRebalance = true;
     }
     var done = crmStep(entropy);
     crm = done.memory();

@@ -4,6 +4,7 @@ import java.util.AbstractMap;
 import java.util.AbstractSet;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -11,7 +12,6 @@ import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +28,7 @@ final class OrderedMap<K, V> extends AbstractMap<K, V> {
   private final SimpleImmutableEntry<K, V>[] entries;
 
   /** The results of {@link #derived}; filled by any thread. */
-  private final Map<Object, Object> derived = new ConcurrentHashMap<>(4);
+  private final Map<Object, Object> derived = Collections.synchronizedMap(new HashMap<>());
 
   /**
    * @param entries immutable, in order
