@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -21,6 +22,7 @@ import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
+import org.quorate.api.PlainText;
 import org.quorate.api.Target;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
@@ -82,6 +84,12 @@ class RestServerTest {
               throw new IllegalStateException("oops");
             }));
     out.add(method(Verb.GET, "/big", Parameters.none(), call -> "x".repeat(5000)));
+    out.add(
+        method(
+            Verb.GET,
+            "/text",
+            Parameters.none(),
+            call -> new PlainText(text -> text.write('x'), Optional.of("text/plain"))));
     out.add(method(Verb.GET, "/long", Parameters.none(), call -> LONG));
     out.add(method(Verb.GET, "/what/{upid}", Parameters.none(), call -> call.path("upid")));
     return () -> out;
@@ -406,5 +414,12 @@ class RestServerTest {
     assertThat(reply.headers()).containsEntry("content-encoding", "gzip");
     assertThat(reply.data()).isEqualTo("x".repeat(5000));
     assertThat(client.get("/api2/json/big").headers()).doesNotContainKey("content-encoding");
+  }
+
+  @Test
+  void renderedTextIsCompressedOnRequest() {
+    var reply = client.with("Accept-Encoding", "gzip").get("/api2/json/text");
+    assertThat(reply.headers()).containsEntry("content-encoding", "gzip");
+    assertThat(reply.body()).isEqualTo("x").isEqualTo(client.get("/api2/json/text").body());
   }
 }
