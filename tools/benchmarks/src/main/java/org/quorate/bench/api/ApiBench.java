@@ -44,7 +44,7 @@ public final class ApiBench {
 
   /** Measures and prints. */
   public void run() throws IOException {
-    say("%s", Machine.here().before(Machine.load()));
+    say("%s", Machine.here().before(Machine.currentLoad()));
     say("");
     say(
         "%-30s %2s %9s %9s %9s   %9s %9s %9s   %s",

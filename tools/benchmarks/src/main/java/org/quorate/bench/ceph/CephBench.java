@@ -48,7 +48,7 @@ public final class CephBench {
 
   /** Measures and reports. */
   public void run() throws IOException {
-    out.println(Machine.here().before(Machine.load()));
+    out.println(Machine.here().before(Machine.currentLoad()));
     try {
       Progress progress = new Progress(out);
       LabPlan plan = new BringUp(paths, progress).up(Optional.of(NODES), !setting.reuse());

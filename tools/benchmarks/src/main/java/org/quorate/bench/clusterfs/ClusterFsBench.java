@@ -55,7 +55,7 @@ public final class ClusterFsBench {
     if (parts.contains(Part.reads)) {
       other.check();
     }
-    report.begin(Machine.load());
+    report.begin(Machine.currentLoad());
     if (parts.contains(Part.operations) || parts.contains(Part.waiting)) {
       onEmptyNodes();
     }

@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Locale;
+import org.quorate.lab.process.Waiting;
 
 /**
  * The machine on which the results were measured, and its load.
@@ -18,6 +20,9 @@ import java.util.Locale;
 public record Machine(String cpu, int cores, long memoryGib, String kernel, String java) {
   /** A load per core above this before a run indicates other workloads. */
   private static final double QUIET_LOAD_PER_CORE = 0.5;
+
+  private static final int SAMPLES = 100;
+  private static final Duration SAMPLE_INTERVAL = Duration.ofMillis(20);
 
   /** This machine. */
   public static Machine here() {
@@ -53,14 +58,26 @@ public record Machine(String cpu, int cores, long memoryGib, String kernel, Stri
     return Double.parseDouble(text("/proc/loadavg").split(" ", 2)[0]);
   }
 
+  /**
+   * The mean number of other runnable threads in the next two seconds. The load average would still
+   * count the build that precedes a run.
+   */
+  public static double currentLoad() {
+    double sum = 0;
+    for (int sample = 0; sample < SAMPLES; sample++) {
+      Waiting.pause(SAMPLE_INTERVAL);
+      sum += Math.max(0, Integer.parseInt(text("/proc/loadavg").split("[ /]", -1)[3]) - 1);
+    }
+    return sum / SAMPLES;
+  }
+
   /** The text printed before a run's results. */
   public String before(double load) {
     String quietness =
         load <= cores * QUIET_LOAD_PER_CORE
             ? "quiet"
             : "NOT IDLE: other load on this machine distorts the results";
-    return String.format(
-        Locale.ROOT, "%s%nload average before: %.2f (%s)", description(), load, quietness);
+    return String.format(Locale.ROOT, "%s%nload before: %.2f (%s)", description(), load, quietness);
   }
 
   /** The text printed after a run's results. */

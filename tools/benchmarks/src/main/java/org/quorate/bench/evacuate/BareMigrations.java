@@ -36,7 +36,7 @@ import org.quorate.lab.report.LabFailure;
 import org.quorate.model.NodeName;
 
 /**
- * The lower bound for migrating many guests: each target QEMU is started with the command line of
+ * The peer for migrating many guests: each target QEMU is started with the command line of
  * Quorate's, and the stream is set up by Quorate's own classes. There are no checks and no commit,
  * and tap interfaces and certificate files exist beforehand.
  */

@@ -50,7 +50,7 @@ public final class EvacuateBench {
    */
   public void run(int count, int usedMebibytes, List<Integer> parallel)
       throws IOException, InterruptedException {
-    say("%s", Machine.here().before(Machine.load()));
+    say("%s", Machine.here().before(Machine.currentLoad()));
     try {
       Progress progress = new Progress(out);
       LabPlan plan = new BringUp(paths, progress).up(Optional.of(NODES), true);

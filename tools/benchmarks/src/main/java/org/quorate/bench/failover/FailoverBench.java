@@ -59,7 +59,7 @@ public final class FailoverBench {
    * @param guests how many guests the failing node runs
    */
   public void run(int guests) throws IOException {
-    say("%s", Machine.here().before(Machine.load()));
+    say("%s", Machine.here().before(Machine.currentLoad()));
     List<Phases> all = new ArrayList<>();
     try {
       if (setting.containers()) {

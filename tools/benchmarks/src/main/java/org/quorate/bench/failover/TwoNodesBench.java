@@ -58,7 +58,7 @@ public final class TwoNodesBench {
 
   /** Measures and reports. */
   public void run(int runs, boolean timelines) throws IOException {
-    out.println(Machine.here().before(Machine.load()));
+    out.println(Machine.here().before(Machine.currentLoad()));
     List<Run> all = new ArrayList<>();
     try {
       LabPlan three = new BringUp(paths, new Progress(out)).up(Optional.of(3), true);

@@ -49,7 +49,7 @@ public final class IdleBench {
 
   /** Measures and prints. */
   public void run(int containers, int minutes) throws IOException {
-    say("%s", Machine.here().before(Machine.load()));
+    say("%s", Machine.here().before(Machine.currentLoad()));
     try {
       if (containers > 0) {
         paths.enableContainers();

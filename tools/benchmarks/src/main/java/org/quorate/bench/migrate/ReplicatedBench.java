@@ -73,7 +73,7 @@ public final class ReplicatedBench {
 
   /** Measures and reports. */
   public void run() throws IOException, InterruptedException {
-    say("%s", Machine.here().before(Machine.load()));
+    say("%s", Machine.here().before(Machine.currentLoad()));
     try {
       List<LabNode> nodes = new BringUp(paths, new Progress(out)).up(Optional.of(2), true).nodes();
       LabNode first = nodes.getFirst();

@@ -35,7 +35,7 @@ public final class SizeBench {
 
   /** Measures and prints. */
   public void run(Set<Part> parts) throws IOException, InterruptedException {
-    out.println(Machine.here().before(Machine.load()));
+    out.println(Machine.here().before(Machine.currentLoad()));
     Inventory inventory = new Inventory(NODES, GUESTS);
     BarePlan plan =
         new BarePlan(
