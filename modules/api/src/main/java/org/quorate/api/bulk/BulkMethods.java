@@ -143,7 +143,8 @@ public final class BulkMethods implements MethodSet {
             "max-workers",
             WORKERS,
             "Maximum number of guests to process in parallel (default: max_workers in"
-                + " datacenter.cfg, else 4; for starts, one for each CPU from 4 to 32)");
+                + " datacenter.cfg, else 4; for starts, one for each CPU from 4 to 32;"
+                + " for migrations, from 2 to 4)");
   }
 
   private static Method method(

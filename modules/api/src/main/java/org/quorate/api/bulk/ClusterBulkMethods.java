@@ -120,7 +120,8 @@ public final class ClusterBulkMethods implements MethodSet {
             "max-workers",
             BulkMethods.WORKERS,
             "Maximum number of guests to process in parallel on each node (default: max_workers"
-                + " in datacenter.cfg, else 4; for starts, one for each CPU from 4 to 32)")
+                + " in datacenter.cfg, else 4; for starts, one for each CPU from 4 to 32;"
+                + " for migrations, from 2 to 4)")
         .optional("maxworkers", BulkMethods.WORKERS, "Alias of max-workers");
   }
 

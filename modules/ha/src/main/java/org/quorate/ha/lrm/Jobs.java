@@ -296,9 +296,7 @@ final class Jobs {
           Comparator.comparing(job -> importance(job, configs, seen), Importance.HIGHEST_FIRST));
     }
     for (Job job : waiting) {
-      if (!withinTheRound()
-          && running.size() >= workers(job)
-          && busyWorkers(job, seen) >= workers(job)) {
+      if (!withinTheRound() && (lacksWorker(job, seen) || exceedsMigrations(job))) {
         passedOver.merge(job.service(), 1, Integer::sum);
         continue;
       }
@@ -353,11 +351,19 @@ final class Jobs {
 
   private int workers(Job job) {
     Workers limits = reading.workers();
-    return switch (job.command()) {
-      case STARTED -> limits.starts();
-      case MIGRATE -> limits.migrations();
-      default -> limits.others();
-    };
+    return job.command() == ServiceState.STARTED ? limits.starts() : limits.others();
+  }
+
+  private boolean lacksWorker(Job job, ManagerStatus seen) {
+    return running.size() >= workers(job) && busyWorkers(job, seen) >= workers(job);
+  }
+
+  private boolean exceedsMigrations(Job job) {
+    return job.command() == ServiceState.MIGRATE
+        && running.values().stream()
+                .filter(other -> other.command() == ServiceState.MIGRATE)
+                .count()
+            >= reading.workers().migrations();
   }
 
   private boolean withinTheRound() {

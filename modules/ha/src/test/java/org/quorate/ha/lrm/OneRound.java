@@ -17,6 +17,7 @@ import org.quorate.model.config.Workers;
 
 /** A round of node1's LRM, which gets its lock if it has quorum; node2 is the master. */
 public final class OneRound {
+  Workers workers = Workers.of(Workers.DEFAULT);
   public static final NodeName ONE = new NodeName("node1");
   public static final NodeName TWO = new NodeName("node2");
   static final ServiceId GUEST = ServiceId.parse("vm:100");
@@ -54,7 +55,7 @@ public final class OneRound {
         running,
         finished,
         shutdown,
-        Workers.of(Workers.DEFAULT),
+        workers,
         rechecks,
         Set.of(),
         true,

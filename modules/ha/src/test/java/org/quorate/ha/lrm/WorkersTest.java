@@ -30,7 +30,11 @@ class WorkersTest {
 
   /** Orders more jobs than there are workers, and returns those that begin. */
   private List<LrmCommand> order(int firstId, ServiceState state) {
-    for (int id = firstId; id < firstId + 6; id++) {
+    return order(firstId, 6, state);
+  }
+
+  private List<LrmCommand> order(int firstId, int count, ServiceState state) {
+    for (int id = firstId; id < firstId + count; id++) {
       ServiceId sid = ServiceId.parse((id % 2 == 0 ? "vm:" : "ct:") + id);
       ServiceRecord record = ServiceRecord.of(state, ONE, "uid" + id);
       boolean moves = state == ServiceState.MIGRATE || state == ServiceState.RELOCATE;
@@ -59,5 +63,12 @@ class WorkersTest {
   void migrationsWaitForStarts() {
     assertThat(order(100, ServiceState.STARTED)).hasSize(Workers.DEFAULT);
     assertThat(order(200, ServiceState.MIGRATE)).isEmpty();
+  }
+
+  @Test
+  void stopsDoNotUseUpTheMigrationsOfASmallHost() {
+    round.workers = Workers.forCpus(2);
+    assertThat(order(100, 1, ServiceState.REQUEST_STOP)).hasSize(1);
+    assertThat(order(200, ServiceState.MIGRATE)).hasSize(2);
   }
 }

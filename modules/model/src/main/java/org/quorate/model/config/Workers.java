@@ -4,7 +4,7 @@ package org.quorate.model.config;
  * How many guests a node works on at once.
  *
  * @param starts the limit for starts
- * @param migrations the limit for migrations
+ * @param migrations the limit for migrations, which also count among the others
  * @param others the limit for stops and all other operations
  */
 public record Workers(int starts, int migrations, int others) {
