@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.quorate.guest.ConfigLock;
@@ -49,10 +48,10 @@ public final class IncomingQemu {
   private static final Duration POLL = Duration.ofMillis(200);
 
   /**
-   * An emulated guest answers only when its new QEMU has translated its code again. The unlock,
-   * which wakes every daemon, can wait that long.
+   * An emulated guest answers only when its new QEMU has translated its code again. The unlock and
+   * the source's cleanup, which wake every daemon, can wait that long.
    */
-  private static final Duration TRANSLATION = Duration.ofMillis(60);
+  private static final Duration TRANSLATION = Duration.ofMillis(200);
 
   /** The subject is the VM ID. The state is the configuration's lock. */
   public static final OperationKind UNLOCK = OperationKind.persistent("migration-unlock", "locked");
@@ -247,6 +246,9 @@ public final class IncomingQemu {
   private void runs(VmId vmid, QemuProcess process) throws IOException {
     migrationRecords.removeIncoming(vmid);
     log.info("VM {} is running on this node with PID {}", vmid, process.pid());
+    if (!followed.contains(vmid) && mayBeEmulated(process)) {
+      awaitTranslation();
+    }
     arrived.accept(vmid, process);
     Thread.ofVirtual()
         .name("unlock-" + vmid)
@@ -254,11 +256,17 @@ public final class IncomingQemu {
             () -> {
               if (followed.remove(vmid)) {
                 new PostCopy(processes, vmid).awaitArrival(process);
-              } else if (mayBeEmulated(process)) {
-                LockSupport.parkNanos(TRANSLATION.toNanos());
               }
               unlock(vmid);
             });
+  }
+
+  private static void awaitTranslation() {
+    try {
+      Thread.sleep(TRANSLATION);
+    } catch (InterruptedException ending) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   /** This node owns the guest: renames its disks and unlocks its configuration. */
