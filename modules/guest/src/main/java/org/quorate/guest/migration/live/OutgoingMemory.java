@@ -230,7 +230,12 @@ final class OutgoingMemory {
   /** Polls the stream briefly, and finishes the disks when it waits for them. */
   StageResult watch() throws InterruptedException {
     StageResult reply = watchStream();
-    return reply.answer() == StageOutcome.HERE ? finishDisks() : reply;
+    if (reply.answer() == StageOutcome.HERE) {
+      connection.expectPause();
+      return finishDisks();
+    }
+    connection.endStalledRelay();
+    return reply;
   }
 
   /** {@link StageOutcome#HERE} when the stream waits for the disks. */
@@ -290,7 +295,7 @@ final class OutgoingMemory {
       }
       return StageResult.of(StageOutcome.GOING_ON);
     } catch (IOException unknown) {
-      if (contact.isSilent(false)) {
+      if (contact.isSilent(true)) {
         connection.close(); // as in cancel()
       }
       Thread.sleep(POLL);

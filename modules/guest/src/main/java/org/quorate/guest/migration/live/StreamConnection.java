@@ -2,8 +2,10 @@ package org.quorate.guest.migration.live;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import org.quorate.guest.migration.MigrationOptions;
+import org.quorate.guest.migration.OutgoingState;
 import org.quorate.guest.migration.Passes;
 import org.quorate.guest.migration.nodes.StreamAddress;
 import org.quorate.guest.migration.qmp.SendingQemu;
@@ -25,6 +27,9 @@ final class StreamConnection {
   /** Multifd takes more CPU time than a relay, and is faster only if each thread has a CPU. */
   private static final int MULTIFD_MIN_CPUS = 4;
 
+  /** As long as a silent target is awaited; QEMU also sends nothing while it flushes the disks. */
+  private static final Duration STALL_LIMIT = OutgoingState.PATIENCE;
+
   private final GuestSettings settings;
   private final QemuProcesses processes;
   private final VmId vmid;
@@ -35,8 +40,13 @@ final class StreamConnection {
   /** From {@link #open} until {@link #close}, if the stream has one. */
   private Optional<TlsRelay> relay = Optional.empty();
 
-  /** Set by {@link #open} if the relay could not connect. */
+  /** Why the relay could not connect, until QEMU has; or why it was ended. */
   private String relayFailure = "";
+
+  /** The relay's {@link TlsRelay#activity}, and since when it has had that value. */
+  private String activity = "";
+
+  private long activitySinceMs;
 
   /** The stream's address, from its start until its connection's options are set. */
   private Optional<StreamAddress> untuned = Optional.empty();
@@ -58,7 +68,7 @@ final class StreamConnection {
 
   /** Whether a relay is faster on this node than several connections. */
   boolean prefersRelay() {
-    return options.encrypted() && settings.cpus() < MULTIFD_MIN_CPUS;
+    return options.encrypted() && settings.cpus() < MULTIFD_MIN_CPUS && TlsRelay.isInstalled();
   }
 
   /** Starts the stream, after {@link SendingQemu#prepare}. */
@@ -96,6 +106,7 @@ final class StreamConnection {
       return;
     }
     StreamAddress to = untuned.get();
+    relayFailure = "";
     boolean limited = passes.single() && !options.postCopy();
     Optional<Long> pid = limited || !to.encrypted() ? sender() : Optional.empty();
     if (pid.isPresent() && limited) {
@@ -112,6 +123,23 @@ final class StreamConnection {
 
   private Optional<Long> sender() throws IOException {
     return relay.isPresent() ? relay.get().pid() : processes.find(vmid).map(QemuProcess::pid);
+  }
+
+  /** Call repeatedly. QEMU would wait for a stalled relay forever, even with its guest paused. */
+  void endStalledRelay() {
+    String now = relay.map(TlsRelay::activity).orElse("");
+    if (now.isEmpty() || !now.equals(activity)) {
+      activity = now;
+      activitySinceMs = TargetHeartbeat.now();
+    } else if (TargetHeartbeat.now() - activitySinceMs > STALL_LIMIT.toMillis()) {
+      close();
+      relayFailure = "nothing was sent for " + STALL_LIMIT.toSeconds() + " s";
+    }
+  }
+
+  /** The time until the next {@link #endStalledRelay} is no stall. */
+  void expectPause() {
+    activity = "";
   }
 
   /** Adds the relay's error to QEMU's, which then knows nothing of the network. */

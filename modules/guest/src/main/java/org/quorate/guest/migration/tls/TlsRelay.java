@@ -13,6 +13,7 @@ import org.quorate.guest.migration.nodes.StreamAddress;
 import org.quorate.guest.process.PollBackoff;
 import org.quorate.guest.stream.StreamProgram;
 import org.quorate.model.NodeName;
+import org.quorate.model.io.ReadLimit;
 
 /**
  * Encrypts a memory stream for the source's QEMU, which would make two TLS records of each page.
@@ -102,6 +103,21 @@ public final class TlsRelay implements AutoCloseable {
     try (Stream<String> sockets =
         Files.lines(Path.of("/proc/net/unix"), StandardCharsets.ISO_8859_1)) {
       return sockets.anyMatch(line -> line.endsWith(" " + socket) && line.contains(LISTENING));
+    }
+  }
+
+  public static boolean isInstalled() {
+    return Files.isExecutable(Path.of("/usr/bin/socat"));
+  }
+
+  /** A text that changes whenever the relay reads or writes; empty if that is unknown. */
+  public String activity() {
+    try {
+      return socat.isAlive()
+          ? ReadLimit.DEFAULT.readString(Path.of("/proc/" + socat.pid() + "/io"))
+          : "";
+    } catch (IOException exited) {
+      return "";
     }
   }
 

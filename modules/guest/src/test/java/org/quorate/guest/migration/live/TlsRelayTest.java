@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,8 +14,11 @@ import java.util.Random;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.guest.ConfigChange;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.TwoNodes;
@@ -64,7 +66,7 @@ class TlsRelayTest extends TwoNodes {
     Future<Boolean> migration =
         tasks.submit(
             () -> {
-              migrate(new MigrationOptions(256 << 10, 100, Optional.empty()));
+              migrate(new MigrationOptions(64 << 10, 100, Optional.empty()));
               return true;
             });
     await()
@@ -106,16 +108,24 @@ class TlsRelayTest extends TwoNodes {
     assertStayedAndCanLeave();
   }
 
-  @Test
-  void aMigrationCanBeCancelledWhileQemuWaitsForAFrozenRelayWithItsLastPages() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aGuestThatIsPausedForAFrozenRelayContinues(boolean cancelled) throws Exception {
     try (ExecutorService tasks = Executors.newSingleThreadExecutor()) {
       Future<Boolean> migration = begin(tasks);
       try (QmpClient qmp = monitor()) {
         Program.run(List.of("kill", "-STOP", Long.toString(relay().orElseThrow().pid())), LIMIT);
         new SendingQemu(qmp).downtime(2_000_000);
-        var paused = qmp.await(event -> event.name().equals("STOP"), Duration.ofSeconds(3));
+        assertThat(qmp.await(event -> event.name().equals("STOP"), LIMIT)).isPresent();
       }
-      migration.cancel(true);
+      try {
+        if (!cancelled) {
+          assertThatThrownBy(() -> migration.get(3, TimeUnit.MINUTES))
+              .hasMessageContaining("nothing was sent for 60 s");
+        }
+      } finally {
+        migration.cancel(true);
+      }
     }
     assertStayedAndCanLeave();
   }
