@@ -59,7 +59,7 @@ class ClusterFsClientTest {
           .containsExactly(
               new ClusterNode(new NodeName("node1"), 1, true, true, "10.70.3.1"),
               new ClusterNode(new NodeName("node2"), 2, false, false, ""));
-      assertThat(daemon.requests).first().isEqualTo("{\"op\":\"info\"}");
+      assertThat(daemon.requests).first().isEqualTo("{\"op\":\"info\",\"discarded\":false}");
       assertThat(Lines.info(Lines.write(Lines.object(), info))).isEqualTo(info);
     }
   }
