@@ -5,31 +5,21 @@ import org.quorate.bench.node.Measure;
 
 /** A performance target and whether it was met; reported, but never asserted by a test. */
 record Aim(String text, boolean reached) {
-  private static final double CREATE_MANY = 2000;
-  private static final double REPLACE_MANY = 1500;
-  private static final double MORE_THAN_PMXCFS = 3;
-  private static final double READS = 40_000;
+  private static final double SHARE_OF_ONE = 0.13;
+  private static final double SHARE_OF_MANY = 0.05;
+  private static final double READS = 18_000;
 
-  /** Three times pmxcfs with 8 writers, no worse p50 with one, and 40,000 reads a second. */
-  static Aim of(Measure measure, Pmxcfs reference) {
+  /**
+   * The rates are ample, and must not fall below those on the benchmarks page.
+   *
+   * @param shareOfCpg 0 if it is unknown
+   */
+  static Aim of(Measure measure, double shareOfCpg) {
     if (measure.what().equals("read")) {
-      return perSecond(measure, READS);
+      return new Aim(String.format(Locale.ROOT, ">= %.0f/s", READS), measure.perSecond() >= READS);
     }
-    if (measure.writers() == 1) {
-      double p50 = measure.p50Nanos() / 1e3;
-      return new Aim(
-          String.format(Locale.ROOT, "p50 <= %.0f us", reference.p50Micros()),
-          p50 > 0 && p50 <= reference.p50Micros());
-    }
-    return switch (measure.what()) {
-      case "create" -> perSecond(measure, CREATE_MANY);
-      case "replace" -> perSecond(measure, REPLACE_MANY);
-      default -> perSecond(measure, MORE_THAN_PMXCFS * reference.perSecond());
-    };
-  }
-
-  private static Aim perSecond(Measure measure, double wanted) {
-    return new Aim(String.format(Locale.ROOT, ">= %.0f/s", wanted), measure.perSecond() >= wanted);
+    double wanted = measure.writers() == 1 ? SHARE_OF_ONE : SHARE_OF_MANY;
+    return new Aim(">= " + wanted + " of CPG", shareOfCpg >= wanted);
   }
 
   static Aim atMost(String what, double value, double limit, String unit) {

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalDouble;
 import org.jspecify.annotations.Nullable;
 import org.quorate.bench.node.Measure;
 import tools.jackson.databind.ObjectMapper;
@@ -76,7 +77,7 @@ public final class Report {
    */
   void operation(Measure m, List<Measure> limits) {
     Pmxcfs reference = Pmxcfs.of(m.what(), m.writers()).orElseThrow();
-    Aim aim = Aim.of(m, reference);
+    Aim aim = Aim.of(m, share("multicast", m, limits).orElse(0));
     aims.add(new Aim(m.what() + " x" + m.writers() + " " + aim.text(), aim.reached()));
     Map<String, Object> figure = figure(m);
     figure.put("pmxcfsPerSecond", reference.perSecond());
@@ -100,18 +101,20 @@ public final class Report {
     figures.add(figure);
   }
 
-  /** Messages a second as a share of what the limit allows. */
   private static String share(
       String limit, Measure m, List<Measure> limits, Map<String, Object> figure) {
+    OptionalDouble share = share(limit, m, limits);
+    share.ifPresent(known -> figure.put("shareOf_" + limit, known));
+    return share.isEmpty() ? "-" : String.format(Locale.ROOT, "%.2f", share.getAsDouble());
+  }
+
+  /** Messages a second as a share of what the limit allows. */
+  private static OptionalDouble share(String limit, Measure m, List<Measure> limits) {
     int changes = Changes.of(m.what());
-    for (Measure l : limits) {
-      if (changes > 0 && l.what().equals(limit) && l.writers() == m.writers()) {
-        double share = m.perSecond() * changes / l.perSecond();
-        figure.put("shareOf_" + limit, share);
-        return String.format(Locale.ROOT, "%.2f", share);
-      }
-    }
-    return "-";
+    return limits.stream()
+        .filter(l -> changes > 0 && l.what().equals(limit) && l.writers() == m.writers())
+        .mapToDouble(l -> m.perSecond() * changes / l.perSecond())
+        .findFirst();
   }
 
   /** Prints a single value with an optional target. */

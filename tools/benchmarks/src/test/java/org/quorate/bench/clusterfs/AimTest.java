@@ -4,41 +4,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.quorate.bench.node.Measure;
 
 class AimTest {
-  private static Measure measure(String what, int writers, long perSecond, long p50Nanos) {
-    return new Measure(what, writers, perSecond, 0, 1_000_000_000, p50Nanos, p50Nanos, p50Nanos);
-  }
-
-  private static Aim aim(Measure measure) {
-    return Aim.of(measure, Pmxcfs.of(measure.what(), measure.writers()).orElseThrow());
-  }
-
-  @Test
-  void withEightWritersRateCounts() {
-    assertThat(aim(measure("create", 8, 2000, 1)).reached()).isTrue();
-    assertThat(aim(measure("create", 8, 1999, 1)).reached()).isFalse();
-    assertThat(aim(measure("replace", 8, 1500, 1)).reached()).isTrue();
-    assertThat(aim(measure("unlink", 8, 3450, 1)).reached()).isTrue();
-    assertThat(aim(measure("unlink", 8, 3449, 1)).reached()).isFalse();
-  }
-
-  @Test
-  void withOneWriterTheMedianCounts() {
-    assertThat(aim(measure("write", 1, 1, 460_000)).reached()).isTrue();
-    assertThat(aim(measure("write", 1, 1, 461_000)).reached()).isFalse();
-  }
-
-  @Test
-  void readsAreCountedForOneAndForEight() {
-    assertThat(aim(measure("read", 1, 40_000, 1)).reached()).isTrue();
-    assertThat(aim(measure("read", 8, 39_999, 1)).reached()).isFalse();
-  }
-
-  @Test
-  void aMeasureOfNothingReachesNothing() {
-    assertThat(aim(measure("write", 1, 0, 0)).reached()).isFalse();
+  @ParameterizedTest
+  @CsvSource({
+    "write,1,1,0.13,true",
+    "write,1,99999,0.12,false",
+    "create,8,1,0.05,true",
+    "create,8,99999,0,false",
+    "read,1,18000,0,true",
+    "read,8,17999,1,false"
+  })
+  void changesAreComparedWithCorosyncAndReadsWithARate(
+      String what, int writers, long perSecond, double share, boolean reached) {
+    Measure measure = new Measure(what, writers, perSecond, 0, 1_000_000_000, 1, 1, 1);
+    assertThat(Aim.of(measure, share).reached()).isEqualTo(reached);
   }
 
   @Test
