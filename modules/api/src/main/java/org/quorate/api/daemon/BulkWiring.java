@@ -51,7 +51,8 @@ final class BulkWiring {
                 guests.containers().evacuation(configs::datacenterCfg)),
             guests.ownership(),
             new HaBulkControl(ha, new HaAbsence(commands)),
-            configs::datacenterCfg);
+            configs::datacenterCfg,
+            guests.settings().cpus());
     bootStart =
         new BootStart(
             actions,

@@ -119,7 +119,8 @@ class BulkMethodsTest {
             guests.containers().evacuation(datacenter)),
         guests.ownership(),
         new HaBulkControl(new Ha(), haAbsent),
-        datacenter);
+        datacenter,
+        2);
   }
 
   @AfterEach

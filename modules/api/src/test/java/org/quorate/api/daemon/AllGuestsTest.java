@@ -74,7 +74,8 @@ class AllGuestsTest implements HaControl {
             Map.of(),
             guests.ownership(),
             this,
-            () -> "");
+            () -> "",
+            2);
     guests
         .creation()
         .create(VM, Map.of("memory", "16", "onboot", "1", "startup", "order=2,down=0"), lines);

@@ -70,7 +70,8 @@ record HaApi(HaRequests requests, Predicate<ServiceId> protectedHere, List<Metho
             Map.of(),
             guests.ownership(),
             new HaBulkControl(commands, () -> false),
-            new GuestConfigs(cluster.etcPve())::datacenterCfg);
+            new GuestConfigs(cluster.etcPve())::datacenterCfg,
+            2);
     return new HaApi(
         commands,
         protectedHere,

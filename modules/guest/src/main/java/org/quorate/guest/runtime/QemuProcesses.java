@@ -308,6 +308,11 @@ public final class QemuProcesses {
     return settings.run().resolve(vmid + ".poweroff");
   }
 
+  /** Where a migration's relay accepts the guest's stream. */
+  public Path relaySocket(VmId vmid) {
+    return Path.of(files.relay(vmid));
+  }
+
   /** The file that exists while an administrator has paused the guest. */
   public Path pauseMark(VmId vmid) {
     return settings.run().resolve(vmid + ".paused");

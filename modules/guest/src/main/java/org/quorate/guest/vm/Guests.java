@@ -145,6 +145,10 @@ public final class Guests {
     return wiring.runtime.ownership;
   }
 
+  public GuestSettings settings() {
+    return wiring.runtime.settings;
+  }
+
   /** The guests that wait for their start after the host's boot. */
   public BootQueue bootQueue() {
     return wiring.runtime.bootQueue;

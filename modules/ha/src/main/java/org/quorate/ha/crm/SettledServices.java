@@ -39,8 +39,8 @@ final class SettledServices {
 
   private final Set<ServiceId> waiting;
 
-  /** Whether each other node is away, but not lost yet; filled on demand. */
-  private final Map<NodeName, Boolean> away = new HashMap<>();
+  /** Whether each other node is offline, but not lost yet; filled on demand. */
+  private final Map<NodeName, Boolean> offline = new HashMap<>();
 
   /** For one pass, since fencing changes the nodes' states. */
   SettledServices(ManagerRound round, NodeTable nodes) {
@@ -81,7 +81,7 @@ final class SettledServices {
     }
     Boolean rechecks = rechecking.get(service.node());
     if (rechecks == null) {
-      return isOnlyAway(service);
+      return isOnlyOffline(service);
     }
     Integer result = round.result(service);
     return (result == null
@@ -93,16 +93,16 @@ final class SettledServices {
   }
 
   /** Only on an unresponsive node does the answer differ between services. */
-  private boolean isOnlyAway(ServiceRecord service) {
+  private boolean isOnlyOffline(ServiceRecord service) {
     NodeName node = service.node();
-    Boolean known = away.get(node);
+    Boolean known = offline.get(node);
     if (known == null) {
       known =
           !round.isOperational(node)
               && !round.isUnresponsive(node)
               && round.lrmMode(node) != LrmMode.RESTART
               && !nodes.isLost(service);
-      away.put(node, known);
+      offline.put(node, known);
     }
     return known;
   }

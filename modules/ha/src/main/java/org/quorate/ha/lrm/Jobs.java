@@ -358,6 +358,7 @@ final class Jobs {
     return running.size() >= workers(job) && busyWorkers(job, seen) >= workers(job);
   }
 
+  /** A relocation does not count, because it sends no memory. */
   private boolean exceedsMigrations(Job job) {
     return job.command() == ServiceState.MIGRATE
         && running.values().stream()

@@ -40,6 +40,7 @@ public final class BulkActions {
   private final Ownership ownership;
   private final HaControl ha;
   private final Supplier<String> datacenter;
+  private final Workers ofThisHost;
 
   /** Threads that are starting guests: a node that is shut down starts none. */
   private final Set<Thread> starting = ConcurrentHashMap.newKeySet();
@@ -56,7 +57,9 @@ public final class BulkActions {
       Map<GuestType, EvacuationDriver> migrations,
       Ownership ownership,
       HaControl ha,
-      Supplier<String> datacenter) {
+      Supplier<String> datacenter,
+      int cpus) {
+    this.ofThisHost = Workers.forCpus(cpus);
     this.guests = new NodeGuests(List.copyOf(drivers));
     this.migrations = migrations;
     this.ownership = ownership;
@@ -184,7 +187,7 @@ public final class BulkActions {
     if (selection.workers() > 0) {
       return Workers.of(selection.workers());
     }
-    Workers ofThisHost = Workers.forCpus(Runtime.getRuntime().availableProcessors());
+
     try {
       String text = GuestConfig.parse(datacenter.get()).get("max_workers", "").strip();
       return text.matches("[1-9][0-9]{0,2}") ? Workers.of(Integer.parseInt(text)) : ofThisHost;

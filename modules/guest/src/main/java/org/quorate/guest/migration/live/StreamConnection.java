@@ -13,7 +13,6 @@ import org.quorate.guest.migration.tls.TlsDirectory;
 import org.quorate.guest.migration.tls.TlsRelay;
 import org.quorate.guest.process.QemuProcess;
 import org.quorate.guest.process.TcpOptions;
-import org.quorate.guest.qemu.RunFiles;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.vmfiles.GuestSettings;
@@ -29,6 +28,9 @@ final class StreamConnection {
 
   /** As long as a silent target is awaited; QEMU also sends nothing while it flushes the disks. */
   private static final Duration STALL_LIMIT = OutgoingState.PATIENCE;
+
+  private static final String FALLBACK =
+      "using QEMU's own encryption, which is slower than socat's: ";
 
   private final GuestSettings settings;
   private final QemuProcesses processes;
@@ -88,15 +90,19 @@ final class StreamConnection {
     }
   }
 
-  /** Socat may be missing, and OpenSSL refuses some old certificates that QEMU accepts. */
+  /** OpenSSL refuses some old certificates that QEMU accepts. */
   private void startRelay(StreamAddress to) throws InterruptedException {
-    Path socket = Path.of(new RunFiles(settings.run().toString()).relay(vmid));
+    if (!TlsRelay.isInstalled()) {
+      progress.line(FALLBACK + "install the package socat");
+      return;
+    }
+    Path socket = processes.relaySocket(vmid);
     try (TlsDirectory identity = TlsDirectory.of(settings)) {
       relay = Optional.of(TlsRelay.connect(to, there, identity, socket));
     } catch (IOException failed) {
       close();
       relayFailure = ErrorText.describe(failed);
-      progress.line("using QEMU's own encryption, which is slower than socat's: " + relayFailure);
+      progress.line(FALLBACK + relayFailure);
     }
   }
 

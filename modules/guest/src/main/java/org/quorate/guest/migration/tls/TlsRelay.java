@@ -23,6 +23,7 @@ import org.quorate.model.io.ReadLimit;
  * <p>Source: socat(1).
  */
 public final class TlsRelay implements AutoCloseable {
+  private static final Path PROGRAM = Path.of("/usr/bin/socat");
   private static final Duration HANDSHAKE_LIMIT = Duration.ofSeconds(10);
   private static final Duration POLL = Duration.ofMillis(50);
 
@@ -63,7 +64,7 @@ public final class TlsRelay implements AutoCloseable {
     TlsRelay relay =
         new TlsRelay(
             new StreamProgram(
-                List.of("socat", "-b", Integer.toString(BUFFER_BYTES), remote, local)),
+                List.of(PROGRAM.toString(), "-b", Integer.toString(BUFFER_BYTES), remote, local)),
             socket);
     try {
       relay.awaitListening();
@@ -107,7 +108,7 @@ public final class TlsRelay implements AutoCloseable {
   }
 
   public static boolean isInstalled() {
-    return Files.isExecutable(Path.of("/usr/bin/socat"));
+    return Files.isExecutable(PROGRAM);
   }
 
   /** A text that changes whenever the relay reads or writes; empty if that is unknown. */
