@@ -196,9 +196,7 @@ public final class ApiGuests implements Guests {
 
   @Override
   public Set<ServiceId> arriving(Set<ServiceId> services) {
-    Set<ServiceId> arriving = new HashSet<>();
-    services.stream().filter(processes::arrives).forEach(arriving::add);
-    return arriving;
+    return processes.arriving(services);
   }
 
   @Override

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.quorate.model.GuestType;
 import org.quorate.model.Message;
 import org.quorate.model.ServiceId;
@@ -73,7 +74,7 @@ public final class RunningGuests {
    * @param ifRunning gets the VMs, with their pids, that pass without the test
    */
   private Set<ServiceId> select(
-      Set<ServiceId> services, Predicate<ServiceId> test, BiConsumer<ServiceId, Long> ifRunning) {
+      Set<ServiceId> services, Predicate<ServiceId> test, BiConsumer<VmId, Long> ifRunning) {
     if (services.size() < 2) {
       return services.stream().filter(test).collect(Collectors.toSet());
     }
@@ -88,7 +89,7 @@ public final class RunningGuests {
         VmId vmid = id(sid).orElse(null);
         PidFileOwner owner = vmid == null ? null : owners.get(vmid);
         if (owner != null && isQemu(owner.commandLine()) && !incoming.contains(vmid)) {
-          ifRunning.accept(sid, owner.handle().pid());
+          ifRunning.accept(vmid, owner.handle().pid());
           selected.add(sid);
         } else if ((vmid == null || started.contains(vmid) || recorded.contains(vmid))
             && test.test(sid)) {
@@ -104,6 +105,20 @@ public final class RunningGuests {
   /** Whether a QEMU waits here for the guest's incoming migration. */
   public boolean arrives(ServiceId sid) {
     return Files.exists(mark(sid)) && hasQemu(sid);
+  }
+
+  /** Those for which {@link #arrives} holds. */
+  public Set<ServiceId> arriving(Set<ServiceId> services) {
+    Stream<ServiceId> marked;
+    try {
+      marked =
+          RunDirectory.of(run).guests(INCOMING).stream()
+              .map(GuestType.VM::service)
+              .filter(services::contains);
+    } catch (IOException unlisted) {
+      marked = services.stream();
+    }
+    return marked.filter(this::arrives).collect(Collectors.toSet());
   }
 
   private Path mark(ServiceId sid) {
@@ -133,21 +148,21 @@ public final class RunningGuests {
       if (pid.isEmpty()) {
         return writes.of(vmid, PendingWrites.Scope.ALL).isPresent();
       }
-      refreshDisks(sid, pid.get());
+      if (recorder.isDue(vmid, pid.get()) && isNamedBy(sid, pid.get())) {
+        recorder.refresh(vmid, pid.get());
+      }
     } catch (IOException failed) {
       warnUnrecorded(sid, failed);
     }
     return !Files.exists(mark(sid));
   }
 
-  private void refreshDisks(ServiceId sid, long pid) {
-    VmId vmid = VmId.parse(sid.name());
+  /** Only for the owner of the VM's pid file. */
+  private void refreshDisks(VmId vmid, long pid) {
     try {
-      if (recorder.isDue(vmid, pid) && isNamedBy(sid, pid)) {
-        recorder.refresh(vmid, pid);
-      }
+      recorder.refresh(vmid, pid);
     } catch (IOException failed) {
-      warnUnrecorded(sid, failed);
+      warnUnrecorded(GuestType.VM.service(vmid), failed);
     }
   }
 

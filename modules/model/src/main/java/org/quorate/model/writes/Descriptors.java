@@ -72,6 +72,7 @@ final class Descriptors {
     try {
       descriptors.read();
     } catch (IOException failed) {
+      lookups.observed.markInconclusive();
       if (writer.isIntact()) {
         throw failed;
       }
@@ -88,10 +89,13 @@ final class Descriptors {
   }
 
   private void read() throws IOException {
-    for (Path link : writer.list("fd")) {
+    List<Path> links = writer.list("fd");
+    lookups.observed.expect(writer::descriptorCount, links.size());
+    for (Path link : links) {
       try {
         read(link, Integer.parseInt(String.valueOf(link.getFileName())));
       } catch (IOException failed) {
+        lookups.observed.markInconclusive();
         if (Files.isSymbolicLink(link) && !(failed instanceof NoSuchFileException)) {
           throw failed; // else the descriptor was closed, or its device removed
         }
@@ -112,6 +116,9 @@ final class Descriptors {
                 TcpTarget.sockets().stream()
                     .filter(one -> connections.containsKey(one.inode()))
                     .toList());
+    if (own.size() != connections.size()) {
+      lookups.observed.markInconclusive();
+    }
     List<String> served =
         own.stream().filter(TcpTarget.Socket::listens).map(TcpTarget.Socket::port).toList();
     for (TcpTarget.Socket socket : own) {
@@ -124,7 +131,7 @@ final class Descriptors {
   }
 
   private void read(Path link, int descriptor) throws IOException {
-    String name = Files.readSymbolicLink(link).toString();
+    String name = lookups.observed.read(() -> Files.readSymbolicLink(link)).toString();
     if (name.startsWith("/") && !NO_FILE.matcher(name).matches()) {
       file(link, descriptor, name).ifPresent(target -> found.add(new Open(descriptor, target)));
       return;
@@ -138,6 +145,8 @@ final class Descriptors {
               () -> OpenFile.protocol(link));
       if (isTcp(protocol)) {
         connections.put(inode, descriptor);
+      } else if (protocol.isEmpty() || isRecorded(inode)) {
+        lookups.observed.markInconclusive();
       }
     }
   }
@@ -162,7 +171,8 @@ final class Descriptors {
             .contains(PosixFilePermission.OWNER_READ)) {
       return Optional.empty();
     }
-    String info = ReadLimit.DEFAULT.readString(writer.directory().resolve("fdinfo/" + descriptor));
+    Path details = writer.directory().resolve("fdinfo/" + descriptor);
+    String info = lookups.observed.read(() -> ReadLimit.DEFAULT.readString(details));
     Matcher fields = INFO.matcher(info);
     if (!fields.find()) {
       throw new IOException("unexpected format of the fdinfo of '" + link + "'");
@@ -189,7 +199,8 @@ final class Descriptors {
     if (mount == null || FileSystemKind.of(mount.type()) == FileSystemKind.LOCAL) {
       PathHandle.Status status = PathHandle.status(link);
       if (status.isBlockDevice()) {
-        BlockDevice device = BlockDevice.numbered(Path.of(path), status.device());
+        BlockDevice device =
+            lookups.observed.read(() -> BlockDevice.numbered(Path.of(path), status.device()));
         return Optional.of(new DeviceTarget(device, marker, cached));
       }
       if (!status.isRegularFile() || (deleted && mount != null)) {

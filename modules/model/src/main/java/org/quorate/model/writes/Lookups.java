@@ -11,8 +11,8 @@ import java.util.function.Predicate;
 import org.quorate.model.process.MountEntry;
 
 /**
- * What one recording of a VM has looked up, for the next periodic one. That still lists all
- * descriptors and records, but examines only the new ones. Not thread-safe.
+ * What one recording of a VM has looked up, for the next periodic one. After a change, that lists
+ * all descriptors and records, but examines only the new ones. Not thread-safe.
  */
 final class Lookups {
   /** By file, which never changes. */
@@ -26,6 +26,8 @@ final class Lookups {
 
   /** By the descriptor's link and the mount's ID. */
   final Table<String, Optional<MountEntry>> mounts;
+
+  final Observations observed = new Observations();
 
   Lookups() {
     records = new Table<>(Map.of());

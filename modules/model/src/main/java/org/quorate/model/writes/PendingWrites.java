@@ -109,7 +109,7 @@ public final class PendingWrites {
   /** Removes the VM's directory if it has no records; call while it cannot be started. */
   public void forget(VmId vmid) throws IOException {
     try {
-      Files.deleteIfExists(records.refreshed(vmid));
+
       Files.deleteIfExists(records.of(vmid));
     } catch (DirectoryNotEmptyException pending) {
       // The cleanup is repeated after the proof.

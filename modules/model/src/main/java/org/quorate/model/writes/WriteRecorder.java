@@ -1,5 +1,6 @@
 package org.quorate.model.writes;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,7 +14,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
-import java.util.stream.Stream;
 import org.quorate.model.VmId;
 import org.quorate.model.kernel.KernelException;
 import org.quorate.model.kernel.OpenFile;
@@ -32,6 +32,7 @@ public final class WriteRecorder {
 
   private final Path run;
   private final WriteRecords records;
+  private final RefreshTimes times;
   private final LongSupplier clockNanos;
 
   /** The last successful {@link #refresh} of each VM; a new VM removes those that have ended. */
@@ -50,6 +51,7 @@ public final class WriteRecorder {
     this.clockNanos = clockNanos;
     this.run = run;
     this.records = new WriteRecords(run);
+    this.times = new RefreshTimes(run);
   }
 
   /** Records the targets of a VM's QEMU and TPM; call whenever QEMU has opened a disk. */
@@ -61,22 +63,36 @@ public final class WriteRecorder {
 
   /** As {@link #record}, unless any daemon has done that recently; call every few seconds. */
   public void refresh(VmId vmid, long pid) throws IOException {
-    long now = clockNanos.getAsLong();
-    Refresh last = refreshed.get(vmid);
     if (isDue(vmid, pid) && !adopt(vmid, pid)) {
-      Lookups lookups =
-          last == null || last.pid() != pid ? new Lookups() : new Lookups(last.lookups());
-      for (long process : processes(vmid, pid)) {
-        Optional<Writer> writer = Writer.of(process);
-        if (writer.isPresent()) {
-          var unused = update(vmid, writer.get(), true, lookups);
-        }
+      long now = clockNanos.getAsLong();
+      Refresh last = refreshed.get(vmid);
+      Lookups lookups;
+      if (last == null || last.pid() != pid) {
+        lookups = recordWith(new Lookups(), vmid, pid);
+      } else if (last.lookups().observed.stillHold()) {
+        lookups = last.lookups();
+      } else {
+        lookups = recordWith(new Lookups(last.lookups()), vmid, pid);
       }
-      records.setRefreshed(vmid, pid, now);
+      times.set(pid, now);
       if (refreshed.put(vmid, new Refresh(pid, now, lookups)) == null) {
         refreshed.values().removeIf(old -> now - old.nanos() > 2 * PERIOD.toNanos());
       }
     }
+  }
+
+  private Lookups recordWith(Lookups lookups, VmId vmid, long pid) throws IOException {
+    File directory = records.of(vmid).toFile();
+    lookups.observed.expect(directory::lastModified, directory.lastModified());
+    for (long process : lookups.observed.read(() -> processes(vmid, pid))) {
+      Optional<Writer> writer = Writer.of(process);
+      if (writer.isPresent()) {
+        var unused = update(vmid, writer.get(), true, lookups);
+      } else {
+        lookups.observed.markInconclusive();
+      }
+    }
+    return lookups;
   }
 
   /** Counts another daemon's recent recording as its own, except as the first of a process. */
@@ -85,7 +101,7 @@ public final class WriteRecorder {
     if (last == null || last.pid() != pid) {
       return false;
     }
-    long nanos = records.refreshedNanos(vmid, pid).orElse(last.nanos());
+    long nanos = times.nanos(pid).orElse(last.nanos());
     long age = clockNanos.getAsLong() - nanos;
     if (age < 0 || age >= PERIOD.toNanos()) {
       return false;
@@ -172,8 +188,8 @@ public final class WriteRecorder {
 
   /** swtpm writes the TPM's state volume itself, and exits with QEMU. */
   private List<Long> processes(VmId vmid, long qemu) throws IOException {
-    return Stream.concat(VmProcesses.tpm(run, vmid).map(Writer::pid).stream(), Stream.of(qemu))
-        .toList();
+    Optional<Writer> tpm = VmProcesses.tpm(run, vmid);
+    return tpm.isPresent() ? List.of(tpm.get().pid(), qemu) : List.of(qemu);
   }
 
   private List<Open> recordProcess(VmId vmid, long pid) throws IOException {
@@ -211,6 +227,9 @@ public final class WriteRecorder {
       if (now.add(one.target()) && !known.contains(one.target())) {
         records.add(vmid, new Entry(writer, one.target()));
       }
+    }
+    if (!now.equals(known)) {
+      lookups.observed.markInconclusive();
     }
     if (writer.isIntact()) {
       for (Map.Entry<Path, Target> old : before.entrySet()) {

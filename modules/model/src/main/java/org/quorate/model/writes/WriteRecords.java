@@ -5,13 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
@@ -93,32 +91,6 @@ record WriteRecords(Path directory) {
             .collect(Collectors.joining(" "));
     Path file = of(vmid).resolve(PID + "-" + NAMES.incrementAndGet() + SUFFIX);
     DurableFile.writeUnsynced(file, List.of(line));
-  }
-
-  /** Tells the other daemon when a complete recording of this QEMU began, on CLOCK_MONOTONIC. */
-  void setRefreshed(VmId vmid, long pid, long nanos) {
-    try {
-      Files.writeString(refreshed(vmid), pid + " " + nanos + "\n");
-    } catch (IOException noDirectoryOrFull) {
-      // The other daemon records the VM itself.
-    }
-  }
-
-  /** Empty if it is unknown, as while it is written. */
-  OptionalLong refreshedNanos(VmId vmid, long pid) {
-    try {
-      String line = ReadLimit.DEFAULT.readString(refreshed(vmid));
-      String start = pid + " ";
-      return line.startsWith(start) && line.endsWith("\n")
-          ? OptionalLong.of(Long.parseLong(line.substring(start.length()).strip()))
-          : OptionalLong.empty();
-    } catch (IOException | NumberFormatException unknown) {
-      return OptionalLong.empty();
-    }
-  }
-
-  Path refreshed(VmId vmid) {
-    return of(vmid).resolve("refreshed");
   }
 
   /** Empty if the file was removed. */

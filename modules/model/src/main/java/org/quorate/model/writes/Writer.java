@@ -67,6 +67,12 @@ record Writer(long pid, long startTicks) {
     return entries;
   }
 
+  /** Since Linux 6.2, that is the size of their directory. */
+  int descriptorCount() throws IOException {
+    int size = (int) Files.size(directory().resolve("fd"));
+    return size > 0 ? size : list("fd").size();
+  }
+
   /** Whether its pid is still its own. */
   boolean exists() throws IOException {
     return of(pid).equals(Optional.of(this));

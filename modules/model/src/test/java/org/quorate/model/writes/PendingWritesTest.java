@@ -168,6 +168,7 @@ class PendingWritesTest {
         SocketChannel outgoing = SocketChannel.open()) {
       String server = "127.0.0.1 port " + listener.getLocalPort();
       Lookups lookups = rescan(self, new Lookups(), server, 0);
+      assertThat(lookups.observed.stillHold()).as("with a socket that may connect").isFalse();
       outgoing.connect(listener.getLocalSocketAddress());
       lookups = rescan(self, rescan(self, lookups, server, 1), server, 1);
       for (String mode : List.of("rw", "r", "rw")) {
@@ -175,6 +176,40 @@ class PendingWritesTest {
           lookups = rescan(self, lookups, "reopened.raw", mode.equals("rw") ? 1 : 0);
         }
       }
+    }
+  }
+
+  @Test
+  void everyChangeOfADescriptorEndsTheShortRecordings() throws Exception {
+    Process shell = new ProcessBuilder("bash").directory(run.toFile()).start();
+    try (var commands = shell.outputWriter();
+        var answers = shell.inputReader()) {
+      Writer writer = Writer.of(shell.pid()).orElseThrow();
+      Observations before = new Observations();
+      before.markInconclusive();
+      for (String change :
+          List.of(
+              "exec 5<>a",
+              "exec 6<>b",
+              "exec 6<>c",
+              "exec 6<c",
+              "exec 6<>c",
+              "exec 7<>d 5>&-",
+              "exec 7>/dev/null",
+              "exec 7<>d",
+              "rm d; exec 7<>d",
+              "mv d e",
+              "exec 7>&-")) {
+        commands.append(change + "; echo done\n").flush();
+        assertThat(answers.readLine()).isEqualTo("done");
+        assertThat(before.stillHold()).as(change).isFalse();
+        Lookups lookups = new Lookups();
+        assertThat(Descriptors.of(writer, Set.of(), lookups)).isNotEmpty();
+        before = lookups.observed;
+        assertThat(before.stillHold()).as("after " + change).isTrue();
+      }
+      shell.destroyForcibly().waitFor();
+      assertThat(before.stillHold()).isFalse();
     }
   }
 
@@ -256,11 +291,13 @@ class PendingWritesTest {
       ha.refresh(VM, qemu.pid());
       assertThat(records.files(VM)).hasSize(1);
 
-      // Another process, a time in the future, and an incomplete line.
-      for (String line : List.of("1%d %d\n", "%d 1%d\n", "%d %d")) {
+      // Another process in the same slot, and a time in the future.
+      for (boolean other : List.of(true, false)) {
         Files.delete(records.files(VM).getFirst());
         seconds.addAndGet(15);
-        Files.writeString(records.refreshed(VM), line.formatted(qemu.pid(), clock.getAsLong()));
+        new RefreshTimes(run)
+            .set(
+                qemu.pid() + (other ? RefreshTimes.SLOTS : 0), clock.getAsLong() * (other ? 1 : 2));
         ha.refresh(VM, qemu.pid());
         assertThat(records.files(VM)).hasSize(1);
       }
