@@ -23,6 +23,10 @@ final class KernelCall {
   /** For system calls that the C library of Debian 12 may not wrap. */
   static final KernelCall SYSCALL = new KernelCall("syscall");
 
+  /** Receives errno; allocating it would cost more than most calls. */
+  private static final ThreadLocal<MemorySegment> STATE =
+      ThreadLocal.withInitial(() -> Arena.ofAuto().allocate(Linker.Option.captureStateLayout()));
+
   private final MethodHandle handle;
 
   KernelCall(String name) {
@@ -32,8 +36,8 @@ final class KernelCall {
   /** The result, or the negative errno. */
   int invoke(long... arguments) {
     long[] all = Arrays.copyOf(arguments, ARGUMENTS);
-    try (Arena arena = Arena.ofConfined()) {
-      MemorySegment state = arena.allocate(Linker.Option.captureStateLayout());
+    MemorySegment state = STATE.get();
+    try {
       int result = (int) handle.invokeExact(state, all[0], all[1], all[2], all[3], all[4], all[5]);
       return result < 0 ? -SystemCalls.errno(state) : result;
     } catch (Throwable t) {

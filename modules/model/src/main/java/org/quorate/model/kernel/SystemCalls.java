@@ -41,7 +41,10 @@ public final class SystemCalls implements DeviceCalls {
           FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG, ADDRESS),
           Linker.Option.firstVariadicArg(2));
   private static final MethodHandle CLOCK =
-      call("clock_gettime", FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS));
+      LINKER.downcallHandle(
+          LINKER.defaultLookup().findOrThrow("clock_gettime"),
+          FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS),
+          Linker.Option.critical(true));
   private static final MethodHandle POLL =
       call("poll", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_LONG, JAVA_INT));
   private static final MethodHandle SYSCALL =
@@ -90,16 +93,13 @@ public final class SystemCalls implements DeviceCalls {
    * suspended. The same for all processes.
    */
   public static long bootMs() {
-    try (Arena arena = Arena.ofConfined()) {
-      MemorySegment time = arena.allocate(JAVA_LONG, 2);
-      int done =
-          (int)
-              CLOCK.invokeExact(
-                  arena.allocate(Linker.Option.captureStateLayout()), CLOCK_BOOTTIME, time);
+    try {
+      long[] time = new long[2];
+      int done = (int) CLOCK.invokeExact(CLOCK_BOOTTIME, MemorySegment.ofArray(time));
       if (done != 0) {
         throw new IllegalStateException("this kernel does not support CLOCK_BOOTTIME");
       }
-      return time.getAtIndex(JAVA_LONG, 0) * 1_000 + time.getAtIndex(JAVA_LONG, 1) / 1_000_000;
+      return time[0] * 1_000 + time[1] / 1_000_000;
     } catch (Throwable t) {
       throw impossible(t);
     }

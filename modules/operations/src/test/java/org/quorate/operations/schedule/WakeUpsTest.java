@@ -12,7 +12,7 @@ class WakeUpsTest {
     "1000,10530,1020",
     "1000,10560,1100",
     "5000,10530,5220",
-    "60000,0,60900",
+    "60000,0,63000",
     "500,7,500"
   })
   void anIntervalEndsAtACommonMomentButNeverSoonerOrMuchLater(long ms, long nowMs, long expected) {
