@@ -16,8 +16,6 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.quorate.guest.files.ReplicaCatalogs;
 import org.quorate.model.GuestType;
@@ -50,7 +48,7 @@ public class ConfigStore<C extends GuestConfig> {
 
   private static final Duration PAUSE = Duration.ofMillis(200);
 
-  private static final Pattern FILE = Pattern.compile("([1-9][0-9]{2,8})\\.conf");
+  private static final String SUFFIX = ".conf";
 
   private final Path nodes;
   private final NodeName node;
@@ -314,9 +312,10 @@ public class ConfigStore<C extends GuestConfig> {
   private static SortedSet<VmId> ids(Path directory) throws IOException {
     SortedSet<VmId> ids = new TreeSet<>();
     for (Path file : Mount.list(directory)) {
-      Matcher m = FILE.matcher(String.valueOf(file.getFileName()));
-      if (m.matches()) {
-        ids.add(VmId.parse(m.group(1)));
+      String name = String.valueOf(file.getFileName());
+      String id = name.endsWith(SUFFIX) ? name.substring(0, name.length() - SUFFIX.length()) : "";
+      if (VmId.isValid(id)) {
+        ids.add(VmId.parse(id));
       }
     }
     return ids;

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.quorate.cluster.status.GuestStates;
@@ -14,6 +15,7 @@ import org.quorate.guest.LockOwners;
 import org.quorate.metrics.store.MetricStore;
 import org.quorate.model.GuestType;
 import org.quorate.model.VmId;
+import org.quorate.model.container.ContainerCgroup;
 
 /** Reads the status of this node's guests for the publisher, and records it in their metrics. */
 record LocalGuestStates(List<GuestDriver> drivers, MetricStore history) implements GuestStates {
@@ -40,6 +42,16 @@ record LocalGuestStates(List<GuestDriver> drivers, MetricStore history) implemen
       driver.misplaced().keySet().forEach(vmid -> out.put(vmid, Map.of("status", "running")));
     }
     return out;
+  }
+
+  /** The exit of a VM wakes the publisher, but not that of a container. */
+  @Override
+  public Optional<Object> polledState() {
+    try {
+      return Optional.of(ContainerCgroup.running(ContainerCgroup.ROOT));
+    } catch (IOException unknown) {
+      return Optional.empty();
+    }
   }
 
   private void add(Map<VmId, Map<String, Object>> out, GuestType type, GuestStatus guest) {

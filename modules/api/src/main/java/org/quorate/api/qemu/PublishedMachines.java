@@ -1,8 +1,10 @@
 package org.quorate.api.qemu;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.guest.migration.check.ArrivalCheck;
@@ -14,6 +16,7 @@ import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
 import org.quorate.operations.schedule.Scheduler;
+import org.quorate.operations.schedule.UnchangedInputs;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.core.JacksonException;
@@ -28,16 +31,24 @@ public record PublishedMachines(ClusterView cluster) {
   /** Publishes this node's value when it changes, or quorate-clusterfs has lost it. */
   public void schedule(
       Scheduler scheduler, NodeName node, ArrivalCheck source, NodeReporter.Publisher publisher) {
+    UnchangedInputs unchanged = new UnchangedInputs(System::nanoTime);
     scheduler.after(
         "machine-types",
         INTERVAL,
         INTERVAL,
         () -> {
           try {
-            byte[] value = JsonMapper.shared().writeValueAsBytes(source.machines());
-            if (!Arrays.equals(value, cluster.published(node, KEY).orElse(null))) {
-              publisher.publish(KEY, value);
-            }
+            Optional<byte[]> published = cluster.published(node, KEY);
+            unchanged.run(
+                Optional.of(List.of(source.machinesVersion(), published.map(ByteBuffer::wrap))),
+                () -> {
+                  byte[] value = JsonMapper.shared().writeValueAsBytes(source.machines());
+                  boolean current = Arrays.equals(value, published.orElse(null));
+                  if (!current) {
+                    publisher.publish(KEY, value);
+                  }
+                  return current;
+                });
           } catch (IOException | Refused notNow) {
             LOG.debug("cannot publish the machine types: {}", ErrorText.describe(notNow));
           }

@@ -2,6 +2,7 @@ package org.quorate.cluster.status;
 
 import java.io.IOException;
 import java.util.Map;
+import java.util.Optional;
 import org.quorate.clusterfs.client.status.GuestState;
 import org.quorate.model.VmId;
 
@@ -15,4 +16,12 @@ public interface GuestStates {
    *     (bytes), {@code uptime} (seconds), and the keys of {@link GuestState}
    */
   Map<VmId, Map<String, Object>> now() throws IOException, InterruptedException;
+
+  /**
+   * A cheap value that differs after a change of state that does not wake the publisher; empty if
+   * unknown.
+   */
+  default Optional<Object> polledState() {
+    return Optional.empty();
+  }
 }

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
@@ -33,7 +34,10 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Publishes this node's status to the other nodes every few seconds and at each change. */
 public final class StatusPublisher {
-  /** Half of Proxmox VE's period: lists show within this time that a guest has exited by itself. */
+  /**
+   * Lists show within this time that a guest has exited by itself. Statistics take twice as long,
+   * as in Proxmox VE.
+   */
   public static final Duration PERIOD = Duration.ofSeconds(5);
 
   /** Changes come in bursts; one message covers all of them. */
@@ -74,6 +78,8 @@ public final class StatusPublisher {
           Set.of("status", GuestState.QMP_STATUS),
           Set.of("status"));
 
+  private static final byte[] NO_GUESTS = {'{', '}'};
+
   private static final Logger LOG = LoggerFactory.getLogger(StatusPublisher.class);
   private static final JsonMapper JSON = JsonMapper.shared();
 
@@ -92,6 +98,7 @@ public final class StatusPublisher {
 
   private final Map<String, byte[]> told = new HashMap<>();
   private final CountDownLatch first = new CountDownLatch(1);
+  private final QuietRounds quiet = new QuietRounds();
   private final Job job;
 
   /** The tasks of the last publication, and their JSON. */
@@ -133,12 +140,18 @@ public final class StatusPublisher {
   }
 
   private void publish() throws IOException, InterruptedException {
-    if (changed.get()) {
+    boolean woken = changed.get();
+    if (quiet.skips(
+        woken, () -> polledState(sources.guests().polledState(), sources.storages().get()))) {
+      return;
+    }
+    if (woken) {
       Thread.sleep(
           Duration.ofNanos(Math.max(SETTLE.toNanos(), restUntilNanos - System.nanoTime())));
       changed.set(false);
     }
     long beganNanos = System.nanoTime();
+    Optional<Object> guests = woken ? Optional.empty() : sources.guests().polledState();
     // Everything is read first, so that its history is recorded even while publishing fails.
     Map<String, byte[]> state = new LinkedHashMap<>(guestValues(sources.guests()));
     state.put(PublishedStatus.SINGLE_PASS, JSON.writeValueAsBytes(true));
@@ -148,14 +161,30 @@ public final class StatusPublisher {
       lastTasks = tasks;
     }
     state.put(PublishedStatus.TASKS, lastTasksValue);
-    state.put(PublishedStatus.STORAGES, encoded(sources.storages().get()));
+    List<ReportedStorage> storages = sources.storages().get();
+    state.put(PublishedStatus.STORAGES, encoded(storages));
     state.put(PublishedStatus.NODE, JSON.writeValueAsBytes(sources.node().get()));
     for (Map.Entry<String, byte[]> one : state.entrySet()) {
       tell(one.getKey(), one.getValue());
     }
     first.countDown();
+    if (Arrays.equals(state.get(PublishedStatus.WAITING), NO_GUESTS)
+        && tasks.stream().allMatch(task -> task.endtime().isPresent())) {
+      quiet.published(woken, polledState(guests, storages));
+    }
     long now = System.nanoTime();
     restUntilNanos = now + rest(tasks, Duration.ofNanos(now - beganNanos)).toNanos();
+  }
+
+  /** An unavailable storage counts with its whole row, which has the duration of its absence. */
+  private static Optional<?> polledState(Optional<Object> guests, List<ReportedStorage> storages) {
+    return guests.map(
+        state ->
+            List.of(
+                state,
+                storages.stream()
+                    .<Object>map(row -> row.available() ? row.storage() : row)
+                    .toList()));
   }
 
   /** The JSON of rows; without their messages' codes if those do not fit. */

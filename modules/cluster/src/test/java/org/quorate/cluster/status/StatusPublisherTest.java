@@ -9,6 +9,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.quorate.clusterfs.client.status.CompressedJson;
@@ -92,5 +93,22 @@ class StatusPublisherTest {
     assertThat(StatusPublisher.encoded(List.of(row))).asString().contains("status-coded");
     assertThat(StatusPublisher.encoded(Collections.nCopies(25, row)))
         .hasSizeBetween(25_000, 32 << 10);
+  }
+
+  @Test
+  void onlyTheRoundAfterAPeriodicPublicationOfTheSameStateIsSkipped() {
+    QuietRounds rounds = new QuietRounds();
+    Optional<String> state = Optional.of("running");
+    rounds.published(false, state);
+    assertThat(rounds.skips(false, () -> state)).isTrue();
+    assertThat(rounds.skips(false, () -> state)).as("statistics are due").isFalse();
+    rounds.published(false, state);
+    assertThat(rounds.skips(false, () -> Optional.of("stopped"))).isFalse();
+    rounds.published(false, state);
+    assertThat(rounds.skips(true, () -> state)).isFalse();
+    rounds.published(true, state);
+    assertThat(rounds.skips(false, () -> state)).as("after a change").isFalse();
+    rounds.published(false, Optional.empty());
+    assertThat(rounds.skips(false, Optional::empty)).isFalse();
   }
 }

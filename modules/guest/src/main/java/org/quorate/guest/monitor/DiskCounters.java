@@ -68,7 +68,9 @@ final class DiskCounters {
                 .of(vmid)
                 .filter(
                     monitor ->
-                        monitor.ask(QUERY, blocks -> record(vmid, process.pid(), blocks, now)))
+                        monitor.ask(
+                            QUERY,
+                            line -> record(vmid, process.pid(), BlockStatsLine.traffic(line), now)))
                 .ifPresentOrElse(asked::add, () -> forget(vmid)));
     while (!asked.isEmpty()) {
       Thread.sleep(WAIT_STEP);
@@ -79,20 +81,21 @@ final class DiskCounters {
 
   /** Records an answer to {@code query-blockstats}. */
   void record(VmId vmid, long pid, JsonNode blocks) {
-    record(vmid, pid, blocks, System.nanoTime());
-  }
 
-  /** A late answer replaces no newer one. */
-  private void record(VmId vmid, long pid, JsonNode blocks, long askedNanos) {
     long read = 0;
     long written = 0;
     for (JsonNode block : blocks) {
       read += block.path("stats").path("rd_bytes").asLong(0);
       written += block.path("stats").path("wr_bytes").asLong(0);
     }
+    record(vmid, pid, new DiskTraffic(read, written), System.nanoTime());
+  }
+
+  /** A late answer replaces no newer one. */
+  private void record(VmId vmid, long pid, DiskTraffic traffic, long askedNanos) {
     readings.merge(
         vmid,
-        new Reading(pid, new DiskTraffic(read, written), askedNanos),
+        new Reading(pid, traffic, askedNanos),
         (old, fresh) -> askedNanos - old.askedNanos() < 0 ? old : fresh);
   }
 

@@ -23,6 +23,7 @@ import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.files.MigrationRecords;
 import org.quorate.guest.process.QemuProcess;
+import org.quorate.guest.process.RepeatedSearch;
 import org.quorate.guest.qemu.RunFiles;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.runtime.QemuProcesses;
@@ -71,7 +72,7 @@ public final class PauseTracker {
 
   private final VmConfigStore store;
   private final Storages storages;
-  private final RunFiles runFiles;
+  private final RepeatedSearch search;
   private final GuestLocks locks;
   private final QemuProcesses processes;
   private final MigrationRecords migrationRecords;
@@ -95,7 +96,10 @@ public final class PauseTracker {
   private final DiskCounters disks = new DiskCounters();
 
   /** The guests that had a QEMU at the last {@link #poll}. */
-  private Set<VmId> ran = Set.of();
+  private Map<VmId, QemuProcess> ran = Map.of();
+
+  /** The version of all events before the last {@link #poll}; empty if that queried a guest. */
+  private OptionalLong quietAt = OptionalLong.empty();
 
   public PauseTracker(
       VmConfigStore store,
@@ -107,7 +111,7 @@ public final class PauseTracker {
       Ownership ownership) {
     this.store = store;
     this.storages = storages;
-    this.runFiles = runFiles;
+    this.search = new RepeatedSearch(runFiles);
     this.locks = locks;
     this.processes = processes;
     this.migrationRecords = migrationRecords;
@@ -157,8 +161,14 @@ public final class PauseTracker {
    * @return whether anything has changed since the previous call
    */
   public boolean poll(Listener listener) throws IOException, InterruptedException {
+    OptionalLong events = processes.events().versionOfAll();
+    if (isQuiet(events)) {
+      ran.forEach(processes::refreshDisks);
+      return false;
+    }
+    quietAt = OptionalLong.empty();
     Map<VmId, Observation> before = Map.copyOf(seen);
-    Map<VmId, QemuProcess> running = QemuProcess.findAll(runFiles, processes.started());
+    Map<VmId, QemuProcess> running = search.find(processes.started());
     for (Map<VmId, ?> known : List.of(seen, reported, resumedNanos, executing)) {
       known.keySet().retainAll(running.keySet());
     }
@@ -178,9 +188,23 @@ public final class PauseTracker {
     for (Thread thread : threads) {
       thread.join();
     }
-    Set<VmId> ranBefore = ran;
-    ran = Set.copyOf(running.keySet());
-    return !before.equals(seen) || !ranBefore.equals(ran);
+    Set<VmId> ranBefore = ran.keySet();
+    ran = running;
+    quietAt = threads.isEmpty() ? events : OptionalLong.empty();
+    return !before.equals(seen) || !ranBefore.equals(ran.keySet());
+  }
+
+  /** Whether all guests still execute. Their output is in the directory that the search watches. */
+  private boolean isQuiet(OptionalLong events) {
+    try {
+      return events.isPresent()
+          && events.equals(quietAt)
+          && seen.isEmpty()
+          && search.isUnchanged()
+          && migrationRecords.all().isEmpty();
+    } catch (IOException | InvalidInput unknown) {
+      return false;
+    }
   }
 
   private void forgetChanged(Set<VmId> running) {

@@ -22,6 +22,7 @@ import org.quorate.guest.config.Memory;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.network.Taps;
 import org.quorate.guest.process.QemuProcess;
+import org.quorate.guest.process.RepeatedSearch;
 import org.quorate.guest.process.ScopePressures;
 import org.quorate.guest.qemu.RunFiles;
 import org.quorate.guest.runtime.QemuProcesses;
@@ -61,7 +62,7 @@ public final class StatusReader {
 
   private final GuestSettings settings;
   private final VmConfigStore store;
-  private final RunFiles runFiles;
+  private final RepeatedSearch search;
   private final Taps taps;
   private final QemuProcesses nodeProcesses;
   private final BootQueue bootQueue;
@@ -84,7 +85,7 @@ public final class StatusReader {
     this.standstills = standstills;
     this.settings = settings;
     this.store = store;
-    this.runFiles = runFiles;
+    this.search = new RepeatedSearch(runFiles);
     this.taps = taps;
     this.nodeProcesses = nodeProcesses;
     this.bootQueue = bootQueue;
@@ -110,7 +111,7 @@ public final class StatusReader {
   /** This node's guests without asking QEMU for their state; ordered by id. */
   public List<GuestStatus> all() throws IOException, InterruptedException {
     Map<VmId, Stopped> now = read();
-    Map<VmId, QemuProcess> processes = QemuProcess.findAll(runFiles, now.keySet());
+    Map<VmId, QemuProcess> processes = search.find(now.keySet());
     Map<VmId, Message> waiting = new HashMap<>(bootQueue.waiting());
     boolean allRun = processes.size() == now.size();
     for (VmId vmid : allRun ? Set.<VmId>of() : nodeProcesses.mayHaveWrites()) {

@@ -422,7 +422,8 @@ public final class Taps {
         kind,
         InterfaceTraffic.parse(
             ReadLimit.DEFAULT.readString(
-                Path.of("/proc/self/net/dev"), StandardCharsets.ISO_8859_1)));
+                Path.of("/proc/self/net/dev"), StandardCharsets.ISO_8859_1),
+            kind));
   }
 
   /** One reading of all interfaces, for the guests whose interfaces have this prefix. */

@@ -124,11 +124,11 @@ public final class QemuProcess {
     return found;
   }
 
-  private static Map<VmId, PidFileOwner> owners(RunFiles files) {
+  static Map<VmId, PidFileOwner> owners(RunFiles files) {
     try {
       return RunDirectory.of(Path.of(files.directory())).owners();
     } catch (IOException unlisted) {
-      return Map.of(); // each guest is looked up by itself
+      return new HashMap<>(); // never the same object; each guest is looked up by itself
     }
   }
 

@@ -9,12 +9,12 @@ import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.JsonNode;
 
 /**
  * A lasting connection to a monitor that nothing else uses. It has no thread and never waits: each
@@ -29,6 +29,8 @@ public final class EventMonitor implements AutoCloseable {
   /** Shared, so that no two connections have the same version. */
   private static final AtomicLong VERSIONS = new AtomicLong();
 
+  private static final byte[] ANSWER = "{\"return\":".getBytes(StandardCharsets.UTF_8);
+
   private final SocketChannel channel;
 
   /** The incomplete last line; replaced when it is full. */
@@ -38,7 +40,7 @@ public final class EventMonitor implements AutoCloseable {
   private OptionalLong version = OptionalLong.empty();
 
   /** Gets the answer to the command that was sent; null when that has arrived. */
-  private @Nullable Consumer<JsonNode> asker;
+  private @Nullable Consumer<byte[]> asker;
 
   private EventMonitor(SocketChannel channel) {
     this.channel = channel;
@@ -68,10 +70,10 @@ public final class EventMonitor implements AutoCloseable {
   /**
    * Sends a command without arguments, unless the previous one is unanswered.
    *
-   * @param answer is run by a later call of any method
+   * @param answer gets the unparsed line, from a later call of any method
    * @return whether it was sent
    */
-  public synchronized boolean ask(String command, Consumer<JsonNode> answer) {
+  public synchronized boolean ask(String command, Consumer<byte[]> answer) {
     return !isAsking() && version.isPresent() && send(command, answer);
   }
 
@@ -101,7 +103,7 @@ public final class EventMonitor implements AutoCloseable {
     return channel.isOpen();
   }
 
-  private boolean send(String command, Consumer<JsonNode> answer) {
+  private boolean send(String command, Consumer<byte[]> answer) {
     ByteBuffer line =
         ByteBuffer.wrap(("{\"execute\":\"" + command + "\"}").getBytes(StandardCharsets.UTF_8));
     asker = answer;
@@ -136,7 +138,7 @@ public final class EventMonitor implements AutoCloseable {
     int start = 0;
     for (int i = 0, end = received.position(); i < end && isOpen(); i++) {
       if (bytes[i] == '\n') {
-        take(QmpMessage.parse(new String(bytes, start, i - start, StandardCharsets.UTF_8)));
+        take(Arrays.copyOfRange(bytes, start, i));
         start = i + 1;
       }
     }
@@ -146,19 +148,30 @@ public final class EventMonitor implements AutoCloseable {
     }
   }
 
-  private void take(QmpMessage message) {
-    switch (message) {
+  private void take(byte[] line) throws IOException {
+    if (Arrays.mismatch(line, ANSWER) == ANSWER.length) {
+      answer(line);
+      return;
+    }
+    switch (QmpMessage.parse(new String(line, StandardCharsets.UTF_8))) {
       case QmpMessage.Greeting _ -> send("qmp_capabilities", _ -> advance());
       case QmpMessage.Event _ -> advance();
       case QmpMessage.Failure _ -> close();
-      case QmpMessage.Answer answer -> {
-        Consumer<JsonNode> waiting = asker;
-        asker = null;
-        if (waiting != null) {
-          waiting.accept(answer.value());
-        }
-      }
+      case QmpMessage.Answer _ -> answer(line);
     }
+  }
+
+  private void answer(byte[] line) {
+    Consumer<byte[]> waiting = asker;
+    asker = null;
+    if (waiting != null) {
+      waiting.accept(line);
+    }
+  }
+
+  /** Grows whenever the version of any monitor changes. */
+  public static long changes() {
+    return VERSIONS.get();
   }
 
   private void advance() {
@@ -167,6 +180,7 @@ public final class EventMonitor implements AutoCloseable {
 
   @Override
   public synchronized void close() {
+    VERSIONS.incrementAndGet();
     version = OptionalLong.empty();
     asker = null;
     try {

@@ -67,6 +67,21 @@ public final class QemuEvents {
     }
   }
 
+  /**
+   * Equal values mean that no VM has sent an event or lost its connection; empty if unknown. Call
+   * from the thread of {@link #follow}.
+   */
+  public OptionalLong versionOfAll() {
+    try {
+      if (selector != null) {
+        receive(selector);
+      }
+      return OptionalLong.of(EventMonitor.changes());
+    } catch (IOException unknown) {
+      return OptionalLong.empty();
+    }
+  }
+
   private void receive(Selector all) throws IOException {
     if (all.selectNow(key -> ((EventMonitor) key.attachment()).version()) >= SELECTED_MAX) {
       monitors.values().forEach(EventMonitor::version);

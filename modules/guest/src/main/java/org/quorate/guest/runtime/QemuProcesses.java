@@ -146,7 +146,7 @@ public final class QemuProcesses {
 
   /** The guests for which {@link #awaitWrites} may have an answer. */
   public SortedSet<VmId> mayHaveWrites() throws IOException {
-    return writes.recorded();
+    return RunDirectory.of(settings.run()).guests(PendingWrites.SUFFIX);
   }
 
   /** Records what the guest's QEMU has open; call before it writes to a disk that it has opened. */

@@ -256,6 +256,7 @@ class PauseTrackerTest implements PauseTracker.Listener {
     await("new counters, without a poll")
         .atMost(LIMIT)
         .until(() -> writtenBytes().orElse(0L) > before);
+    assertThat(List.of(polled(), polled(), polled())).as("until it is quiet").containsOnly("");
 
     try (QmpClient qmp = QmpClient.connect(monitor, LIMIT)) {
       qmp.execute("stop", LIMIT);

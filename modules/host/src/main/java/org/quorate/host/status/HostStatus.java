@@ -1,7 +1,7 @@
 package org.quorate.host.status;
 
+import java.io.File;
 import java.io.IOException;
-import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -159,14 +159,12 @@ public final class HostStatus {
   }
 
   private RootUsage disk() {
-    try {
-      FileStore store = Files.getFileStore(root);
-      long total = store.getTotalSpace();
-      long free = store.getUnallocatedSpace();
-      return new RootUsage(total, total - free, free, store.getUsableSpace());
-    } catch (IOException unknown) {
-      return RootUsage.UNKNOWN;
-    }
+    File store = root.toFile(); // a FileStore would read the mount table
+    long total = store.getTotalSpace();
+    long free = store.getFreeSpace();
+    return total == 0
+        ? RootUsage.UNKNOWN
+        : new RootUsage(total, total - free, free, store.getUsableSpace());
   }
 
   private KernelInfo kernel() {

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.quorate.model.config.Flag;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.io.ReadLimit;
@@ -109,10 +110,18 @@ record CgroupTree(Path directory) {
 
   /** The subdirectories, without symbolic links; empty if the directory does not exist. */
   static List<Path> children(Path directory) throws IOException {
+    return children(directory, _ -> true);
+  }
+
+  /** Examines only the entries with such a name: a cgroup has dozens of files. */
+  static List<Path> children(Path directory, Predicate<String> name) throws IOException {
     List<Path> children = new ArrayList<>();
     try (DirectoryStream<Path> entries =
         Files.newDirectoryStream(
-            directory, entry -> Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS))) {
+            directory,
+            entry ->
+                name.test(String.valueOf(entry.getFileName()))
+                    && Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS))) {
       entries.forEach(children::add);
     } catch (IOException | DirectoryIteratorException failed) {
       if (!Files.notExists(directory)) {
@@ -137,8 +146,10 @@ record CgroupTree(Path directory) {
 
   /** Whether all its threads have stopped. */
   boolean isFrozen() throws IOException {
-    return read("cgroup.events").orElse("").contains("frozen 1")
-        || read("freezer.state").orElse("").equals("FROZEN");
+    Optional<String> events = read("cgroup.events");
+    return events.isPresent()
+        ? events.get().contains("frozen 1")
+        : read("freezer.state").orElse("").equals("FROZEN");
   }
 
   /** Sends SIGKILL to every process. Without {@code cgroup.kill}, a new child can be missed. */

@@ -68,11 +68,8 @@ public record ContainerCgroup(Path root, VmId vmid) {
     SortedSet<VmId> present = new TreeSet<>();
     for (Path hierarchy : tracking(root)) {
       for (String parent : List.of(CONTAINERS, MONITORS)) {
-        for (Path group : CgroupTree.children(hierarchy.resolve(parent))) {
-          String name = String.valueOf(group.getFileName());
-          if (VmId.isValid(name)) {
-            present.add(VmId.parse(name));
-          }
+        for (Path group : CgroupTree.children(hierarchy.resolve(parent), VmId::isValid)) {
+          present.add(VmId.parse(String.valueOf(group.getFileName())));
         }
       }
     }

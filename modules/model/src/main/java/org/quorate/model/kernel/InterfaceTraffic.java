@@ -12,10 +12,18 @@ public record InterfaceTraffic(long received, long sent) {
 
   /** Those of all interfaces by name, from the text of {@code /proc/net/dev}. */
   public static NavigableMap<String, InterfaceTraffic> parse(String table) {
+    return parse(table, "");
+  }
+
+  /** Only those whose name has this prefix. */
+  public static NavigableMap<String, InterfaceTraffic> parse(String table, String prefix) {
     NavigableMap<String, InterfaceTraffic> all = new TreeMap<>();
-    for (String line : table.lines().toList()) {
+    for (String line : table.split("\n", -1)) {
       int colon = line.lastIndexOf(':');
       String name = line.substring(0, Math.max(colon, 0)).strip();
+      if (!name.startsWith(prefix)) {
+        continue;
+      }
       StringTokenizer columns = new StringTokenizer(line.substring(colon + 1));
       List<String> values = new ArrayList<>();
       while (values.size() <= SENT_COLUMN && columns.hasMoreTokens()) {

@@ -6,16 +6,13 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
-import java.util.Collections;
 import java.util.HashMap;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.quorate.model.io.ReadLimit;
+import org.quorate.model.kernel.Epoll;
 import org.quorate.model.kernel.KernelException;
-import org.quorate.model.kernel.ProcessExits;
 import org.quorate.model.kernel.SystemCalls;
 
 /**
@@ -35,6 +32,11 @@ public record PidFileOwner(ProcessHandle handle, List<String> commandLine, Insta
 
   /** Each addition removes the processes that have exited. Guarded by itself, as are the pidfds. */
   private static final Map<Path, Known> KNOWN = new HashMap<>();
+
+  private static final Epoll PIDFDS = new Epoll();
+
+  /** Grows at each removal from {@link #KNOWN}, which guards it. */
+  private static long removals;
 
   /**
    * The owner, if one of its threads is certain to be alive. Empty proves nothing: the caller must
@@ -61,23 +63,37 @@ public record PidFileOwner(ProcessHandle handle, List<String> commandLine, Insta
     }
   }
 
-  /** The results of {@link #of}, by identity, that one system call shows to be still alive. */
-  static Set<PidFileOwner> alive() {
+  /**
+   * While this is unchanged, all that {@link #of} has returned since are alive. One system call.
+   */
+  static long generation() {
     synchronized (KNOWN) {
-      Set<PidFileOwner> alive = Collections.newSetFromMap(new IdentityHashMap<>(KNOWN.size()));
       try {
-        List<Integer> exited =
-            ProcessExits.poll(KNOWN.values().stream().map(Known::pidfd).toList(), 0);
-        for (Known known : KNOWN.values()) {
-          if (!exited.contains(known.pidfd())) {
-            alive.add(known.owner());
-          }
+        if (!KNOWN.isEmpty() && PIDFDS.next(0).isPresent()) {
+          removals++;
+          forgetExited();
         }
       } catch (KernelException unknown) {
-        // The caller examines each process.
+        removals++; // the caller examines each process
       }
-      return alive;
+      return removals;
     }
+  }
+
+  private static void forgetExited() {
+    for (var all = KNOWN.values().iterator(); all.hasNext(); ) {
+      Known known = all.next();
+      if (KERNEL.ended(known.pidfd(), 0)) {
+        release(known);
+        all.remove();
+      }
+    }
+  }
+
+  private static void release(Known known) {
+    removals++;
+    PIDFDS.remove(known.pidfd());
+    var unused = KERNEL.close(known.pidfd());
   }
 
   private static Optional<PidFileOwner> identify(Path pidFile, Version file) throws IOException {
@@ -99,7 +115,8 @@ public record PidFileOwner(ProcessHandle handle, List<String> commandLine, Insta
     if (pidfd < 0) {
       return Optional.empty();
     }
-    if (!handle.isAlive()) { // otherwise the pid has been this process's all the time
+    // If it is alive, the pid has been this process's all the time.
+    if (!handle.isAlive() || !PIDFDS.add(pidfd)) {
       var unused = KERNEL.close(pidfd);
       return Optional.empty();
     }
@@ -110,14 +127,11 @@ public record PidFileOwner(ProcessHandle handle, List<String> commandLine, Insta
 
   private static void remember(Path pidFile, Known known) {
     synchronized (KNOWN) {
-      for (var all = KNOWN.entrySet().iterator(); all.hasNext(); ) {
-        Map.Entry<Path, Known> old = all.next();
-        if (old.getKey().equals(pidFile) || KERNEL.ended(old.getValue().pidfd(), 0)) {
-          var unused = KERNEL.close(old.getValue().pidfd());
-          all.remove();
-        }
+      forgetExited();
+      Known old = KNOWN.put(pidFile, known);
+      if (old != null) {
+        release(old);
       }
-      KNOWN.put(pidFile, known);
     }
   }
 

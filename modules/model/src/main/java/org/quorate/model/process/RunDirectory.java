@@ -41,7 +41,11 @@ public final class RunDirectory {
   // These are filled on first use.
   private final Map<String, SortedSet<VmId>> guests = new HashMap<>();
   private final Map<String, Long> sizes = new ConcurrentHashMap<>();
-  private final Map<VmId, PidFileOwner> owners = new ConcurrentHashMap<>();
+
+  private record Owners(long generation, Map<VmId, PidFileOwner> all) {}
+
+  /** The last result of {@link #owners}. */
+  private volatile Owners owners = new Owners(-1, Map.of());
 
   private RunDirectory(Path path) {
     this.path = path;
@@ -102,23 +106,27 @@ public final class RunDirectory {
     return size;
   }
 
-  /** As {@link PidFileOwner#of} for each {@code VMID.pid}: a missing entry proves nothing. */
+  /**
+   * As {@link PidFileOwner#of} for each {@code VMID.pid}: a missing entry proves nothing. The same
+   * unmodifiable object means that the directory is unchanged, and that each pid file has a live
+   * owner.
+   */
   public Map<VmId, PidFileOwner> owners() throws IOException {
-    Set<PidFileOwner> alive = PidFileOwner.alive();
-    Map<VmId, PidFileOwner> found = new HashMap<>();
-    for (VmId vmid : guests(".pid")) {
-      PidFileOwner known = owners.get(vmid);
-      if (known != null && alive.contains(known)) {
-        found.put(vmid, known);
-      } else {
-        PidFileOwner.of(path.resolve(vmid + ".pid"))
-            .ifPresent(
-                owner -> {
-                  owners.put(vmid, owner);
-                  found.put(vmid, owner);
-                });
+    Owners last = owners;
+    long generation = PidFileOwner.generation();
+    boolean alive = last.generation() == generation;
+    Set<VmId> started = guests(".pid");
+    if (alive && last.all().size() == started.size()) {
+      return last.all();
+    }
+    Map<VmId, PidFileOwner> found = new HashMap<>(alive ? last.all() : Map.of());
+    for (VmId vmid : started) {
+      if (!found.containsKey(vmid)) {
+        PidFileOwner.of(path.resolve(vmid + ".pid")).ifPresent(owner -> found.put(vmid, owner));
       }
     }
-    return found;
+    Owners now = new Owners(generation, Collections.unmodifiableMap(found));
+    owners = now;
+    return now.all();
   }
 }

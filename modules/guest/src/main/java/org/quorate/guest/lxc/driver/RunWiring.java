@@ -53,7 +53,12 @@ public final class RunWiring {
     bootQueue = node.bootQueue();
     ownership = new Ownership(GuestType.CONTAINER, node.quorum());
     processes = new ContainerProcesses(ContainerPaths.of(node.settings()), ContainerCgroup.ROOT);
-    misplaced = new MisplacedGuests(store, ownership, processes::running, processes::isRunning);
+    misplaced =
+        new MisplacedGuests(
+            store,
+            ownership,
+            () -> ContainerCgroup.present(processes.cgroups()),
+            processes::isRunning);
     launcher = new Launcher(new ContainerNetwork(node.taps()), new CpuSets(processes.cgroups()));
     Veths veths = new Veths(node.taps());
     cleanup =

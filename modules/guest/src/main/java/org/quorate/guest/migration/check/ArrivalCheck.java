@@ -1,6 +1,7 @@
 package org.quorate.guest.migration.check;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -42,6 +43,7 @@ import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.io.ReadLimit;
+import org.quorate.model.process.RunDirectory;
 
 /**
  * Checks a running VM against the target of its live migration, with the hardware that it has now.
@@ -124,6 +126,13 @@ public record ArrivalCheck(
     MACHINES.keySet().retainAll(found.keySet());
     MACHINES.putAll(found);
     return new NodeMachines(supported, running);
+  }
+
+  /**
+   * Changes when a VM starts or is cleaned up, or QEMU is updated: the inputs of {@link #machines}.
+   */
+  public Object machinesVersion() throws IOException {
+    return List.of(RunDirectory.of(settings.run()), Files.getLastModifiedTime(settings.qemu()));
   }
 
   /** On the target: what this node lacks to receive a VM of another node. */
