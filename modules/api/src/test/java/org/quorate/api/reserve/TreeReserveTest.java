@@ -41,7 +41,8 @@ class TreeReserveTest {
   private static List<Method> methods;
 
   private static FileSystemSpace used(long mib, long files) {
-    return new FileSystemSpace(128L << 20, (128 - mib) << 20, 262_144, 262_144 - files);
+    return new FileSystemSpace(
+        128L << 20, (128 - mib) << 20, (128 - mib) << 20, 262_144, 262_144 - files);
   }
 
   @BeforeAll

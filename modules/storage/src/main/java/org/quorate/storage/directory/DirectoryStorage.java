@@ -3,7 +3,6 @@ package org.quorate.storage.directory;
 import java.io.IOException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
@@ -18,6 +17,7 @@ import java.util.stream.Stream;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.VmId;
+import org.quorate.model.kernel.FileSystemSpace;
 import org.quorate.storage.Content;
 import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.DiskFormat;
@@ -492,9 +492,8 @@ public final class DirectoryStorage implements ImageStorage {
   @Override
   public Space space() throws IOException {
     try {
-      FileStore store = Files.getFileStore(root);
-      long total = store.getTotalSpace();
-      return new Space(total, total - store.getUnallocatedSpace(), store.getUsableSpace());
+      FileSystemSpace space = FileSystemSpace.of(root);
+      return new Space(space.bytes(), space.bytes() - space.freeBytes(), space.usableBytes());
     } catch (NoSuchFileException absent) {
       return Space.NONE;
     }

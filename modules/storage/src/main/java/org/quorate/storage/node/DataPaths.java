@@ -23,6 +23,7 @@ import org.quorate.storage.Storage;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.StorageUnavailable;
 import org.quorate.storage.process.BoundedQueries;
+import org.quorate.storage.process.QueryThreads;
 
 /**
  * Verifies that this node reaches the data of shared storages, whether or not a guest uses them.
@@ -99,7 +100,7 @@ final class DataPaths {
       last = null;
     }
     if ((last == null || last.isOlderThan(PAUSE)) && checking.add(storage)) {
-      Thread.ofVirtual().name("verify-" + storage.id()).start(() -> refresh(storage));
+      QueryThreads.start("verify-" + storage.id(), () -> refresh(storage));
     }
     if (last == null) {
       return Reachability.unknown(Message.EMPTY);

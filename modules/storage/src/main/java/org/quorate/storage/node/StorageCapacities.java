@@ -14,6 +14,7 @@ import org.quorate.model.StorageId;
 import org.quorate.storage.Storage;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.StorageUnavailable;
+import org.quorate.storage.process.QueryThreads;
 
 /**
  * Polls the usage of storages. Each is queried in its own thread, so a hung storage blocks neither
@@ -118,31 +119,28 @@ public final class StorageCapacities {
   private Reading ask(StorageDefinition storage, @Nullable Reading last) {
     seen.putIfAbsent(storage.id(), System.nanoTime());
     CompletableFuture<Storage.Space> space = new CompletableFuture<>();
-    Thread.ofPlatform()
-        .daemon()
-        .name("space-" + storage.id())
-        .start(
-            () -> {
-              long began = System.nanoTime();
-              try {
-                Storage.Space answer = source.of(storage);
-                tookNanos.put(storage.id(), System.nanoTime() - began);
-                if (answer.total() > 0) {
-                  seen.put(storage.id(), System.nanoTime());
-                  failures.remove(storage.id());
-                } else {
-                  failures.put(
-                      storage.id(),
-                      Message.of(
-                          "storage.pool-not-found",
-                          "its pool, volume group or device was not found"));
-                }
-                space.complete(answer);
-              } catch (IOException | RuntimeException failed) {
-                failures.put(storage.id(), StorageUnavailable.reason(storage.id(), failed));
-                space.completeExceptionally(failed);
-              }
-            });
+    QueryThreads.start(
+        "space-" + storage.id(),
+        () -> {
+          long began = System.nanoTime();
+          try {
+            Storage.Space answer = source.of(storage);
+            tookNanos.put(storage.id(), System.nanoTime() - began);
+            if (answer.total() > 0) {
+              seen.put(storage.id(), System.nanoTime());
+              failures.remove(storage.id());
+            } else {
+              failures.put(
+                  storage.id(),
+                  Message.of(
+                      "storage.pool-not-found", "its pool, volume group or device was not found"));
+            }
+            space.complete(answer);
+          } catch (IOException | RuntimeException failed) {
+            failures.put(storage.id(), StorageUnavailable.reason(storage.id(), failed));
+            space.completeExceptionally(failed);
+          }
+        });
     long now = System.nanoTime();
     return last == null || last.space().isCompletedExceptionally()
         ? new Reading(space, now, Storage.Space.NONE, now)

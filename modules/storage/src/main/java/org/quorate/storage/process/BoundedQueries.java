@@ -147,7 +147,7 @@ public final class BoundedQueries<K, V> {
               long reuse = Math.min(REUSE_FACTOR * cost, REUSE_MAX.toNanos());
               return new Answer<>(value, ended + (cost < CHEAP.toNanos() ? 0 : reuse));
             },
-            task -> Thread.ofPlatform().daemon().name("query-" + group).start(task)));
+            task -> QueryThreads.start("query-" + group, task)));
   }
 
   private Optional<V> await(Query<V> query, Duration limit) throws InterruptedException {
