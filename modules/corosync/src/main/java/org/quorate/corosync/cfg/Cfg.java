@@ -24,6 +24,9 @@ public final class Cfg implements AutoCloseable {
   private final NativeFunction reload = CFG.function("corosync_cfg_reload_config", JAVA_LONG);
   private final CorosyncHandle handle;
 
+  /** The buffer of {@link #isReachable}; guarded by this object. */
+  private final MemorySegment polled = NodeStatusLayout.allocate(buffers());
+
   private Cfg() throws CorosyncUnavailable {
     NativeFunction initialize = CFG.function("corosync_cfg_initialize", ADDRESS, ADDRESS);
     NativeFunction terminate = CFG.function("corosync_cfg_finalize", JAVA_LONG);
@@ -53,14 +56,28 @@ public final class Cfg implements AutoCloseable {
 
   /** The links to a node; empty when corosync does not know the node. */
   public Optional<NodeStatus> nodeStatus(int nodeId) throws CorosyncUnavailable {
-    Arena arena = buffers();
-    MemorySegment status = NodeStatusLayout.allocate(arena);
+    MemorySegment status = NodeStatusLayout.allocate(buffers());
+    return readStatus(nodeId, status)
+        ? Optional.of(NodeStatusLayout.decode(nodeId, status))
+        : Optional.empty();
+  }
+
+  /** Only {@link NodeStatus#reachable}, for a caller that polls. */
+  public synchronized Optional<Boolean> isReachable(int nodeId) throws CorosyncUnavailable {
+    return readStatus(nodeId, polled)
+        ? Optional.of(NodeStatusLayout.isReachable(polled))
+        : Optional.empty();
+  }
+
+  /** Returns whether corosync knows the node. */
+  private boolean readStatus(int nodeId, MemorySegment status) throws CorosyncUnavailable {
     CsResult result = request(h -> statusGet.call(h, nodeId, NodeStatusLayout.VERSION, status));
-    if (result.equals(CsResult.NOT_EXIST) || result.equals(CsResult.FAILED_OPERATION)) {
-      return Optional.empty();
+    if (result.code() == CsResult.NOT_EXIST.code()
+        || result.code() == CsResult.FAILED_OPERATION.code()) {
+      return false;
     }
     result.orThrow(statusGet.name());
-    return Optional.of(NodeStatusLayout.decode(nodeId, status));
+    return true;
   }
 
   /**

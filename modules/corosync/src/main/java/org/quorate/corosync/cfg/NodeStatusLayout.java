@@ -27,10 +27,14 @@ final class NodeStatusLayout {
     return status;
   }
 
+  static boolean isReachable(MemorySegment status) {
+    return status.get(JAVA_BYTE, REACHABLE_AT) != 0;
+  }
+
   static NodeStatus decode(int nodeId, MemorySegment status) {
     return new NodeStatus(
         nodeId,
-        status.get(JAVA_BYTE, REACHABLE_AT) != 0,
+        isReachable(status),
         IntStream.range(0, LINKS)
             .filter(link -> status.get(JAVA_BYTE, HEAD_BYTES + link * LINK_BYTES) != 0)
             .mapToObj(

@@ -60,7 +60,7 @@ public final class Retries {
     long slowTries = TimeUnit.MICROSECONDS.convert(limit) / SLOW_PAUSE_MICROS;
     CsResult result = request.get();
     for (long tries = 0; tries < FAST_TRIES + slowTries; tries++) {
-      if (!result.equals(CsResult.TRY_AGAIN)) {
+      if (result.code() != CsResult.TRY_AGAIN.code()) {
         return result;
       }
       try {

@@ -42,6 +42,9 @@ final class FenceReadiness implements Rounds.Round {
   /** Since when all links to each node have been down; an entry is removed when a link comes up. */
   private final Map<NodeName, Long> silentSinceMs = new HashMap<>();
 
+  /** Whether {@link #expect} may still be prepared for a node. */
+  private boolean expecting;
+
   /**
    * @param master the HA master; null while there is none
    * @param links whether a link to the node with that id is up
@@ -67,10 +70,10 @@ final class FenceReadiness implements Rounds.Round {
     Optional<ClusterInfo> info = cluster.get().filter(ClusterInfo::clustered);
     NodeName first = master.get();
     if (info.isEmpty() || first == null) {
-      expect.accept(Set.of());
+      report(Set.of());
       return info.isEmpty() ? NOBODY_TO_FENCE : LOOK; // a master will be known shortly
     }
-    long nowMs = monotonicMs.getAsLong();
+
     Set<NodeName> expected = new HashSet<>();
     for (ClusterNode other : info.get().nodes()) {
       boolean fencesFirst = first.equals(self) || first.equals(other.name());
@@ -80,14 +83,22 @@ final class FenceReadiness implements Rounds.Round {
       if (other.member() && links.apply(other.nodeid()) != LinkReachability.NONE) {
         silentSinceMs.remove(other.name());
       } else if (other.member()) {
-        silentSinceMs.putIfAbsent(other.name(), nowMs);
+        silentSinceMs.putIfAbsent(other.name(), monotonicMs.getAsLong());
       }
       Long since = silentSinceMs.get(other.name());
-      if (since != null && nowMs - since < READY_MS) {
+      if (since != null && monotonicMs.getAsLong() - since < READY_MS) {
         expected.add(other.name());
       }
     }
-    expect.accept(expected);
+    report(expected);
     return LOOK;
+  }
+
+  private void report(Set<NodeName> expected) {
+    expecting |= !expected.isEmpty();
+    if (expecting) {
+      expect.accept(expected);
+      expecting = !expected.isEmpty();
+    }
   }
 }

@@ -215,7 +215,7 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
         new Rounds(
             "held", settings.period(), new HeldStateRecovery(node, guests, settings.period()));
     this.cephRounds = new Rounds("ceph", settings.period(), new CephRounds(node, settings));
-    this.lossReads = new Rounds("losses", settings.period(), fencer::readLosses);
+    this.lossReads = new Rounds("losses", settings.period(), Cfg::newThread, fencer::readLosses);
     this.storagePreparations =
         new Rounds("storage-fences", settings.period(), fencer::prepareStorages);
     this.deviceReads =

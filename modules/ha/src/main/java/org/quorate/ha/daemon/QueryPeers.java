@@ -37,6 +37,9 @@ final class QueryPeers implements Rounds.Round, AutoCloseable {
   /** A member that answers no ping for this long is reported. */
   private static final long SILENT_MS = 120_000;
 
+  /** A member that answers is pinged in every third round, which keeps its ARP entries. */
+  private static final long ANSWER_VALID_MS = 25_000;
+
   /**
    * Where a node answers.
    *
@@ -181,7 +184,9 @@ final class QueryPeers implements Rounds.Round, AutoCloseable {
         node.cluster().log(line);
       }
     }
-    open.ping(other.nodeid(), its);
+    if (!open.reached(other.nodeid(), Math.max(sinceMs, nowMs - ANSWER_VALID_MS))) {
+      open.ping(other.nodeid(), its);
+    }
     return true;
   }
 

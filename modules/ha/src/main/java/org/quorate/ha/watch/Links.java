@@ -22,8 +22,8 @@ public final class Links implements AutoCloseable {
         corosync = Cfg.connect();
       }
       return corosync
-          .nodeStatus(nodeid)
-          .map(node -> node.reachable() ? LinkReachability.SOME : LinkReachability.NONE)
+          .isReachable(nodeid)
+          .map(reachable -> reachable ? LinkReachability.SOME : LinkReachability.NONE)
           .orElse(LinkReachability.UNKNOWN);
     } catch (CorosyncUnavailable away) {
       LOG.debug(
