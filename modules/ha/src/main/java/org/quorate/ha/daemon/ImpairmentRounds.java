@@ -28,7 +28,11 @@ import org.slf4j.LoggerFactory;
 /** Runs {@link ImpairmentWatch} on the sensors' readings, and publishes its report. */
 final class ImpairmentRounds implements Rounds.Round {
   private static final Logger LOG = LoggerFactory.getLogger("impairments");
+
+  /** While something is impaired, unknown or unpublished. Otherwise a change starts a round. */
   private static final Duration PERIOD = Duration.ofSeconds(1);
+
+  private static final Duration IDLE = Duration.ofSeconds(10);
 
   /** Status values are lost when the cluster file system daemon restarts. */
   private static final long SHOWN_AGAIN_MS = 30_000;
@@ -41,6 +45,7 @@ final class ImpairmentRounds implements Rounds.Round {
 
   private final Node node;
   private final List<SensorRounds> sensors;
+  private final Rounds own = new Rounds("impairments", IDLE, this);
   private final List<Rounds> rounds;
   private final Supplier<SensorReading> notes;
 
@@ -77,14 +82,12 @@ final class ImpairmentRounds implements Rounds.Round {
     this.startingUntilMs = node.monotonicMs().getAsLong() + STARTING_MAX_MS;
     this.sensors =
         sensors.stream()
-            .map(sensor -> new SensorRounds(sensor, () -> settings, node.monotonicMs()))
+            .map(sensor -> new SensorRounds(sensor, () -> settings, node.monotonicMs(), own::wake))
             .toList();
     this.rounds =
         sensors.isEmpty()
             ? List.of()
-            : Stream.concat(
-                    this.sensors.stream().map(SensorRounds::rounds),
-                    Stream.of(new Rounds("impairments", PERIOD, this)))
+            : Stream.concat(this.sensors.stream().map(SensorRounds::rounds), Stream.of(own))
                 .toList();
   }
 
@@ -97,9 +100,10 @@ final class ImpairmentRounds implements Rounds.Round {
     return sensors;
   }
 
-  /** Makes the next round read the settings and publish. */
+  /** Starts a round that reads the settings and publishes. */
   void refresh() {
     outdated.set(true);
+    own.wake();
   }
 
   @Override
@@ -134,7 +138,20 @@ final class ImpairmentRounds implements Rounds.Round {
       resumed |= shown != null;
       report.impairments().forEach(this::announce);
     }
-    return PERIOD;
+    boolean healthy =
+        reading.faults().isEmpty() && reading.unknown().isEmpty() && report.impairments().isEmpty();
+    return healthy && allHaveRun && shown != null && !outdated.get()
+        ? untilDeadline(nowMs)
+        : PERIOD;
+  }
+
+  /** Until the report must be repeated, or a sensor may have stalled. */
+  private Duration untilDeadline(long nowMs) {
+    long dueMs = shownMs + SHOWN_AGAIN_MS;
+    for (SensorRounds sensor : sensors) {
+      dueMs = Math.min(dueMs, sensor.validUntilMs() + 1);
+    }
+    return Duration.ofMillis(Math.clamp(dueMs - nowMs, PERIOD.toMillis(), IDLE.toMillis()));
   }
 
   private void resume(ImpairmentReport previous) {
@@ -167,9 +184,11 @@ final class ImpairmentRounds implements Rounds.Round {
 
   private void readSettings() {
     try {
+      ImpairmentSettings former = settings.orElse(ImpairmentSettings.REPORT_ONLY);
       settings = Optional.of(new ImpairmentFiles(node.files()).settings());
+      sensors.forEach(sensor -> sensor.settingsReplaced(former));
     } catch (IOException | InvalidInput unreadable) {
-      refresh();
+      outdated.set(true);
     }
   }
 

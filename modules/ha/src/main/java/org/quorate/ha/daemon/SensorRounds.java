@@ -28,6 +28,7 @@ final class SensorRounds implements Rounds.Round {
   private final Sensor sensor;
   private final Supplier<Optional<ImpairmentSettings>> settings;
   private final LongSupplier monotonicMs;
+  private final Runnable changed;
   private final Rounds rounds;
 
   /** Counts the uplink faults that have invalidated the sensor's readings. */
@@ -42,13 +43,20 @@ final class SensorRounds implements Rounds.Round {
   /** Set by the first round. */
   private volatile boolean hasRun;
 
+  /**
+   * @param changed called when a reading differs from the one before
+   */
   SensorRounds(
-      Sensor sensor, Supplier<Optional<ImpairmentSettings>> settings, LongSupplier monotonicMs) {
+      Sensor sensor,
+      Supplier<Optional<ImpairmentSettings>> settings,
+      LongSupplier monotonicMs,
+      Runnable changed) {
+    this.changed = changed;
     this.sensor = sensor;
     this.settings = settings;
     this.monotonicMs = monotonicMs;
     this.last = new Taken(SensorReading.NOTHING, monotonicMs.getAsLong(), 0);
-    this.rounds = new Rounds(sensor.name(), sensor.period(), this);
+    this.rounds = new Rounds(sensor.name(), pause(ImpairmentSettings.REPORT_ONLY), this);
   }
 
   Rounds rounds() {
@@ -77,6 +85,7 @@ final class SensorRounds implements Rounds.Round {
 
   @Override
   public Duration run() throws InterruptedException {
+    SensorReading before = last.reading();
     int losses = uplinkLosses.get();
     Optional<ImpairmentSettings> real = settings.get();
     boolean resumes = real.isPresent() && !inherited.isEmpty();
@@ -94,7 +103,33 @@ final class SensorRounds implements Rounds.Round {
       last = new Taken(reading, monotonicMs.getAsLong(), losses);
     }
     hasRun = true;
-    return sensor.period();
+    if (!last.reading().equals(before)) {
+      changed.run();
+    }
+    return pause(real.orElse(ImpairmentSettings.REPORT_ONLY));
+  }
+
+  /** A disabled sensor renews its reading when half of its validity has passed. */
+  private Duration pause(ImpairmentSettings current) {
+    return sensor.isEnabled(current)
+        ? sensor.period()
+        : sensor.period().plus(sensor.timeout()).dividedBy(2);
+  }
+
+  /** Ends the long pause of a sensor that the former settings had disabled. */
+  void settingsReplaced(ImpairmentSettings former) {
+    if (!sensor.isEnabled(former)) {
+      rounds.wake();
+    }
+  }
+
+  /** When the sensor counts as stalled, unless it delivers another reading. */
+  long validUntilMs() {
+    return validUntilMs(last);
+  }
+
+  private long validUntilMs(Taken taken) {
+    return taken.atMs() + sensor.period().toMillis() + sensor.timeout().toMillis();
   }
 
   boolean hasRun() {
@@ -109,7 +144,7 @@ final class SensorRounds implements Rounds.Round {
       unknown.addAll(taken.reading().working());
     }
     SensorReading reading =
-        monotonicMs.getAsLong() - taken.atMs() > sensor.period().plus(sensor.timeout()).toMillis()
+        monotonicMs.getAsLong() > validUntilMs(taken)
             ? taken.reading().outdated(note(SensorTexts.TIMED_OUT.text()))
             : taken.reading();
     return reading.and(new SensorReading(Map.of(), Set.of(), unknown, false, List.of()));

@@ -142,10 +142,10 @@ final class StartRounds implements Rounds.Round {
         wakeLrm.run();
       }
     }
-    show(watch.report(lrm.get().orElse(last.get()).memory(), reports));
     if (due.isEmpty()) {
       return PERIOD;
     }
+    show(watch.report(lrm.get().orElse(last.get()).memory(), reports));
     return node.monotonicMs().getAsLong() < eagerUntilMs ? EAGER : URGENT;
   }
 

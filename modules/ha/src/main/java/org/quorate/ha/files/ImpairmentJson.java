@@ -33,12 +33,19 @@ public final class ImpairmentJson {
 
   private static final int TEXT_MAX = 300;
 
+  /** Several rounds read each report many times. */
+  private static final ParseCache<String, Optional<ImpairmentReport>> PARSED = new ParseCache<>(16);
+
   private ImpairmentJson() {}
 
   /** Reads a node's value, which may be damaged or of another version. */
   public static Optional<ImpairmentReport> parse(byte[] value) {
+    return PARSED.of(new String(value, StandardCharsets.UTF_8), ImpairmentJson::parseText);
+  }
+
+  private static Optional<ImpairmentReport> parseText(String value) {
     try {
-      JsonNode json = Json.parse(new String(value, StandardCharsets.UTF_8), KEY);
+      JsonNode json = Json.parse(value, KEY);
       if (json.path("impaired").isObject()) {
         return Optional.of(report(json));
       }

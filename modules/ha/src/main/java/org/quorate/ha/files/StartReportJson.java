@@ -48,6 +48,9 @@ public final class StartReportJson {
   /** A larger value is published without {@link #CODED}. */
   private static final int CODED_MAX_BYTES = 30_000;
 
+  /** Several rounds read each report many times. */
+  private static final ParseCache<String, Optional<StartReport>> PARSED = new ParseCache<>(4);
+
   private StartReportJson() {}
 
   /** The nodes' published reports; a node with a missing or invalid value is omitted. */
@@ -65,8 +68,12 @@ public final class StartReportJson {
 
   /** Reads a node's value, which may be damaged or of another version. */
   public static Optional<StartReport> parse(byte[] value) {
+    return PARSED.of(new String(value, StandardCharsets.UTF_8), StartReportJson::parseText);
+  }
+
+  private static Optional<StartReport> parseText(String value) {
     try {
-      JsonNode json = Json.parse(new String(value, StandardCharsets.UTF_8), KEY);
+      JsonNode json = Json.parse(value, KEY);
       Map<ServiceId, Message> obstacles = new TreeMap<>();
       Map<String, JsonNode> codes = new HashMap<>();
       json.path(CODED).forEach(coded -> codes.put(coded.path("text").asString(""), coded));

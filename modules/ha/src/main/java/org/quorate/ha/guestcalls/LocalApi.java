@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.quorate.model.Quoted;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.local.LocalFrame;
@@ -35,6 +36,9 @@ public final class LocalApi {
   private static final JsonMapper JSON = JsonMapper.builder().build();
 
   private final Path socket;
+
+  /** The connection of the last {@link #poll}; null unless that succeeded. */
+  private @Nullable SocketChannel kept;
 
   public LocalApi(Path socket) {
     this.socket = socket;
@@ -85,17 +89,43 @@ public final class LocalApi {
    */
   public JsonNode call(String method, String path, Map<String, String> parameters, Duration limit)
       throws IOException {
-    SocketChannel channel;
+    return LocalSocket.exchange(
+        connect(), limit, late(limit), open -> exchange(open, method, path, parameters));
+  }
+
+  /** A periodic GET. Its connection stays open, since the API starts a thread for each. */
+  synchronized JsonNode poll(String path, Map<String, String> parameters) throws IOException {
+    boolean reused = kept != null;
+    SocketChannel channel = kept == null ? connect() : kept;
+    kept = null;
     try {
-      channel = LocalSocket.connect(socket, CONNECT_LIMIT);
+      JsonNode data =
+          LocalSocket.exchangeAndKeep(
+              channel, LIMIT, late(LIMIT), open -> exchange(open, "GET", path, parameters));
+      kept = channel;
+      return data;
+    } catch (IOException failed) {
+      if (!reused || failed instanceof Refused || !channel.isOpen()) {
+        throw failed;
+      }
+    } finally {
+      if (kept == null) {
+        channel.close();
+      }
+    }
+    return poll(path, parameters); // the daemon may have been restarted
+  }
+
+  private SocketChannel connect() throws Absent {
+    try {
+      return LocalSocket.connect(socket, CONNECT_LIMIT);
     } catch (IOException absent) {
       throw new Absent(absent);
     }
-    return LocalSocket.exchange(
-        channel,
-        limit,
-        "quorate-api did not respond within " + limit.toMillis() + " ms",
-        open -> exchange(open, method, path, parameters));
+  }
+
+  private static String late(Duration limit) {
+    return "quorate-api did not respond within " + limit.toMillis() + " ms";
   }
 
   /**

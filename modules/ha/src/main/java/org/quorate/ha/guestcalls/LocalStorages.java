@@ -66,7 +66,7 @@ public final class LocalStorages implements Sensor {
 
   @Override
   public SensorReading read(ImpairmentSettings settings) throws IOException {
-    return reading(api.call("GET", "/nodes/" + self + "/storage", parameters()));
+    return reading(api.poll("/nodes/" + self + "/storage", parameters()));
   }
 
   /** A storage may use the same cable. */

@@ -87,8 +87,11 @@ public record ImpairmentSettings(Map<ImpairmentOption, String> values, List<Mess
   }
 
   public List<UplinkProbe> probes() {
-    return Stream.of(get(ImpairmentOption.UPLINK_PROBES).split(";"))
-        .flatMap(entry -> UplinkProbe.parse(entry).stream())
-        .toList();
+    String entries = get(ImpairmentOption.UPLINK_PROBES);
+    return entries.isEmpty()
+        ? List.of()
+        : Stream.of(entries.split(";"))
+            .flatMap(entry -> UplinkProbe.parse(entry).stream())
+            .toList();
   }
 }

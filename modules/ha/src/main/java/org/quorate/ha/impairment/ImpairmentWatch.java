@@ -81,7 +81,7 @@ public record ImpairmentWatch(Map<Facility, Tracked> tracked) {
     return new ImpairmentWatch(next);
   }
 
-  /** Call about once a second, with the latest reading of all sensors. */
+  /** Call with each new reading of all sensors, and about once a second during a fault. */
   public ImpairmentWatch step(SensorReading reading, ImpairmentSettings settings, long nowMs) {
     Map<Facility, Tracked> next = new HashMap<>(tracked);
     next.values().removeIf(one -> one.isOverFor(FORGOTTEN_MS, nowMs));

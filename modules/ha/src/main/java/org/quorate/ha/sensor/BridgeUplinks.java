@@ -122,8 +122,12 @@ final class BridgeUplinks {
 
   /** Reads the carriers again, since the kernel delays their notification by up to a second. */
   boolean hasSameCarriers() {
-    return carriers.entrySet().stream()
-        .allMatch(one -> read(one.getKey(), "carrier").equals(one.getValue()));
+    for (Map.Entry<String, String> one : carriers.entrySet()) {
+      if (!read(one.getKey(), "carrier").equals(one.getValue())) {
+        return false;
+      }
+    }
+    return true;
   }
 
   boolean hasOpenVswitch() {

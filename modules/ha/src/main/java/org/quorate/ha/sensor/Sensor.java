@@ -23,6 +23,11 @@ public interface Sensor {
    */
   SensorReading read(ImpairmentSettings settings) throws IOException, InterruptedException;
 
+  /** False if these settings give it nothing to measure. */
+  default boolean isEnabled(ImpairmentSettings settings) {
+    return true;
+  }
+
   /** Whether a fault of this facility can come from this sensor. */
   default boolean measures(Facility facility) {
     return true;

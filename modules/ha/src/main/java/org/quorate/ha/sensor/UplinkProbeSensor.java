@@ -67,6 +67,11 @@ final class UplinkProbeSensor implements Sensor {
   }
 
   @Override
+  public boolean isEnabled(ImpairmentSettings settings) {
+    return !settings.probes().isEmpty();
+  }
+
+  @Override
   public void resume(Set<Facility> faults) {
     failing = faults;
   }

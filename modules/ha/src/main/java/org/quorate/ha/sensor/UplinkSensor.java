@@ -32,6 +32,9 @@ import org.quorate.model.kernel.NetworkChanges;
 final class UplinkSensor implements Sensor {
   private static final String FILE = "ha-uplinks";
 
+  private record Result(
+      SensorReading reading, ImpairmentSettings settings, ReloadWatch.State reload) {}
+
   private final Path root;
   private final LongSupplier monotonicMs;
   private final Executor diskWriter;
@@ -45,6 +48,9 @@ final class UplinkSensor implements Sensor {
 
   /** Whether two readings agreed on {@link #last}: a failed read of sysfs looks like a value. */
   private boolean confirmed;
+
+  /** The last reading; null before the first. */
+  private @Nullable Result result;
 
   /** Set by the first complete reading. */
   private boolean started;
@@ -94,10 +100,16 @@ final class UplinkSensor implements Sensor {
   public SensorReading read(ImpairmentSettings settings) throws IOException {
     BridgeUplinks before = last;
     last = null;
-    BridgeUplinks host =
-        !mayHaveChanged.getAsBoolean() && before != null && confirmed && before.hasSameCarriers()
-            ? before
-            : new BridgeUplinks(root.resolve("sys/class/net"));
+    boolean unchanged =
+        !mayHaveChanged.getAsBoolean() && before != null && confirmed && before.hasSameCarriers();
+    if (unchanged
+        && result != null
+        && result.settings().values().equals(settings.values())
+        && result.reload() == reloads.check(monotonicMs.getAsLong())) {
+      last = before;
+      return result.reading();
+    }
+    BridgeUplinks host = new BridgeUplinks(root.resolve("sys/class/net"));
     Map<String, BridgeUplinks.Uplink> uplinks = new TreeMap<>();
     host.bridges().forEach(bridge -> uplinks.put(bridge, host.of(bridge)));
     ReloadWatch.State reload = reloads.check(monotonicMs.getAsLong());
@@ -119,8 +131,11 @@ final class UplinkSensor implements Sensor {
     }
     confirmed = before != null && host.agreesWith(before);
     last = faults.isEmpty() ? host : null;
-    return new SensorReading(
-        faults, working, Set.of(), reloading, notes(host, uplinks, settings, reload));
+    var reading =
+        new SensorReading(
+            faults, working, Set.of(), reloading, notes(host, uplinks, settings, reload));
+    result = new Result(reading, settings, reload);
+    return reading;
   }
 
   /** Updates and returns the bridges that should have an uplink. */

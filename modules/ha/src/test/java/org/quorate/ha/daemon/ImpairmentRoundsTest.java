@@ -8,7 +8,9 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -37,6 +39,7 @@ class ImpairmentRoundsTest {
   private final Set<Facility> broken = new HashSet<>();
   private FakeCluster cluster;
   private Node node;
+  private long nowMs;
   private ImpairmentRounds rounds;
 
   private record FakeSensor(Facility own, Set<Facility> broken) implements Sensor {
@@ -52,7 +55,7 @@ class ImpairmentRoundsTest {
 
     @Override
     public Duration timeout() {
-      return period();
+      return Duration.ofSeconds(5);
     }
 
     @Override
@@ -86,7 +89,7 @@ class ImpairmentRoundsTest {
             null,
             null,
             null,
-            () -> 0);
+            () -> nowMs);
     restart();
   }
 
@@ -156,5 +159,39 @@ class ImpairmentRoundsTest {
     assertThat(after(UPLINKS).impairments()).map(Impairment::stage).containsOnly(Stage.RECOVERING);
     restart();
     assertThat(after(STORAGES).impairments()).isEmpty();
+  }
+
+  @Test
+  void aHealthyNodeSleepsUntilASensorMayHaveStalled() throws Exception {
+    after(UPLINKS);
+    after(STORAGES);
+    nowMs += rounds.run().toMillis();
+    assertThat(nowMs).isEqualTo(6_001);
+    assertThat(after(STORAGES).working()).containsOnly(NAS);
+  }
+
+  @Test
+  void gracePeriodAndHoldDownAreCheckedEachSecond() throws Exception {
+    broken.add(NAS);
+    after(UPLINKS);
+    after(STORAGES);
+    assertThat(rounds.run()).hasSeconds(1);
+    broken.clear();
+    after(STORAGES);
+    assertThat(rounds.run()).hasSeconds(1);
+  }
+
+  @Test
+  void onlyAChangedReadingStartsARound() throws Exception {
+    AtomicInteger wakes = new AtomicInteger();
+    var sensor =
+        new SensorRounds(
+            new FakeSensor(LAN, broken), Optional::empty, () -> 0, wakes::incrementAndGet);
+    sensor.run();
+    sensor.run();
+    assertThat(wakes).hasValue(1);
+    broken.add(LAN);
+    sensor.run();
+    assertThat(wakes).hasValue(2);
   }
 }

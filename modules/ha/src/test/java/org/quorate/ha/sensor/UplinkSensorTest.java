@@ -211,4 +211,17 @@ class UplinkSensorTest {
     host.write("sys/class/net/bond0/flags", "0x1003");
     assertThat(read().faults()).isEmpty();
   }
+
+  @Test
+  void aReloadAndNewSettingsNeedNoNotification() throws Exception {
+    notified = false;
+    host.link("ovs-system");
+    read();
+    read();
+    host.write("etc/network/interfaces.before", "");
+    assertThat(read().reloading()).isTrue();
+    assertThat(read().notes()).hasSize(1);
+    assertThat(sensor.read(ImpairmentSettings.parse("uplink-probes=ovs0@192.0.2.1")).notes())
+        .isEmpty();
+  }
 }

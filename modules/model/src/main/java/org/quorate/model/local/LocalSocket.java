@@ -29,6 +29,14 @@ public final class LocalSocket {
    */
   public static <T> T exchange(
       SocketChannel channel, Duration limit, String late, Exchange<T> exchange) throws IOException {
+    try (channel) {
+      return exchangeAndKeep(channel, limit, late, exchange);
+    }
+  }
+
+  /** As {@link #exchange}, but only a timeout closes the channel. */
+  public static <T> T exchangeAndKeep(
+      SocketChannel channel, Duration limit, String late, Exchange<T> exchange) throws IOException {
     CompletableFuture<Void> ended = new CompletableFuture<>();
     var unused =
         ended
@@ -39,7 +47,7 @@ public final class LocalSocket {
                     abort(channel);
                   }
                 });
-    try (channel) {
+    try {
       return exchange.on(channel);
     } catch (IOException failed) {
       throw ended.isCompletedExceptionally() ? new IOException(late, failed) : failed;
