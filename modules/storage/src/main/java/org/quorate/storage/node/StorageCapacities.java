@@ -24,8 +24,8 @@ public final class StorageCapacities {
   /** Local storages respond immediately, network storages within this time. */
   private static final Duration PATIENCE = Duration.ofMillis(500);
 
-  /** A result older than this is refreshed. */
-  private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(5);
+  /** A result older than this is refreshed. HA asks every 5 s, or up to a tenth sooner. */
+  private static final long FRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(4400);
 
   /**
    * The upper limit of that age for expensive queries, such as Ceph's client, which starts Python.
