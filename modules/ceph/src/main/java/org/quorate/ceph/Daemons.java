@@ -55,7 +55,7 @@ public final class Daemons {
     return directory(kind).resolve("ceph-" + id);
   }
 
-  private Path directory(DaemonType kind) {
+  Path directory(DaemonType kind) {
     return place.root().resolve("var/lib/ceph").resolve(kind.word());
   }
 

@@ -5,10 +5,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.quorate.ceph.MonitorStandby.Observation;
 import org.quorate.model.ceph.AdminSocket;
+import org.quorate.model.kernel.ChangeWatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.core.JacksonException;
@@ -51,6 +53,15 @@ public final class MonitorStandbyService {
     for (String id : daemons.ids(DaemonType.MONITOR)) {
       look(id);
     }
+  }
+
+  /** As {@link #check}; returns the delay before the next call, which is long without monitors. */
+  public Duration poll(ChangeWatch watch) throws IOException {
+    if (known.isEmpty()) {
+      watch.follow(() -> List.of(daemons.directory(DaemonType.MONITOR)));
+    }
+    check();
+    return known.isEmpty() ? watch.idleDelay(CHECK_INTERVAL) : CHECK_INTERVAL;
   }
 
   private void look(String id) throws IOException {

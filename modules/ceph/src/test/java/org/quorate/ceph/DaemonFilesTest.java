@@ -8,9 +8,12 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.model.NodeName;
+import org.quorate.model.kernel.ChangeWatch;
 
 /** Tests the files that are kept for a node's daemons: keys and standby markers. */
 class DaemonFilesTest {
@@ -56,5 +59,19 @@ class DaemonFilesTest {
     service.check();
     assertThat(commands).containsExactly("systemctl start ceph-mon@node1");
     assertThat(mark).doesNotExist();
+  }
+
+  @Test
+  void theFirstMonitorWakesTheStandbyJob() throws Exception {
+    Files.createFile(dir.resolve("ceph-mon-node1.stopped"));
+    MonitorStandbyService service = new MonitorStandbyService(node(), dir, () -> true);
+    Semaphore woken = new Semaphore(0);
+    try (ChangeWatch watch = new ChangeWatch(woken::release)) {
+      assertThat(service.poll(watch)).isEqualTo(ChangeWatch.IDLE);
+      Files.createDirectories(dir.resolve("var/lib/ceph/mon/ceph-node1"));
+      assertThat(woken.tryAcquire(30, TimeUnit.SECONDS)).isTrue();
+      assertThat(List.of(service.poll(watch), service.poll(watch)))
+          .containsOnly(MonitorStandbyService.CHECK_INTERVAL);
+    }
   }
 }

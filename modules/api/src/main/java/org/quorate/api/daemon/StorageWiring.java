@@ -109,7 +109,7 @@ final class StorageWiring {
 
   void start() {
     Duration interval = MonitorStandbyService.CHECK_INTERVAL;
-    node.scheduler().after("ceph-monitor-standby", interval, interval, cephMonitors::check);
+    node.scheduler().watching("ceph-monitor-standby", interval, interval, cephMonitors::poll);
     node.scheduler()
         .after(
             "template-indexes",

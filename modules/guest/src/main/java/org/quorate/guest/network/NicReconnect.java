@@ -1,6 +1,7 @@
 package org.quorate.guest.network;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,6 +22,7 @@ import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.kernel.ChangeWatch;
 import org.quorate.model.kernel.NetworkChanges;
 
 /**
@@ -63,6 +65,9 @@ public final class NicReconnect {
   /** Set when the last {@link #repair} had to defer a NIC; guarded by this object. */
   private boolean unfinished;
 
+  /** Set by {@link #nextPoll}; guarded by this object. */
+  private Optional<ChangeWatch> poller = Optional.empty();
+
   public NicReconnect(
       VmConfigStore store,
       RunFiles runFiles,
@@ -104,6 +109,12 @@ public final class NicReconnect {
     return true;
   }
 
+  /** The delay before the next {@link #poll}, which is long if the watch will report a change. */
+  public synchronized Duration nextPoll(ChangeWatch watch, Duration period) {
+    poller = Optional.of(watch);
+    return skipped > 0 || unfinished ? period : changes.idleDelay(watch, period);
+  }
+
   /**
    * Reattaches disconnected interfaces. It only reads sysfs while nothing changes, so it can be
    * called every few seconds.
@@ -117,6 +128,8 @@ public final class NicReconnect {
     }
     Optional<Set<VmId>> only = unfinished ? Optional.empty() : now.guestsChangedSince(last);
     unfinished = true;
+    poller.ifPresent(ChangeWatch::signal); // it continues what another caller leaves unfinished
+
     boolean complete = true;
     HeldGuests holds = processes.holds(); // they are off the network on purpose
     Set<VmId> vms = new TreeSet<>(processes.started());

@@ -65,16 +65,19 @@ public final class HoldWatch {
    * @param changed publishes this node's state
    */
   public void watch(Scheduler scheduler, Runnable changed) {
-    scheduler.every(
+    scheduler.watching(
         "held-guests",
+        Duration.ZERO,
         PERIOD,
-        () -> {
+        watch -> {
+          watch.follow(records::directories);
           List<Hold> before = held;
           held = records.all();
           if (!held.equals(before)) {
             changed.run();
           }
           var unused = setClocks();
+          return watch.idleDelay(PERIOD);
         });
   }
 

@@ -1,11 +1,13 @@
 package org.quorate.guest.watch;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.quorate.guest.network.NicReconnect;
 import org.quorate.model.Progress;
+import org.quorate.model.kernel.ChangeWatch;
 import org.quorate.operations.schedule.Scheduler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,12 +24,27 @@ public final class NicWatch implements Progress {
   /** The warnings since a NIC was last reconnected: each is logged once. */
   private final Set<String> warned = new HashSet<>();
 
+  /** Whether the last run ended with a wait for a change. */
+  private boolean slept;
+
   public NicWatch(Consumer<String> clusterLog) {
     this.clusterLog = clusterLog;
   }
 
   public void watch(Scheduler scheduler, NicReconnect cables) {
-    scheduler.after("guest-network", PERIOD, PERIOD, () -> cables.poll(this));
+    scheduler.watching("guest-network", PERIOD, PERIOD, watch -> poll(cables, watch));
+  }
+
+  private Duration poll(NicReconnect cables, ChangeWatch watch)
+      throws IOException, InterruptedException {
+    if (slept) {
+      slept = false;
+      return PERIOD.dividedBy(2); // the first notification is rarely the whole change
+    }
+    var unused = cables.poll(this);
+    Duration delay = cables.nextPoll(watch, PERIOD);
+    slept = !delay.equals(PERIOD);
+    return delay;
   }
 
   @Override

@@ -23,7 +23,7 @@ record AnnouncedRestart(Path file) {
    * @param run {@code /run/quorate}
    */
   static Set<AnnouncedRestart> current(Path run, long bootMs) {
-    Path directory = run.resolve("ha-restarts");
+    Path directory = directory(run);
     Set<AnnouncedRestart> current = new HashSet<>();
     for (String name : Objects.requireNonNullElse(directory.toFile().list(), new String[0])) {
       Matcher parts = NAME.matcher(name);
@@ -33,6 +33,10 @@ record AnnouncedRestart(Path file) {
       }
     }
     return current;
+  }
+
+  static Path directory(Path run) {
+    return run.resolve("ha-restarts");
   }
 
   boolean isWaiting() {

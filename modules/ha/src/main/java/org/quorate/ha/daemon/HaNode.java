@@ -39,6 +39,7 @@ import org.quorate.ha.watchdog.WatchdogKeeper;
 import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.hold.HoldRecords;
+import org.quorate.model.kernel.ChangeWatch;
 import org.quorate.model.kernel.SystemCalls;
 import org.quorate.model.tree.Tree;
 
@@ -61,6 +62,8 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
   private final Rounds deviceChecks;
   private final Rounds powerOns;
   private final Rounds restarts;
+  private final ChangeWatch restartWatch = new ChangeWatch(this::wakeRestarts);
+  private final ChangeWatch drillWatch = new ChangeWatch(this::wakeDrills);
   private final Rounds lossReads;
   private final Rounds storagePreparations;
   private final HealthRounds health;
@@ -150,6 +153,7 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
     HoldRounds holds = new HoldRounds(node, settings, guard, lrm::leasesCount, this::wakeLrm);
     this.ownership = new Rounds("ownership", settings.period(), holds);
     this.holdSteps = new Rounds("holds", settings.period(), holds::maintain);
+    guard.holds().onHold(holdSteps::wake);
     this.queryPeers = new QueryPeers(node, this::wakeFencer);
     this.selfFencing = new SelfFencingRounds(node, queryPeers, this::wakeFencer);
     this.questions = new Rounds("questions", settings.period(), selfFencing);
@@ -232,7 +236,9 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
                 this::checked));
     this.restarts =
         new Rounds(
-            "restarts", settings.period(), new RestartRounds(node, settings.run(), this::wakeLrm));
+            "restarts",
+            settings.period(),
+            new RestartRounds(node, settings.run(), restartWatch, this::wakeLrm));
     this.powerOns =
         new Rounds(
             "power-on",
@@ -295,7 +301,14 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
             "drill",
             settings.period(),
             new WatchdogDrill(
-                node, settings, guests, peers, () -> shutDown(restart), daemon, countdownMs));
+                node,
+                settings,
+                guests,
+                peers,
+                () -> shutDown(restart),
+                daemon,
+                countdownMs,
+                drillWatch));
     drills = rounds;
     rounds.start();
   }
@@ -357,6 +370,14 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
   private void wakeHolds() {
     ownership.wake();
     holdSteps.wake();
+  }
+
+  private void wakeRestarts() {
+    restarts.wake();
+  }
+
+  private void wakeDrills() {
+    Optional.ofNullable(drills).ifPresent(Rounds::wake);
   }
 
   private void rejoined() {
@@ -494,6 +515,8 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
   public void close() {
     rounds().forEach(Rounds::close);
     Optional.ofNullable(drills).ifPresent(Rounds::close);
+    restartWatch.close();
+    drillWatch.close();
     queryPeers.close();
     node.fencer().close();
     node.watchdog().close();

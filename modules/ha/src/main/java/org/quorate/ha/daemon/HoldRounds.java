@@ -39,6 +39,9 @@ final class HoldRounds implements Rounds.Round {
 
   private static final Duration IDLE = Duration.ofSeconds(1);
 
+  /** The first hold wakes {@link #maintain}. */
+  private static final Duration WITHOUT_HOLDS = Duration.ofMinutes(1);
+
   /** Events wake the rounds; this covers a lost one. */
   private static final Duration STAMP_EVERY = Duration.ofSeconds(5);
 
@@ -49,6 +52,9 @@ final class HoldRounds implements Rounds.Round {
   private final Runnable holdEnded;
   private final NfsLockRecovery nfsLocks;
   private final LogOnce once = new LogOnce(LOG);
+
+  /** Whether the last {@link #maintain} found no hold. */
+  private boolean slept;
 
   /**
    * @param leasesCount whether only one partition can change {@code /etc/pve}
@@ -174,7 +180,12 @@ final class HoldRounds implements Rounds.Round {
       once.warn("locks", "cannot set nfs.recover_lost_locks: " + ErrorText.describe(failed));
     }
     if (holds.isEmpty()) {
-      return IDLE;
+      slept = true;
+      return WITHOUT_HOLDS;
+    }
+    if (slept) {
+      slept = false;
+      return IDLE.dividedBy(2); // a verification would compete with the suspension of the guests
     }
     try {
       Optional<String> reset = holds.verify();

@@ -2,9 +2,11 @@ package org.quorate.ha.daemon;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import org.quorate.ha.watch.Rounds;
 import org.quorate.ha.watchdog.WatchdogSettings;
+import org.quorate.model.kernel.ChangeWatch;
 
 /** Wakes the LRM, which chooses the lease, when an {@link AnnouncedRestart} begins or ends. */
 final class RestartRounds implements Rounds.Round {
@@ -13,12 +15,14 @@ final class RestartRounds implements Rounds.Round {
 
   private final Node node;
   private final Path run;
+  private final ChangeWatch watch;
   private final Runnable wakeLrm;
 
   /** The announcements in the last round. */
   private Set<AnnouncedRestart> seen = Set.of();
 
-  RestartRounds(Node node, Path run, Runnable wakeLrm) {
+  RestartRounds(Node node, Path run, ChangeWatch watch, Runnable wakeLrm) {
+    this.watch = watch;
     this.node = node;
     this.run = run;
     this.wakeLrm = wakeLrm;
@@ -26,6 +30,7 @@ final class RestartRounds implements Rounds.Round {
 
   @Override
   public Duration run() {
+    watch.follow(() -> List.of(AnnouncedRestart.directory(run)));
     Set<AnnouncedRestart> now = AnnouncedRestart.current(run, node.monotonicMs().getAsLong());
     if (!now.equals(seen) || now.stream().anyMatch(AnnouncedRestart::isWaiting)) {
       seen = now;
@@ -34,7 +39,7 @@ final class RestartRounds implements Rounds.Round {
         now.forEach(AnnouncedRestart::proceed);
       }
     }
-    return PERIOD;
+    return now.isEmpty() ? watch.idleDelay(PERIOD) : PERIOD;
   }
 
   /**

@@ -14,6 +14,7 @@ import org.quorate.ha.watch.Rounds;
 import org.quorate.ha.watchdog.DrillRequests;
 import org.quorate.ha.watchdog.WatchdogSettings;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.kernel.ChangeWatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,6 +53,7 @@ final class WatchdogDrill implements Rounds.Round {
   private final Callable<Boolean> endManagers;
   private final Daemon daemon;
   private final LongSupplier countdownMs;
+  private final ChangeWatch watch;
 
   /** The deadline of the running drill; empty while none is running. */
   private OptionalLong failedAtMs = OptionalLong.empty();
@@ -67,7 +69,8 @@ final class WatchdogDrill implements Rounds.Round {
       ShutdownPeers peers,
       Callable<Boolean> endManagers,
       Daemon daemon,
-      LongSupplier countdownMs) {
+      LongSupplier countdownMs,
+      ChangeWatch watch) {
     this.node = node;
     this.requests = new DrillRequests(settings.run(), node.monotonicMs());
     this.processes = GuestProcesses.of(settings.guestRun(), Host.of(settings).containers());
@@ -76,6 +79,7 @@ final class WatchdogDrill implements Rounds.Round {
     this.endManagers = endManagers;
     this.daemon = daemon;
     this.countdownMs = countdownMs;
+    this.watch = watch;
   }
 
   @Override
@@ -86,6 +90,7 @@ final class WatchdogDrill implements Rounds.Round {
     if (failedAtMs.isPresent() && processes.anyGuest()) {
       end("watchdog drill cancelled: a guest was started on node " + node.self());
     }
+    requests.reportTo(watch);
     OptionalLong request = requests.take();
     if (request.isPresent()) {
       Optional<String> obstacle = obstacle();
@@ -95,7 +100,7 @@ final class WatchdogDrill implements Rounds.Round {
         begin(request.getAsLong());
       }
     }
-    return failedAtMs.isPresent() ? LOOK_FOR_GUESTS : LOOK;
+    return failedAtMs.isPresent() ? LOOK_FOR_GUESTS : watch.idleDelay(LOOK);
   }
 
   private Optional<String> obstacle() throws IOException {

@@ -12,6 +12,7 @@ import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ReadLimit;
+import org.quorate.model.kernel.ChangeWatch;
 
 /**
  * Lets root request a watchdog drill from this node's quorate-ha. It uses two files in {@code
@@ -93,6 +94,11 @@ public final class DrillRequests {
       throw new IOException("cannot start the watchdog drill: " + lines.get(2));
     }
     return Optional.of(new Armed(lines.get(2), Long.parseLong(lines.getLast())));
+  }
+
+  /** For the daemon: reports the next request to this watch. */
+  public void reportTo(ChangeWatch watch) {
+    watch.follow(() -> List.of(request));
   }
 
   /** For the daemon: takes the pending request, and returns its id. */

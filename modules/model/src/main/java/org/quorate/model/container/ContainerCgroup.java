@@ -123,6 +123,24 @@ public record ContainerCgroup(Path root, VmId vmid) {
     return populated(trees(tracking(root), monitorName(), name()));
   }
 
+  /**
+   * The paths at which inotify reports the end of {@link #isRunning}. They include the parents,
+   * since the removal of a cgroup cancels its pending event.
+   *
+   * @throws IOException if the host has only cgroup v1
+   */
+  public List<Path> exitEvents() throws IOException {
+    Path v2 = isUnified(root) ? root : root.resolve("unified");
+    if (!isUnified(v2)) {
+      throw new IOException("cannot watch CT " + vmid + ": cgroup v2 is not mounted");
+    }
+    return List.of(
+        v2.resolve(CONTAINERS),
+        v2.resolve(MONITORS),
+        v2.resolve(name(), "cgroup.events"),
+        v2.resolve(monitorName(), "cgroup.events"));
+  }
+
   /** The proof that no process is left: as {@link #isRunning}, but it checks every hierarchy. */
   public boolean isEmpty() throws IOException {
     return !populated(trees(hierarchies(root), monitorName(), name()));

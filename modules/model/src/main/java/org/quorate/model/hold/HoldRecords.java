@@ -168,6 +168,13 @@ public record HoldRecords(Path directory) {
         .toList();
   }
 
+  /** The directories whose entries change when a hold begins or ends. */
+  public List<Path> directories() throws IOException {
+    List<Path> all = new ArrayList<>(List.of(directory));
+    guests().forEach(guest -> all.add(stateOf(guest)));
+    return all;
+  }
+
   private void removeState(ServiceId guest) throws IOException {
     for (String name : names(stateOf(guest))) {
       if (!name.equals(ENDED) && !name.equals(DISCARDED)) {

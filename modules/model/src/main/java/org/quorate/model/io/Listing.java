@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -30,6 +31,14 @@ public final class Listing {
   }
 
   private static List<String> withCause(Path directory) throws IOException {
+    // Files.notExists would create an exception.
+    if (directory
+            .getFileSystem()
+            .provider()
+            .readAttributesIfExists(directory, BasicFileAttributes.class)
+        == null) {
+      return List.of();
+    }
     try (Stream<Path> entries = Files.list(directory)) {
       return entries.map(entry -> String.valueOf(entry.getFileName())).toList();
     } catch (NoSuchFileException none) {

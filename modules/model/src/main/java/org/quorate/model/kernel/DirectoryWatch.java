@@ -6,6 +6,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 import java.util.function.IntConsumer;
+import java.util.function.ObjIntConsumer;
 
 /**
  * Reports changes in local directories and their files. Unlike the JDK's watch service it has no
@@ -16,7 +17,14 @@ public final class DirectoryWatch {
   private static final KernelCall INIT = new KernelCall("inotify_init1");
   private static final KernelCall ADD = new KernelCall("inotify_add_watch");
   private static final KernelCall READ = new KernelCall("read");
+  private static final KernelCall REMOVE = new KernelCall("inotify_rm_watch");
   private static final int IN_NONBLOCK = 0x800;
+
+  /** IN_MOVED_FROM, IN_MOVED_TO, IN_CREATE, IN_DELETE, IN_MOVE_SELF and IN_ONLYDIR. */
+  static final int ENTRIES = 0x40 | 0x80 | 0x100 | 0x200 | 0x800 | 0x1000000;
+
+  /** IN_MODIFY, IN_ATTRIB, which includes an unlink, and IN_MOVE_SELF. */
+  static final int CONTENT = 0x2 | 0x4 | 0x800;
 
   /** IN_MODIFY, IN_ATTRIB, IN_MOVED_FROM, IN_MOVED_TO, IN_CREATE and IN_DELETE. */
   private static final int CHANGES = 0x2 | 0x4 | 0x40 | 0x80 | 0x100 | 0x200;
@@ -37,13 +45,27 @@ public final class DirectoryWatch {
 
   /** The number of the watch on the directory that has this path now; negative on failure. */
   public int watch(Path directory) {
+    return watch(directory, CHANGES);
+  }
+
+  /** Any thread may call this once there is a {@link #descriptor}. */
+  int watch(Path path, int mask) {
+    try (Arena arena = Arena.ofConfined()) {
+      long name = arena.allocateFrom(path.toString()).address();
+      return ADD.invoke(descriptor(), name, mask | IN_MASK_ADD);
+    }
+  }
+
+  /** Readable while there are events; negative on failure. */
+  int descriptor() {
     if (inotify < 0) {
       inotify = INIT.invoke(IN_NONBLOCK | PathHandle.O_CLOEXEC);
     }
-    try (Arena arena = Arena.ofConfined()) {
-      long name = arena.allocateFrom(directory.toString()).address();
-      return ADD.invoke(inotify, name, CHANGES | IN_MASK_ADD);
-    }
+    return inotify;
+  }
+
+  void remove(int watch) {
+    REMOVE.invoke(inotify, watch);
   }
 
   /**
@@ -52,6 +74,11 @@ public final class DirectoryWatch {
    * @return false if others may have had one too
    */
   public boolean drain(IntConsumer changed) {
+    return drainEntries((_, watch) -> changed.accept(watch));
+  }
+
+  /** As {@link #drain}, with the entry's name, which is empty for the watched object itself. */
+  boolean drainEntries(ObjIntConsumer<String> changed) {
     for (int reads = 0; reads < READS_MAX; reads++) {
       int count = READ.invoke(inotify, events.address(), events.byteSize());
       if (count <= 0) {
@@ -62,8 +89,10 @@ public final class DirectoryWatch {
         if (watch < 0) {
           return false; // the queue has overflowed
         }
-        changed.accept(watch);
-        at += EVENT_BYTES + events.get(JAVA_INT_UNALIGNED, at + EVENT_BYTES - Integer.BYTES);
+        int nameBytes = events.get(JAVA_INT_UNALIGNED, at + EVENT_BYTES - Integer.BYTES);
+        at += EVENT_BYTES;
+        changed.accept(nameBytes == 0 ? "" : events.getString(at), watch);
+        at += nameBytes;
       }
     }
     return false;

@@ -5,6 +5,7 @@ import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.time.Duration;
 
 /**
  * Tells a periodic reader of {@code /sys/class/net} whether an interface or an address may have
@@ -28,7 +29,7 @@ public final class NetworkChanges implements AutoCloseable {
   /** Negative before the first call, and if the kernel has refused it. */
   private int socket = -1;
 
-  /** The calls since the last that found a notification. */
+  /** The calls since the last that found a notification, or since a sleep. */
   private int quietCalls;
 
   /**
@@ -43,6 +44,19 @@ public final class NetworkChanges implements AutoCloseable {
     }
     quietCalls = (quietCalls + 1) % QUIET_CALLS_MAX;
     return quietCalls == 1;
+  }
+
+  /** As {@link ChangeWatch#idleDelay}. After a sleep, the interfaces must be read again. */
+  public Duration idleDelay(ChangeWatch watch, Duration polling) {
+    if (quietCalls == 0) {
+      return polling;
+    }
+    watch.followSocket(socket);
+    Duration delay = watch.idleDelay(polling);
+    if (!delay.equals(polling)) {
+      quietCalls = 0;
+    }
+    return delay;
   }
 
   private void subscribe() {

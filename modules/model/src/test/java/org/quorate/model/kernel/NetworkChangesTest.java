@@ -2,9 +2,12 @@ package org.quorate.model.kernel;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,6 +35,21 @@ class NetworkChangesTest {
                 }
                 assertThat(calls(changes, 3)).containsExactly(true, true, false);
                 assertThat(calls(changes, NetworkChanges.QUIET_CALLS_MAX)).containsOnlyOnce(true);
+
+                Semaphore woken = new Semaphore(0);
+                try (ChangeWatch watch = new ChangeWatch(woken::release)) {
+                  for (int mtu : List.of(1400, 1300)) {
+                    assertThat(changes.idleDelay(watch, Duration.ZERO)).isEqualTo(ChangeWatch.IDLE);
+                    assertThat(calls(changes, 2)).containsExactly(true, false);
+                    assertThat(changes.idleDelay(watch, Duration.ZERO)).isEqualTo(ChangeWatch.IDLE);
+                    tap.setMtu(mtu);
+                    assertThat(woken.tryAcquire(30, TimeUnit.SECONDS)).isTrue();
+                    for (int call = 0; call < 2; call++) {
+                      assertThat(changes.mayHaveChanged()).isTrue();
+                      assertThat(changes.idleDelay(watch, Duration.ZERO)).isZero();
+                    }
+                  }
+                }
                 return null;
               })
           .get();

@@ -2,7 +2,6 @@ package org.quorate.operations.journal;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -30,9 +29,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class Journal implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Journal.class);
-
-  /** How often the recovery loop checks for records that are due. */
-  private static final Duration TICK = Duration.ofSeconds(1);
 
   private final RecordFiles files;
 
@@ -99,8 +95,8 @@ public final class Journal implements AutoCloseable {
 
   /** Starts the recovery loops. */
   public void start(Scheduler scheduler) {
-    persistentLoop.wokenBy(scheduler.every("operation-recovery", TICK, persistentLoop::startDue));
-    untilRebootLoop.wokenBy(scheduler.every("process-recovery", TICK, untilRebootLoop::startDue));
+    persistentLoop.schedule(scheduler, "operation-recovery");
+    untilRebootLoop.schedule(scheduler, "process-recovery");
   }
 
   /** Makes one attempt, in this thread, for each record of a kind that nobody works on. */
@@ -170,7 +166,11 @@ public final class Journal implements AutoCloseable {
    */
   public void write(Operation operation) throws IOException {
     loop(operation.kind()).postpone(operation.id());
-    claims(operation.kind()).change(operation.id(), () -> files.write(operation));
+    try {
+      claims(operation.kind()).change(operation.id(), () -> files.write(operation));
+    } finally {
+      loop(operation.kind()).recordAdded(); // a failed write may have taken effect
+    }
   }
 
   /**
@@ -260,6 +260,7 @@ public final class Journal implements AutoCloseable {
    */
   public void importMarker(Path marker, Operation operation) {
     claims(operation.kind()).change(operation.id(), () -> files.importMarker(marker, operation));
+    loop(operation.kind()).recordAdded();
   }
 
   /** Writes to the daemon's log and, if the operation's task was interrupted, to its log. */

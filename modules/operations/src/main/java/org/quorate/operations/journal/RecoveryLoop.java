@@ -19,6 +19,7 @@ import org.quorate.model.io.ErrorText;
 import org.quorate.operations.journal.PendingOperation.State;
 import org.quorate.operations.journal.Recovery.Outcome;
 import org.quorate.operations.schedule.Job;
+import org.quorate.operations.schedule.Scheduler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,6 +37,12 @@ final class RecoveryLoop {
   private static final Duration ATTEMPT_WAIT = Duration.ofSeconds(10);
 
   private static final Duration ATTEMPT_POLL = Duration.ofMillis(20);
+
+  /** How often the records are checked, while there are any. */
+  private static final Duration TICK = Duration.ofSeconds(1);
+
+  /** Without records. The journal reports its own, so this only finds a file from elsewhere. */
+  private static final Duration IDLE = Duration.ofMinutes(1);
 
   private record Registration(OperationKind kind, Recovery recovery) {}
 
@@ -57,6 +64,9 @@ final class RecoveryLoop {
 
   /** Set while a due record waits for the limit, so that the end of an attempt wakes the loop. */
   private volatile boolean backlog;
+
+  /** Set while the loop is certain to run again within a tick. */
+  private volatile boolean ticking;
 
   /** The job that calls {@link #startDue}; null until the journal is started. */
   private volatile @Nullable Job job;
@@ -85,8 +95,15 @@ final class RecoveryLoop {
     return registrations.values().stream().map(Registration::kind).toList();
   }
 
-  void wokenBy(Job scheduled) {
-    job = scheduled;
+  void schedule(Scheduler scheduler, String name) {
+    job = scheduler.paced(name, Duration.ZERO, TICK, this::startDue);
+    wake(); // the first run may have ended before a wake-up could reach it
+  }
+
+  void recordAdded() {
+    if (!ticking) {
+      wake();
+    }
   }
 
   /** Delays the first attempt for a record by its kind's retry interval. */
@@ -112,7 +129,8 @@ final class RecoveryLoop {
   }
 
   /** Starts the attempts that are due and does not wait for them. */
-  void startDue() throws IOException {
+  private Duration startDue() throws IOException {
+    ticking = false;
     Set<String> existing = new HashSet<>();
     IOException unreadable = null;
     backlog = false;
@@ -137,6 +155,8 @@ final class RecoveryLoop {
       throw unreadable;
     }
     attempts.keySet().retainAll(existing);
+    ticking = !existing.isEmpty();
+    return ticking ? TICK : IDLE;
   }
 
   private boolean isDue(Operation operation) {

@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
+import org.quorate.model.kernel.ChangeWatch;
 
 /**
  * Runs the periodic jobs of a daemon. Each job has its own thread, so a job that hangs or fails
@@ -66,8 +68,31 @@ public final class Scheduler implements AutoCloseable {
    * @param interval the usual delay, which also applies after a failed run
    * @throws IllegalArgumentException if a job has this name already
    */
-  public synchronized Job paced(String name, Duration delay, Duration interval, PacedWork work) {
-    Job job = new Job(name, delay, interval, work, clock, ended -> jobs.remove(name, ended));
+  public Job paced(String name, Duration delay, Duration interval, PacedWork work) {
+    return start(
+        name, new Job(name, delay, interval, work, clock, ended -> jobs.remove(name, ended)));
+  }
+
+  /** One run of a job that sleeps while nothing changes. */
+  @FunctionalInterface
+  public interface WatchingWork {
+    /** Returns the delay before the next run. */
+    Duration run(ChangeWatch watch) throws Exception;
+  }
+
+  /** As {@link #paced}, with a watch that wakes the job and ends with it. */
+  public Job watching(String name, Duration delay, Duration interval, WatchingWork work) {
+    ChangeWatch watch =
+        new ChangeWatch(() -> Optional.ofNullable(jobs.get(name)).ifPresent(Job::wake));
+    Consumer<Job> onClose =
+        ended -> {
+          jobs.remove(name, ended);
+          watch.close();
+        };
+    return start(name, new Job(name, delay, interval, () -> work.run(watch), clock, onClose));
+  }
+
+  private synchronized Job start(String name, Job job) {
     if (closed) {
       return job;
     }

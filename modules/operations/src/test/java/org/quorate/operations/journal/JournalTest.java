@@ -343,4 +343,16 @@ class JournalTest {
       assertThat(started.await(1, TimeUnit.MINUTES)).isTrue();
     }
   }
+
+  @Test
+  void aNewRecordWakesTheIdleLoop() throws Exception {
+    try (Scheduler scheduler = new Scheduler(InstantSource.system());
+        Journal journal = start()) {
+      journal.register(COPY, this::recover);
+      journal.start(scheduler);
+      await().until(() -> scheduler.status().getFirst().lastRun().isPresent());
+      journal.write(COPY.of("100"));
+      await().atMost(Duration.ofSeconds(30)).until(() -> !recovered.isEmpty());
+    }
+  }
 }

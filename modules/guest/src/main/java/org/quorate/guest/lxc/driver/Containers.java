@@ -33,6 +33,7 @@ import org.quorate.guest.lxc.replication.SyncViews;
 import org.quorate.guest.lxc.snapshot.ContainerSnapshots;
 import org.quorate.guest.migration.files.DepartureRecords;
 import org.quorate.model.VmId;
+import org.quorate.model.kernel.ChangeWatch;
 import org.quorate.operations.schedule.Scheduler;
 
 /**
@@ -42,6 +43,8 @@ import org.quorate.operations.schedule.Scheduler;
  * <p>All capabilities report failures as {@link org.quorate.guest.GuestDriver} describes.
  */
 public final class Containers {
+  private static final Duration CLEANUP_PERIOD = Duration.ofSeconds(1);
+
   private final ContainerWiring wiring;
   private final LxcDriver driver;
 
@@ -64,7 +67,15 @@ public final class Containers {
     wiring.node.journal().register(DepartureRecords.CONTAINER, wiring.move.departures::recover);
     wiring.node.journal().register(Arrival.KIND, wiring.move.incoming::recover);
     wiring.node.journal().register(SyncViews.KIND, wiring.node.moving().syncViews()::recover);
-    scheduler.every("container-cleanup", Duration.ofSeconds(1), wiring.run.exitWatcher);
+    scheduler.watching("container-cleanup", Duration.ZERO, CLEANUP_PERIOD, this::cleanUp);
+  }
+
+  private Duration cleanUp(ChangeWatch watch) throws Exception {
+    if (wiring.run.cleanup.isSettled(watch)) {
+      return watch.idleDelay(CLEANUP_PERIOD);
+    }
+    wiring.run.exitWatcher.run();
+    return CLEANUP_PERIOD;
   }
 
   /** Prepares the first start in the background; a storage may hang. */

@@ -4,7 +4,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.quorate.guest.GuestLocks;
@@ -22,6 +25,7 @@ import org.quorate.model.container.ContainerCgroup;
 import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.io.Listing;
+import org.quorate.model.kernel.ChangeWatch;
 
 /**
  * Removes what a container leaves on the host. Markers in /run say what is due, so that any later
@@ -79,6 +83,25 @@ public record ContainerCleanup(
       }
     }
     return due;
+  }
+
+  /** Whether no container can become {@link #unsettled} without an event for this watch. */
+  public boolean isSettled(ChangeWatch watch) throws IOException {
+    watch.follow(this::watchedPaths);
+    for (VmId vmid : active()) {
+      if (!processes.isRunning(vmid) || !Files.exists(marker(vmid, STARTED))) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private List<Path> watchedPaths() throws IOException {
+    Set<Path> paths = new HashSet<>(Set.of(processes.paths().run()));
+    for (VmId vmid : active()) {
+      paths.addAll(processes.cgroup(vmid).exitEvents());
+    }
+    return List.copyOf(paths);
   }
 
   boolean isActive(VmId vmid) {

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -23,6 +24,7 @@ import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.container.ContainerCgroup;
+import org.quorate.model.kernel.ChangeWatch;
 import org.quorate.testing.Suite;
 
 /** The life of a real container, from its start to the cleanup. */
@@ -125,7 +127,14 @@ class RunningContainerTest {
     host.start(NET, host.hookScript(""));
     host.restartDaemon();
     assertThat(host.driver.runningHere()).containsExactly(CT);
-    host.endFromInside("poweroff", "-f");
+    Semaphore woken = new Semaphore(0);
+    try (ChangeWatch watch = new ChangeWatch(woken::release)) {
+      assertThat(host.wiring.run.cleanup.isSettled(watch)).isTrue();
+      Duration delay = watch.idleDelay(Duration.ZERO);
+      host.endFromInside("poweroff", "-f");
+      await().until(() -> delay.isZero() || woken.tryAcquire()); // cgroup v1 has no events
+      await().until(() -> !host.wiring.run.cleanup.isSettled(watch));
+    }
     await()
         .untilAsserted(
             () -> {

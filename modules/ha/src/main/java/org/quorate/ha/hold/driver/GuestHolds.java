@@ -74,6 +74,9 @@ public final class GuestHolds {
   /** How often in a row the barrier could not be verified. */
   private int barrierFailures;
 
+  /** Set once, when the daemon is wired. */
+  private volatile Runnable onHold = () -> {};
+
   /**
    * Takes over the holds of an earlier daemon.
    *
@@ -100,6 +103,11 @@ public final class GuestHolds {
           "cannot take over the held guests, so they stay held: {}",
           ErrorText.describe(unreadable));
     }
+  }
+
+  /** Sets what is called when the first guest is held; it must not block. */
+  public void onHold(Runnable wake) {
+    onHold = wake;
   }
 
   private Optional<GuestHold> type(ServiceId sid) {
@@ -156,6 +164,9 @@ public final class GuestHolds {
       type.requireHoldable(VmId.parse(sid.name()));
       records.begin(sid);
       add(sid, type);
+      if (held.size() == 1) {
+        onHold.run();
+      }
       return true;
     } catch (IOException failed) {
       LOG.error("cannot hold {}: {}", sid, ErrorText.describe(failed));

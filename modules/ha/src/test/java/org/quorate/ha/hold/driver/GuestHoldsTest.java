@@ -6,10 +6,12 @@ import static org.awaitility.Awaitility.await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -337,5 +339,13 @@ class GuestHoldsTest {
     assertThat(host.runs).isFalse();
     assertThat(holds.hasQueuedWrites()).isTrue();
     assertThat(holds.guests()).isEmpty();
+  }
+
+  @Test
+  void theFirstHoldWakesItsMaintenance() {
+    List<Boolean> emptyWhenWoken = new CopyOnWriteArrayList<>();
+    holds.onHold(() -> emptyWhenWoken.add(holds.isEmpty()));
+    holdDrained();
+    assertThat(emptyWhenWoken).containsExactly(false);
   }
 }
