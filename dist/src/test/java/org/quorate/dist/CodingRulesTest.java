@@ -81,8 +81,6 @@ class CodingRulesTest {
           Map.entry("IncomingQemu", "the same marker"),
           Map.entry("PointInTimeDisks", "a stream: the temporary copy of a disk"),
           Map.entry("PosixSpawn", "the pipe to a program's standard input"),
-          Map.entry(
-              "WriteRecords", "a time stamp in /run, which is ignored while it is incomplete"),
           Map.entry("PreJoinConfigs", "/etc/pve: exclusive creation keeps an existing guest"),
           Map.entry("QDeviceKeys", "a temporary file for the certificate tool"),
           Map.entry("ReplicationJobs", "a log"),
