@@ -21,7 +21,7 @@ public interface ClusterDaemon {
 
   /**
    * Starts a stream of events; the listener is called on one thread of the stream's own, in order,
-   * and should return within milliseconds.
+   * and should return within milliseconds. The refresh of a lock need not be reported.
    */
   Events watch(Consumer<ClusterEvent> listener);
 

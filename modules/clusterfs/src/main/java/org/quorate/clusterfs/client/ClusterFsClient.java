@@ -12,6 +12,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.BlockingDeque;
 import java.util.concurrent.LinkedBlockingDeque;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.UserId;
@@ -41,6 +42,9 @@ public final class ClusterFsClient implements ClusterDaemon {
   /** As many as the guests that a small host starts at once, and a background job or two. */
   private static final int IDLE_MAX = 6;
 
+  /** Changes are announced under this spelling only. */
+  private static final Pattern LOCK = Pattern.compile("priv/lock/[\\w-]+");
+
   private final Path socket;
   private final Duration limit;
 
@@ -62,6 +66,7 @@ public final class ClusterFsClient implements ClusterDaemon {
   }
 
   private final ReadCache<Status> statuses;
+  private final ReadCache<Optional<LockHolder>> holders;
 
   public ClusterFsClient() {
     this(SOCKET, LIMIT);
@@ -70,8 +75,9 @@ public final class ClusterFsClient implements ClusterDaemon {
   public ClusterFsClient(Path socket, Duration limit) {
     this.socket = socket;
     this.limit = limit;
-    this.statuses =
-        new ReadCache<>(ChangeReader.beside(socket, Duration.ZERO), (_, _) -> true, Status::size);
+    ChangeReader changes = ChangeReader.beside(socket, Duration.ZERO);
+    this.statuses = new ReadCache<>(changes, (_, _) -> true, Status::size);
+    this.holders = new ReadCache<>(changes, (path, _) -> LOCK.matcher(path).matches(), _ -> 0);
   }
 
   public ClusterInfo info() throws IOException {
@@ -165,7 +171,7 @@ public final class ClusterFsClient implements ClusterDaemon {
    */
   @Override
   public Optional<LockHolder> lockHolder(String path) throws IOException {
-    return Lines.holder(ask(op("lock-holder").put("path", path)));
+    return holders.get(path, () -> Lines.holder(ask(op("lock-holder").put("path", path))));
   }
 
   @Override

@@ -295,7 +295,9 @@ final class ActiveDatabase implements AutoCloseable {
 
     @Override
     public void changed(FileChange change) {
-      socket.changed(change.path(), change.version());
+      if (!TreePublisher.isLockRefresh(change)) {
+        socket.changed(change.path(), change.version());
+      }
       history.changed(change, authors.of(change));
     }
 

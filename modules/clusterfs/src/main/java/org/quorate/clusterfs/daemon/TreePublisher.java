@@ -6,9 +6,11 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.quorate.clusterfs.FileChange;
+import org.quorate.clusterfs.FileState;
 import org.quorate.clusterfs.View;
 import org.quorate.clusterfs.fuse.FuseMount;
 import org.quorate.clusterfs.machine.ChangedKeys;
+import org.quorate.clusterfs.tree.Path;
 import org.quorate.model.changes.ChangeWriter;
 
 /** Publishes states of the tree, and invalidates the caches of the kernel and the other daemons. */
@@ -35,6 +37,17 @@ final class TreePublisher {
     } else {
       table.get().publish(keys.get(), toMount);
     }
+  }
+
+  /** Such a change invalidates the caches, but is not worth waking the watchers. */
+  static boolean isLockRefresh(FileChange change) {
+    return change.cause() instanceof FileChange.Ordered
+        && change.before() instanceof FileState before
+        && change.after() instanceof FileState after
+        && after.isDirectory()
+        && Path.isLock(change.path())
+        && before.inode() == after.inode()
+        && before.writer() == after.writer();
   }
 
   /** All file modes change when the tree becomes writable or read-only. */

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.quorate.clusterfs.LockHolder;
 import org.quorate.clusterfs.wire.TreeMessage;
 import org.quorate.model.changes.ChangeReader;
 import org.quorate.model.changes.ChangeTable;
@@ -140,5 +141,20 @@ class CachedReadsTest {
     }
     node.engine().statusSet("load", new byte[0]);
     assertThat(values.get(key, source)).isEmpty();
+  }
+
+  @Test
+  void aLockIsReadAgainWhenItIsTakenRefreshedOrBroken() throws Exception {
+    ReadCache<Optional<LockHolder>> holders = new ReadCache<>(changes, (_, _) -> true, _ -> 0);
+    String lock = "priv/lock/x";
+    ReadCache.Source<Optional<LockHolder>> source = () -> node.engine().view().lockHolder(lock);
+    assertThat(holders.get(lock, source)).isEmpty();
+    Files.createDirectories(pve.resolve(lock));
+    LockHolder taken = holders.get(lock, source).orElseThrow();
+    direct.refreshLock(lock);
+    LockHolder refreshed = holders.get(lock, source).orElseThrow();
+    assertThat(refreshed.digest()).isNotEqualTo(taken.digest());
+    assertThat(node.engine().lockBreak(lock, refreshed.digest())).isTrue();
+    assertThat(holders.get(lock, source)).isEmpty();
   }
 }
