@@ -36,7 +36,6 @@ import org.quorate.ha.watch.Links;
 import org.quorate.ha.watch.Rounds;
 import org.quorate.ha.watchdog.Protection;
 import org.quorate.ha.watchdog.WatchdogKeeper;
-import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.hold.HoldRecords;
 import org.quorate.model.kernel.ChangeWatch;
@@ -82,6 +81,7 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
   private final Rounds announcement;
   private final Rounds lostHolds;
   private final Rounds cephRounds;
+  private final HoldRounds holds;
   private final Rounds ownership;
   private final Rounds holdSteps;
   private final QueryPeers queryPeers;
@@ -150,7 +150,7 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
             remedies,
             this::nextLrmRound,
             this::wakeHolds);
-    HoldRounds holds = new HoldRounds(node, settings, guard, lrm::leasesCount, this::wakeLrm);
+    this.holds = new HoldRounds(node, settings, guard, lrm::leasesCount, this::wakeLrm);
     this.ownership = new Rounds("ownership", settings.period(), holds);
     this.holdSteps = new Rounds("holds", settings.period(), holds::maintain);
     guard.holds().onHold(holdSteps::wake);
@@ -446,7 +446,7 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
     if (path.isEmpty() || path.equals(ProbesFile.PATH)) {
       health.reread();
     }
-    if (GuestType.isConfigOf(node.self(), path)) {
+    if (holds.changed(path)) {
       ownership.wake();
     }
     if (path.isEmpty() || path.equals(ProfileFiles.QUORATE)) {

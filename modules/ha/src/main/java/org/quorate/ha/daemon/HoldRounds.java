@@ -3,10 +3,12 @@ package org.quorate.ha.daemon;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.quorate.clusterfs.client.EntryVersions;
@@ -42,8 +44,12 @@ final class HoldRounds implements Rounds.Round {
   /** The first hold wakes {@link #maintain}. */
   private static final Duration WITHOUT_HOLDS = Duration.ofMinutes(1);
 
-  /** Events wake the rounds; this covers a lost one. */
+
+  /** Events wake the rounds; this covers the inputs that have none. */
   private static final Duration STAMP_EVERY = Duration.ofSeconds(5);
+
+  /** Stamps are read again after this time, even if no change was reported. */
+  private static final Duration STAMP_LIFETIME = Duration.ofSeconds(55);
 
   private final Node node;
   private final GuestGuard guard;
@@ -55,6 +61,15 @@ final class HoldRounds implements Rounds.Round {
 
   /** Whether the last {@link #maintain} found no hold. */
   private boolean slept;
+
+  /** Counts the reported changes of the files that stamps describe. */
+  private final AtomicLong changes = new AtomicLong();
+
+  /** What the stored stamps were derived from; empty unless all of them are current. */
+  private List<?> stampedInputs = List.of();
+
+  /** When the stamps were last read. */
+  private long stampedMs;
 
   /**
    * @param leasesCount whether only one partition can change {@code /etc/pve}
@@ -91,6 +106,16 @@ final class HoldRounds implements Rounds.Round {
     return node.hasQuorum() && !holds.undecided().isEmpty() ? BUSY : STAMP_EVERY;
   }
 
+  /** Call for each reported change; returns whether it may outdate a stamp. */
+  boolean changed(String path) {
+    boolean concerns =
+        path.isEmpty() || GuestType.isConfigOf(node.self(), path) || path.equals(lockPath());
+    if (concerns) {
+      changes.incrementAndGet();
+    }
+    return concerns;
+  }
+
   /** Where a stamp would prove nothing, none is stored, and guests are killed instead of held. */
   private void stamp() throws IOException {
     OptionalLong lease = node.watchdog().lease();
@@ -99,12 +124,25 @@ final class HoldRounds implements Rounds.Round {
         node.quorate() || (leasesCount.getAsBoolean() && node.cluster().info().isPresent());
     if (lease.isPresent() && known) {
       Set<ServiceId> guests = guard.guests();
+      boolean counts = leasesCount.getAsBoolean();
+      boolean noneHeld = holds.isEmpty();
+      long nowMs = node.monotonicMs().getAsLong();
+      List<?> inputs = List.of(changes.get(), lease, counts, node.cluster().info(), guests);
+      if (noneHeld
+          && nowMs - stampedMs < STAMP_LIFETIME.toMillis()
+          && inputs.equals(stampedInputs)) {
+        return;
+      }
+      stampedInputs = List.of();
       Map<ServiceId, OwnerStamp> stamps = new HashMap<>();
-      Optional<EntryVersions> tree = leasesCount.getAsBoolean() ? read(guests) : Optional.empty();
+      Optional<EntryVersions> tree = counts ? read(guests) : Optional.empty();
       tree.ifPresent(
           read ->
               guests.forEach(sid -> stampOf(sid, read).ifPresent(stamp -> stamps.put(sid, stamp))));
-      holds.stamp(stamps, () -> node.watchdog().lease().equals(lease));
+      if (holds.stamp(stamps, () -> node.watchdog().lease().equals(lease))) {
+        stampedInputs = inputs;
+        stampedMs = nowMs;
+      }
     }
   }
 

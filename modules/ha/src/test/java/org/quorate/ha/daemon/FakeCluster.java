@@ -25,6 +25,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
+import org.quorate.clusterfs.client.EntryVersions;
 import org.quorate.clusterfs.client.OpenEpoch;
 import org.quorate.fencing.agent.AgentResult;
 import org.quorate.fencing.agent.AgentRunner;
@@ -272,8 +273,15 @@ final class FakeCluster implements AutoCloseable {
   /** The status values, by node and key. */
   private final Map<String, String> published = new ConcurrentHashMap<>();
 
+  volatile Optional<EntryVersions> versions = Optional.empty();
+
   Cluster clusterOf(int id) {
     return new Cluster() {
+      @Override
+      public Optional<EntryVersions> versions(List<String> paths) {
+        return versions;
+      }
+
       @Override
       public Optional<ClusterInfo> info() {
         return mounted ? FakeCluster.this.info(id) : Optional.empty();

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
@@ -22,12 +23,15 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.quorate.clusterfs.client.EntryVersions;
 import org.quorate.clusterfs.client.OpenEpoch;
 import org.quorate.ha.fencing.query.NodeAddresses;
 import org.quorate.ha.files.FenceStates;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.HeldStates;
 import org.quorate.ha.files.LedgerFile;
+import org.quorate.ha.hold.OwnerStamp;
+import org.quorate.ha.hold.driver.OwnerStamps;
 import org.quorate.ha.lrm.ShutdownRequest;
 import org.quorate.ha.status.LrmState;
 import org.quorate.ha.status.ManagerStatus;
@@ -437,6 +441,28 @@ class HaNodeTest {
       assertThat(questions.answers()).containsOnlyKeys(NODE1);
       nowMs.addAndGet(1);
       assertThat(questions.answers()).isEmpty();
+    }
+  }
+
+  @Test
+  @Execution(CONCURRENT)
+  void aReportedChangeRenewsTheOwnerStamps() throws Exception {
+    String config = "nodes/node1/qemu-server/100.conf";
+    String lock = "priv/lock/ha_agent_node1_lock";
+    Path file = cluster.settings(1).run().resolve("ha-stamps");
+    write(
+        "corosync.conf",
+        "totem {\n cluster_name: test\n config_version: 1\n}\nquorum {\n provider: corosync_votequorum\n}\n");
+    cluster.start(1);
+    long version = 0;
+    for (String path : List.of(config, lock, "", config)) {
+      version++;
+      var entry = new EntryVersions.Entry(version, version, 1);
+      var stamp = Optional.of(new OwnerStamp(version, version, true, version));
+      cluster.versions =
+          Optional.of(new EntryVersions(1, true, true, Map.of(config, entry, lock, entry)));
+      cluster.daemon(1).changed(path);
+      until("the stamp is " + stamp, () -> new OwnerStamps(file).of(VM).equals(stamp));
     }
   }
 }

@@ -174,12 +174,18 @@ public final class GuestHolds {
     }
   }
 
-  /** Stores the stamps of the guests that are not held, if the lease has lasted until now. */
-  public synchronized void stamp(Map<ServiceId, OwnerStamp> read, BooleanSupplier leased)
+  /**
+   * Stores the stamps of the guests that are not held, if the lease has lasted until now.
+   *
+   * @return whether all were stored
+   */
+  public synchronized boolean stamp(Map<ServiceId, OwnerStamp> read, BooleanSupplier leased)
       throws IOException {
-    if (leased.getAsBoolean()) {
-      stamps.replace(read, held.keySet());
+    if (!leased.getAsBoolean()) {
+      return false;
     }
+    stamps.replace(read, held.keySet());
+    return held.isEmpty();
   }
 
   /** The stamp with which the guest was held. */
