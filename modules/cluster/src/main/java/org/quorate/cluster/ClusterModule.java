@@ -137,7 +137,7 @@ public final class ClusterModule {
     formation.registerRecovery();
     caRenewer.registerRecovery();
     caRenewer.schedule(scheduler);
-    resync.schedule(scheduler);
+    resync.schedule(scheduler, view);
     clocks.schedule(scheduler);
     new QDeviceReconciler(FILES.etcPve(), FILES.etcCorosync(), services, state::now)
         .schedule(scheduler, view);

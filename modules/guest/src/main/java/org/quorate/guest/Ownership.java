@@ -135,6 +135,11 @@ public final class Ownership {
     return quorum.look().state() == Quorum.State.PRESENT;
   }
 
+  /** See {@link Quorum#settingsVersion}. It allows skipping idle work, and proves no ownership. */
+  public Optional<Long> settingsVersion() {
+    return quorum.settingsVersion();
+  }
+
   private static Refused refusal(Message undone, Quorum.View view) {
     return new Refused(undone.then(": ", view.because()));
   }

@@ -183,6 +183,8 @@ class StorageTypesTest {
         info, "36 35 0:49 / " + at.toString().replace(" ", "\\040") + " rw - nfs4 x rw\n");
     mounts.require(nfs);
     mounts.release(List.of(at.resolve("a directory storage in it")));
+    assertThat(mounts.hasObsolete(List.of(at))).isFalse();
+    assertThat(mounts.hasObsolete(List.of())).isTrue();
     assertThat(called).hasSize(1);
     mounts.release(List.of());
     mounts.release(List.of());

@@ -71,7 +71,7 @@ final class ReplicationWiring {
             LocalDataSurvey.INTERVAL.dividedBy(2),
             LocalDataSurvey.INTERVAL,
             () -> {
-              if (guests.ownership().isPresent()) {
+              if (!survey.skipRound() && guests.ownership().isPresent()) {
                 survey.run(node.clock().instant());
               }
             });

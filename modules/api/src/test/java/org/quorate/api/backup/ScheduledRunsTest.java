@@ -20,6 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -34,10 +35,12 @@ import org.quorate.api.MethodTable;
 import org.quorate.api.Request;
 import org.quorate.api.Verb;
 import org.quorate.api.tasks.TaskMethods;
+import org.quorate.clusterfs.View;
 import org.quorate.guest.BackupOptions;
 import org.quorate.guest.ConfigLock;
 import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestConfig;
+import org.quorate.guest.Ownership;
 import org.quorate.guest.backup.job.BackupDefaults;
 import org.quorate.guest.backup.job.BackupJobs;
 import org.quorate.guest.backup.job.BackupPeers;
@@ -45,12 +48,14 @@ import org.quorate.guest.backup.job.BackupReport;
 import org.quorate.guest.backup.job.BackupRunner;
 import org.quorate.guest.vm.Guests;
 import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Upid;
 import org.quorate.model.UserId;
 import org.quorate.model.VmId;
 import org.quorate.model.process.Uninterruptible;
+import org.quorate.model.tree.Quorum;
 import org.quorate.model.tree.SectionFile;
 import org.quorate.model.tree.Tree;
 import org.quorate.operations.tasks.TaskList;
@@ -83,6 +88,22 @@ class ScheduledRunsTest {
 
   /** Guests with a lower ID do not count as the first backup. */
   private volatile int slowFrom;
+
+  private final AtomicInteger quorumQueries = new AtomicInteger();
+  private volatile Optional<Long> settingsVersion = Optional.empty();
+  private final Quorum quorum =
+      new Quorum() {
+        @Override
+        public View look() {
+          quorumQueries.incrementAndGet();
+          return Quorum.of(() -> true).look();
+        }
+
+        @Override
+        public Optional<Long> settingsVersion() {
+          return settingsVersion;
+        }
+      };
 
   private Node one;
   private Node two;
@@ -126,7 +147,7 @@ class ScheduledRunsTest {
           new BackupJobs(
               new SectionFile(new Tree(pve, Tree.LIMIT), (_, edit) -> edit.call(), "jobs.cfg"),
               runner,
-              guests.ownership(),
+              new Ownership(GuestType.VM, quorum),
               name,
               new BackupJobs.Nodes(guests.configs(), () -> online, peers.apply(Caller.LOCAL_ROOT)),
               clock);
@@ -552,5 +573,20 @@ class ScheduledRunsTest {
         .map(guest -> guest.vmid() + " " + guest.failed())
         .containsExactly("100 false", "101 true");
     assertThat(reports.getFirst().recipients().jobId()).contains("a");
+  }
+
+  @Test
+  void aNodeWithoutJobsStopsAskingForQuorumUntilOneIsAdded() throws IOException {
+    settingsVersion = Optional.of(1L);
+    await()
+        .until(
+            () -> {
+              one.look();
+              return quorumQueries.getAndSet(0) == 0;
+            });
+    settingsVersion = Optional.of(2L);
+    due("vmid 100", one);
+    finish(one);
+    assertThat(saved).containsExactly("100 node1");
   }
 }

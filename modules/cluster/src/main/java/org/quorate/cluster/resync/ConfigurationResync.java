@@ -9,6 +9,7 @@ import org.quorate.cluster.config.ClusterFiles;
 import org.quorate.cluster.config.ClusterState;
 import org.quorate.clusterfs.CorosyncConfRule;
 import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.corosync.conf.CorosyncText;
 import org.quorate.corosync.conf.InvalidConf;
@@ -23,6 +24,7 @@ import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.io.ErrorText;
 import org.quorate.operations.schedule.Scheduler;
+import org.quorate.operations.schedule.UnchangedInputs;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -69,18 +71,23 @@ public final class ConfigurationResync {
     this.isolation = new IsolationReason(run);
   }
 
-  /** Checks once; queries the other nodes and acts when that is due. */
-  void check(long nowMs) throws InterruptedException {
+  /**
+   * Checks once; queries the other nodes and acts when that is due.
+   *
+   * @return whether this node has quorum, so that nothing is left to do
+   */
+  boolean check(long nowMs) throws InterruptedException {
     ClusterInfo info;
     try {
       info = state.now();
     } catch (IOException away) {
-      return; // quorate-clusterfs is starting, or logs its own reason for failing
+      return false; // quorate-clusterfs is starting, or logs its own reason for failing
     }
     try {
       if (!info.clustered() || info.quorate()) {
         nextQuestionMs = Long.MIN_VALUE;
         isolation.over();
+        return true;
       } else if (nextQuestionMs == Long.MIN_VALUE) {
         nextQuestionMs = nowMs + GRACE_PERIOD.toMillis();
       } else if (nowMs >= nextQuestionMs) {
@@ -90,6 +97,7 @@ public final class ConfigurationResync {
     } catch (IOException | InvalidInput failed) {
       LOG.warn("cannot update this node's corosync.conf: {}", ErrorText.describe(failed));
     }
+    return false;
   }
 
   /** Returns the delay until the next query. */
@@ -230,12 +238,14 @@ public final class ConfigurationResync {
     }
   }
 
-  public void schedule(Scheduler scheduler) {
+  public void schedule(Scheduler scheduler, ClusterView view) {
+    UnchangedInputs unchanged = new UnchangedInputs(System::nanoTime);
     var unused =
         scheduler.after(
             "corosync-conf-resync",
             CHECK_INTERVAL,
             CHECK_INTERVAL,
-            () -> check(System.nanoTime() / 1_000_000));
+            () ->
+                unchanged.run(view.settingsVersion(), () -> check(System.nanoTime() / 1_000_000)));
   }
 }

@@ -83,6 +83,11 @@ public final class StartQuorum implements Quorum {
   }
 
   @Override
+  public Optional<Long> settingsVersion() {
+    return cluster.settingsVersion();
+  }
+
+  @Override
   public Optional<NodeName> runsOn(VmId vmid) {
     try {
       ClusterInfo info = cluster.info();

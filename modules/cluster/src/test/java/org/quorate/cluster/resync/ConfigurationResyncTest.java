@@ -246,4 +246,13 @@ class ConfigurationResyncTest {
   private static TreeMap<Integer, LinkAddress> links(int node) {
     return new TreeMap<>(Map.of(0, new LinkAddress("10.0.0." + node)));
   }
+
+  @Test
+  void onlyANodeWithQuorumIsIdle() throws Exception {
+    assertThat(renewal.check(0)).isFalse();
+    assertThat(renewal.check(1)).isFalse();
+    assertThat(renewal.check(LATER)).isFalse();
+    quorate = true;
+    assertThat(renewal.check(LATER + 1)).isTrue();
+  }
 }

@@ -47,7 +47,7 @@ public record StorageRecovery(Storages storages, Cluster cluster) {
 
   /** Without quorum, storage.cfg may be outdated. */
   void unmountRemoved() throws IOException {
-    if (cluster.quorate()) {
+    if (storages.mayHaveObsoleteMounts() && cluster.quorate()) {
       storages.release();
     }
   }

@@ -84,6 +84,11 @@ public final class ReplicaLookup {
     return List.copyOf(jobs.getOrDefault(vmid, List.of()));
   }
 
+  /** The IDs of the storages whose volumes are not local disks. */
+  public Set<String> sharedStorages() {
+    return Set.copyOf(shared);
+  }
+
   public LocalDisks disks(String config) {
     return LocalDisks.of(config, shared::contains);
   }

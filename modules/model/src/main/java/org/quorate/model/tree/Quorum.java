@@ -24,6 +24,11 @@ public interface Quorum {
   /** Queries the current state; the result is never cached. */
   View look();
 
+  /** Changes with the quorum and with any configuration file; empty if unknown. Asks nobody. */
+  default Optional<Long> settingsVersion() {
+    return Optional.empty();
+  }
+
   /** Another member that reported running the guest within the last few seconds. */
   default Optional<NodeName> runsOn(VmId vmid) {
     return Optional.empty();

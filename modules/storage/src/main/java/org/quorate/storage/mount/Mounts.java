@@ -98,7 +98,7 @@ public final class Mounts {
   public void release(List<Path> needed) {
     for (Path directory : used) {
       try {
-        if (needed.stream().noneMatch(other -> other.startsWith(directory))) {
+        if (isObsolete(directory, needed)) {
           if (isMounted(directory)) {
             programs.run(List.of("umount", directory.toString()));
           }
@@ -108,6 +108,15 @@ public final class Mounts {
         continue;
       }
     }
+  }
+
+  /** Whether {@link #release} has work. */
+  public boolean hasObsolete(List<Path> needed) {
+    return used.stream().anyMatch(directory -> isObsolete(directory, needed));
+  }
+
+  private static boolean isObsolete(Path directory, List<Path> needed) {
+    return needed.stream().noneMatch(other -> other.startsWith(directory));
   }
 
   /** The type, options and source for mount(8); empty for a directory of the host. */

@@ -742,11 +742,23 @@ public final class Storages {
    * cluster.
    */
   public void release() throws IOException {
-    mounts.release(
-        config().storages().stream()
-            .filter(one -> one.refusal(node).isEmpty() && one.isDirectory())
-            .map(StorageDefinition::directory)
-            .toList());
+    mounts.release(neededDirectories());
+  }
+
+  /** Whether {@link #release} may have work. */
+  public boolean mayHaveObsoleteMounts() {
+    try {
+      return mounts.hasObsolete(neededDirectories());
+    } catch (IOException | InvalidInput unknown) {
+      return true;
+    }
+  }
+
+  private List<Path> neededDirectories() throws IOException {
+    return config().storages().stream()
+        .filter(one -> one.refusal(node).isEmpty() && one.isDirectory())
+        .map(StorageDefinition::directory)
+        .toList();
   }
 
   /** The storages of this node that {@link #recover} has work on after a crash. */

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -25,6 +26,7 @@ import org.quorate.model.io.ErrorText;
 import org.quorate.model.tree.SectionFile;
 import org.quorate.operations.schedule.JobSchedule;
 import org.quorate.operations.schedule.Scheduler;
+import org.quorate.operations.schedule.UnchangedInputs;
 import org.quorate.operations.tasks.TaskBody;
 import org.quorate.operations.tasks.Tasks;
 import org.slf4j.Logger;
@@ -50,6 +52,11 @@ public final class BackupJobs {
 
   /** The runs that a failed check has started, and its repetition must not; emptied after that. */
   private final Map<String, LocalDateTime> started = new HashMap<>();
+
+  private final UnchangedInputs unchanged = new UnchangedInputs(System::nanoTime);
+
+  /** When the last check began; empty unless it found no enabled job and no run. */
+  private OptionalLong idleNs = OptionalLong.empty();
 
   /**
    * The cluster.
@@ -92,6 +99,11 @@ public final class BackupJobs {
    */
   public LocalDateTime look(LocalDateTime seen, Tasks tasks) {
     LocalDateTime now = now();
+    if (unchanged.skips(ownership.settingsVersion(), idleNs)) {
+      return now;
+    }
+    long beganNs = System.nanoTime();
+    idleNs = OptionalLong.empty();
     // Without quorum /etc/pve may be gone, and its jobs with it.
     if (!ownership.isPresent()) {
       return seen;
@@ -115,6 +127,9 @@ public final class BackupJobs {
       }
       runs.save();
       started.clear();
+      if (jobs.isEmpty() && runs.isEmpty()) {
+        idleNs = OptionalLong.of(beganNs);
+      }
       return now;
     } catch (IOException | RuntimeException again) {
       LOG.warn("backup jobs are postponed: {}", ErrorText.describe(again));

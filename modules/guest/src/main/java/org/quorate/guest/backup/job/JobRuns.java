@@ -195,6 +195,10 @@ final class JobRuns {
         });
   }
 
+  synchronized boolean isEmpty() {
+    return runs.isEmpty();
+  }
+
   synchronized boolean isOpen(String job) {
     Run run = runs.get(job);
     return run != null && !run.owed.isEmpty();

@@ -47,6 +47,7 @@ import org.quorate.model.tree.SectionFile;
 import org.quorate.model.tree.Tree;
 import org.quorate.operations.schedule.Job;
 import org.quorate.operations.schedule.Scheduler;
+import org.quorate.operations.schedule.UnchangedInputs;
 import org.quorate.storage.process.BoundedQueries;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -108,8 +109,14 @@ public final class ReplicationJobs {
   /** Schedules the check for due jobs and the removal of obsolete replicas. */
   public void schedule(Scheduler scheduler) {
     // A separate job: a storage that hangs must not stop the jobs on the others.
-    Job cleanup = scheduler.after("replication-cleanup", EVERY, EVERY, this::cleanUp);
-    scheduler.after("replication", EVERY, EVERY, () -> startDue(cleanup));
+    Job cleanup =
+        scheduler.after("replication-cleanup", EVERY, UnchangedInputs.LIFETIME, this::cleanUp);
+    UnchangedInputs unchanged = new UnchangedInputs(System::nanoTime);
+    scheduler.after(
+        "replication",
+        EVERY,
+        EVERY,
+        () -> unchanged.run(guests.ownership().settingsVersion(), () -> startDue(cleanup::wake)));
   }
 
   private void cleanUp() throws IOException, InterruptedException {
@@ -118,14 +125,18 @@ public final class ReplicationJobs {
     }
   }
 
-  private void startDue(Job cleanup) throws IOException {
+  /** Returns whether this node has neither a job nor anything to clean up. */
+  boolean startDue(Runnable wakeCleanup) throws IOException {
     // Without quorum /etc/pve may be gone, and its jobs with it.
     if (!guests.ownership().isPresent()) {
-      return;
+      return false;
     }
     maintain();
-    cleanupDue.set(true);
-    cleanup.wake();
+    boolean needsCleanup = guests.replication().needsCleanup();
+    if (needsCleanup) {
+      cleanupDue.set(true);
+      wakeCleanup.run();
+    }
     for (Section job : due()) {
       VmId guest = ReplicationJob.guest(job.id());
       if (running.size() < AT_ONCE && running.putIfAbsent(guest, job.id()) == null) {
@@ -141,6 +152,7 @@ public final class ReplicationJobs {
                 });
       }
     }
+    return !needsCleanup && running.isEmpty() && here().isEmpty();
   }
 
   /** Reverses the jobs of guests that have arrived, and forgets those of guests that left. */

@@ -30,6 +30,7 @@ import org.quorate.model.replication.LocalData;
 import org.quorate.model.replication.RandomIdentity;
 import org.quorate.model.replication.RecoveryPoint;
 import org.quorate.model.replication.ReplicaLookup;
+import org.quorate.model.tree.Mount;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.node.StorageContents;
 import org.quorate.storage.node.Storages;
@@ -48,7 +49,7 @@ public final class LocalDataSurvey {
   public static final Duration INTERVAL = Duration.ofSeconds(10);
 
   /** Guests that no failover depends on are read only in one of this many rounds. */
-  private static final int FULL_EVERY = 6;
+  static final int FULL_EVERY = 6;
 
   private final GuestSettings settings;
   private final ReplicatedGuests store;
@@ -61,6 +62,12 @@ public final class LocalDataSurvey {
 
   /** That of the last round; replaced by {@link #run}. */
   private StorageReadings.Reading previous = StorageReadings.Reading.NONE;
+
+  /** This node's guests without local disks; emptied when {@link #disklessInputs} change. */
+  private final Set<VmId> diskless = new TreeSet<>();
+
+  /** The version of the guests' configurations, and the shared storages; empty if unknown. */
+  private Optional<?> disklessInputs = Optional.empty();
 
   public LocalDataSurvey(
       GuestSettings settings, ReplicatedGuests store, Storages storages, GuestLocks locks) {
@@ -80,17 +87,41 @@ public final class LocalDataSurvey {
     this.readings = readings;
   }
 
+  /** Counts a round as done if it would have nothing to compare. This needs no quorum. */
+  public boolean skipRound() {
+    try {
+      LocalData before = store.catalogs().localData();
+      if (rounds % FULL_EVERY == 0
+          || !guests(before, false).isEmpty()
+          || !installation().equals(before.installation())) {
+        return false;
+      }
+    } catch (IOException | InvalidInput unknown) {
+      return false;
+    }
+    rounds++;
+    return true;
+  }
+
   /** One round. Call only while /etc/pve is in sync with the cluster. */
   public void run(Instant now) throws IOException, InterruptedException {
     LocalData before = store.catalogs().localData();
     String installation = installation();
     boolean fresh = !installation.equals(before.installation());
     boolean full = rounds++ % FULL_EVERY == 0 || fresh;
+    ReplicaLookup lookup = store.catalogs().lookup();
+    Optional<?> inputs =
+        Mount.guestsVersion(store.vms().root())
+            .map(version -> List.of(version, lookup.sharedStorages()));
+    if (inputs.isEmpty() || !inputs.equals(disklessInputs)) {
+      diskless.clear();
+      disklessInputs = inputs;
+    }
     SortedSet<VmId> guests = guests(before, full);
     if (guests.isEmpty() && !full) {
       return;
     }
-    Round round = new Round(before, guests, full);
+    Round round = new Round(before, lookup, guests, full);
     previous = round.reading;
     boolean reinstalled = fresh && !before.installation().equals(LocalData.UNKNOWN);
     LocalData after =
@@ -111,7 +142,7 @@ public final class LocalDataSurvey {
   private SortedSet<VmId> guests(LocalData before, boolean full) throws IOException {
     SortedSet<VmId> guests = new TreeSet<>(store.catalogs().all());
     if (full) {
-      guests.addAll(store.local());
+      store.local().stream().filter(guest -> !diskless.contains(guest)).forEach(guests::add);
     } else if (!guests.isEmpty()) {
       guests.retainAll(store.local());
     }
@@ -149,14 +180,18 @@ public final class LocalDataSurvey {
     private final ReplicaOrigins originFile = new ReplicaOrigins(settings.replicas());
     private final Map<ReplicaOrigins.Copy, ReplicaOrigins.Origin> origins;
 
-    Round(LocalData before, SortedSet<VmId> guests, boolean full)
+    Round(LocalData before, ReplicaLookup lookup, SortedSet<VmId> guests, boolean full)
         throws IOException, InterruptedException {
       this.before = before;
-      lookup = store.catalogs().lookup();
+      this.lookup = lookup;
       origins = originFile.read();
       for (VmId guest : guests) {
         try {
-          expected.add(ExpectedVolumes.read(settings, store, lookup, guest));
+          ExpectedVolumes one = ExpectedVolumes.read(settings, store, lookup, guest);
+          expected.add(one);
+          if (one.own().filter(own -> own.disks().isEmpty()).isPresent()) {
+            diskless.add(guest);
+          }
         } catch (IOException | InvalidInput failed) {
           unreadable.add(guest);
         }

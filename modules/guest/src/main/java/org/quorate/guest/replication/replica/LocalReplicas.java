@@ -190,6 +190,15 @@ public final class LocalReplicas {
     }
   }
 
+  /** If the notes cannot be listed, {@link #followNotes()} reports why. */
+  public boolean mayHaveNotes() {
+    try {
+      return !notes.guests(settings.node()).isEmpty();
+    } catch (IOException unknown) {
+      return true;
+    }
+  }
+
   /** As {@link #followNotes(VmId)}, for all guests; one that fails does not stop the others. */
   public void followNotes() throws IOException, InterruptedException {
     for (VmId guest : notes.guests(settings.node())) {

@@ -278,6 +278,11 @@ public final class Replication {
     localReplicas.followNotes();
   }
 
+  /** Whether {@link #cleanUp} has work. */
+  public boolean needsCleanup() {
+    return localReplicas.mayHaveNotes();
+  }
+
   /**
    * Gives one of this node's guests a catalog if it has none, and records where it is. A guest that
    * came to its replica is recorded when that is taken over.

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -249,5 +250,19 @@ class JobStatusTest {
     assertThat(file)
         .content()
         .contains("\"error\":\"job '100-0' has", "\"wanted\":false", "lastSync");
+  }
+
+  @Test
+  void aNodeIsIdleOnlyWithoutJobsAndCleanupNotes() throws IOException {
+    AtomicInteger cleanups = new AtomicInteger();
+    assertThat(tick()).isOne();
+    assertThat(jobs.startDue(cleanups::incrementAndGet)).isFalse();
+    Files.delete(dir.resolve("pve/replication.cfg"));
+    assertThat(jobs.startDue(cleanups::incrementAndGet)).isTrue();
+    assertThat(cleanups).hasValue(0);
+    Files.createFile(
+        Files.createDirectories(dir.resolve("pve/nodes/node1/obsolete-replicas")).resolve("101"));
+    assertThat(jobs.startDue(cleanups::incrementAndGet)).isFalse();
+    assertThat(cleanups).hasValue(1);
   }
 }

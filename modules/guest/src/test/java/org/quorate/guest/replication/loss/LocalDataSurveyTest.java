@@ -94,7 +94,9 @@ class LocalDataSurveyTest {
     }
 
     LocalData survey() throws Exception {
-      survey.run(Instant.EPOCH);
+      if (!survey.skipRound()) {
+        survey.run(Instant.EPOCH);
+      }
       return store.catalogs().localData();
     }
 
@@ -313,5 +315,30 @@ vmstate: tank:100/vm-100-state-suspend.raw""");
     assertThatThrownBy(() -> lostDisks(NODE2).beforeSync(VM, false))
         .hasMessageContaining("from a backup")
         .hasMessageNotContaining("pvesr recover");
+  }
+
+  @Test
+  void aGuestWithoutLocalDisksIsReadAgainWhenItOrTheSharedStoragesChange() throws Exception {
+    Path config = dir.resolve("pve/nodes/node1/qemu-server/101.conf");
+    String version = "{\"starttime\": 1, \"vmlist\": %d}";
+    write(dir.resolve("pve/.version"), version.formatted(1));
+    write(config, "memory: 16\n");
+    assertThat(disksAfterFullRound()).containsExactly(PRESENT);
+    write(config, "scsi0: tank:101/vm-101-disk-0.raw\n");
+    assertThat(disksAfterFullRound()).as("the same version").containsExactly(PRESENT);
+    write(dir.resolve("pve/.version"), version.formatted(2));
+    assertThat(disksAfterFullRound()).contains(LocalData.State.MISSING);
+
+    write(dir.resolve("pve/storage.cfg"), "dir: tank\n\tpath /tank\n\tshared 1\n");
+    assertThat(disksAfterFullRound()).doesNotContain(LocalData.State.MISSING);
+    Files.delete(dir.resolve("pve/storage.cfg"));
+    assertThat(disksAfterFullRound()).contains(LocalData.State.MISSING);
+  }
+
+  private List<LocalData.State> disksAfterFullRound() throws Exception {
+    for (int round = 1; round < LocalDataSurvey.FULL_EVERY; round++) {
+      var unused = disks();
+    }
+    return disks();
   }
 }
