@@ -44,12 +44,11 @@ final class HoldRounds implements Rounds.Round {
   /** The first hold wakes {@link #maintain}. */
   private static final Duration WITHOUT_HOLDS = Duration.ofMinutes(1);
 
-
   /** Events wake the rounds; this covers the inputs that have none. */
   private static final Duration STAMP_EVERY = Duration.ofSeconds(5);
 
   /** Stamps are read again after this time, even if no change was reported. */
-  private static final Duration STAMP_LIFETIME = Duration.ofSeconds(55);
+  static final Duration STAMP_LIFETIME = Duration.ofSeconds(55);
 
   private final Node node;
   private final GuestGuard guard;

@@ -462,7 +462,10 @@ class HaNodeTest {
       cluster.versions =
           Optional.of(new EntryVersions(1, true, true, Map.of(config, entry, lock, entry)));
       cluster.daemon(1).changed(path);
-      until("the stamp is " + stamp, () -> new OwnerStamps(file).of(VM).equals(stamp));
+      // A longer wait would pass without the report.
+      await("the stamp is " + stamp)
+          .atMost(HoldRounds.STAMP_LIFETIME.minusSeconds(10))
+          .until(() -> new OwnerStamps(file).of(VM).equals(stamp));
     }
   }
 }
