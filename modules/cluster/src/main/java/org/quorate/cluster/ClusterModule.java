@@ -138,7 +138,6 @@ public final class ClusterModule {
     caRenewer.registerRecovery();
     caRenewer.schedule(scheduler);
     resync.schedule(scheduler, view);
-    clocks.schedule(scheduler);
     new QDeviceReconciler(FILES.etcPve(), FILES.etcCorosync(), services, state::now)
         .schedule(scheduler, view);
     QDeviceMonitor.schedule(scheduler, etcPve, self, clusterFs, view);

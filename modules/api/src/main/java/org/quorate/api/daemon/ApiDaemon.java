@@ -228,6 +228,7 @@ public final class ApiDaemon implements AutoCloseable {
                   updates.accept(event);
                 });
     cluster.start();
+    cluster.clocks().schedule(node.scheduler(), health.clockHints());
     storage.start();
     local =
         LocalServer.start(

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.quorate.access.store.AccessStore;
 import org.quorate.access.users.UserEntry;
@@ -13,6 +14,7 @@ import org.quorate.api.health.HealthMethods;
 import org.quorate.api.health.NotificationMethods;
 import org.quorate.api.host.ProductVersion;
 import org.quorate.api.overview.NoticeMethods;
+import org.quorate.cluster.clock.ClockHints;
 import org.quorate.cluster.history.ClusterFsStatus;
 import org.quorate.guest.backup.job.BackupJobList;
 import org.quorate.health.metrics.ClusterMetrics;
@@ -101,5 +103,14 @@ final class HealthWiring {
                     node.sectionFile(ReplicationJob.FILE).read().sections().stream())
                 .map(Section::id)
                 .toList());
+  }
+
+  ClockHints clockHints() {
+    return new ClockHints(
+        node.cluster(),
+        value -> node.clusterFs().statusSet(ClockHints.KEY, value),
+        () -> health.cluster().reported(report -> Optional.of(report.timeMs())),
+        node.clock(),
+        System::nanoTime);
   }
 }

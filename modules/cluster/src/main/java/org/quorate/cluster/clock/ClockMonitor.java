@@ -20,6 +20,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.io.ErrorText;
 import org.quorate.operations.schedule.Scheduler;
+import org.quorate.operations.schedule.UnchangedInputs;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,6 +40,9 @@ public final class ClockMonitor {
   private static final int QUESTIONS = 2;
 
   private static final String TIME = "time-ms";
+
+  /** An offset within this is far from a warning. */
+  private static final long CLOSE_MS = ClockOffset.WARNING.toMillis() / 2;
 
   private final NodeName self;
   private final Supplier<List<NodeName>> members;
@@ -67,6 +71,20 @@ public final class ClockMonitor {
     this.others = others;
     this.clock = clock;
     this.log = log;
+  }
+
+  /** Measures unless all clocks were close and nothing suggests a change. */
+  void checkIfChanged(ClockHints hints, UnchangedInputs unchanged)
+      throws IOException, InterruptedException {
+    List<NodeName> present = members.get();
+    unchanged.run(
+        hints.read(present),
+        () -> {
+          check();
+          return offsets.keySet().containsAll(present)
+              && offsets.values().stream()
+                  .allMatch(offset -> Math.abs(offset.aheadMs()) + offset.errorMs() < CLOSE_MS);
+        });
   }
 
   /** Measures once and logs the changes. */
@@ -152,7 +170,9 @@ public final class ClockMonitor {
             .toList());
   }
 
-  public void schedule(Scheduler scheduler) {
+  public void schedule(Scheduler scheduler, ClockHints hints) {
+    UnchangedInputs unchanged =
+        new UnchangedInputs(System::nanoTime, UnchangedInputs.LONG_LIFETIME);
     var unused =
         scheduler.after(
             "clock-monitor",
@@ -160,7 +180,7 @@ public final class ClockMonitor {
             CHECK_INTERVAL,
             () -> {
               try {
-                check();
+                checkIfChanged(hints, unchanged);
               } catch (Refused away) {
                 LOG.debug("cannot compare the nodes' clocks: {}", ErrorText.describe(away));
               }

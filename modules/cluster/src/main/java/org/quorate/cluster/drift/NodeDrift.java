@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
@@ -17,6 +18,7 @@ import org.quorate.corosync.CorosyncUnavailable;
 import org.quorate.corosync.validation.ConfValidator;
 import org.quorate.host.network.NetworkFiles;
 import org.quorate.model.NodeName;
+import org.quorate.operations.schedule.UnchangedInputs;
 
 /**
  * Reads this node's {@link Drift}s, and leaves out those of a change that is still being applied.
@@ -41,6 +43,11 @@ public final class NodeDrift {
   private final CorosyncDrift corosync;
   private final NetworkFiles network;
   private final OutdatedDaemons daemons;
+
+  /** One of these is modified when a daemon's program is replaced. */
+  private final List<Path> installation;
+
+  private final UnchangedInputs unchanged;
   private final LongSupplier nanos;
 
   /** When each difference of the last reading was first seen. */
@@ -71,6 +78,12 @@ public final class NodeDrift {
     this.network = new NetworkFiles(root);
     this.daemons = new OutdatedDaemons(root.resolve("proc"));
     this.nanos = nanos;
+    this.installation =
+        List.of(
+            root.resolve("var/lib/dpkg"),
+            root.resolve("usr/sbin"),
+            root.resolve("./" + System.getProperty("quorate.home", "/usr/lib/quorate") + "/lib"));
+    this.unchanged = new UnchangedInputs(nanos, UnchangedInputs.LONG_LIFETIME);
     this.nextSearchNs = nanos.getAsLong();
   }
 
@@ -91,7 +104,13 @@ public final class NodeDrift {
           new Observed(Drift.Kind.NETWORK, changes.hashCode()), new Drift(Drift.Kind.NETWORK, ""));
     }
     if (now - nextSearchNs >= 0) {
-      List<String> units = daemons.units();
+      List<String> units = new ArrayList<>();
+      unchanged.run(
+          installationTimes(),
+          () -> {
+            units.addAll(daemons.units());
+            return units.isEmpty();
+          });
       if (units.isEmpty()) {
         nextSearchNs = now + SEARCH_INTERVAL.toNanos();
       } else {
@@ -110,5 +129,10 @@ public final class NodeDrift {
           }
         });
     return lasting;
+  }
+
+  private Optional<?> installationTimes() {
+    List<Long> times = installation.stream().map(path -> path.toFile().lastModified()).toList();
+    return times.contains(0L) ? Optional.empty() : Optional.of(times);
   }
 }

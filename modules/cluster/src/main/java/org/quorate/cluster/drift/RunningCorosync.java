@@ -7,6 +7,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import org.quorate.corosync.CorosyncUnavailable;
+import org.quorate.operations.schedule.UnchangedInputs;
 
 /**
  * Remembers that Corosync agrees with a file. Reading its keys takes three connections and two
@@ -14,7 +15,7 @@ import org.quorate.corosync.CorosyncUnavailable;
  */
 final class RunningCorosync implements CorosyncDrift.Running {
   /** Without a change of the file, only a tool such as corosync-cmapctl ends the agreement. */
-  static final Duration LIFETIME = Duration.ofSeconds(30);
+  static final Duration LIFETIME = UnchangedInputs.LONG_LIFETIME;
 
   private final CorosyncDrift.Running corosync;
   private final LongSupplier nanos;

@@ -3,14 +3,25 @@ package org.quorate.cluster.clock;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.clusterfs.client.ClusterView;
+import org.quorate.clusterfs.client.LogEntry;
 import org.quorate.model.NodeName;
+import org.quorate.operations.schedule.UnchangedInputs;
 
 /** Nodes compare their clocks. */
 class ClockMonitorTest {
@@ -67,5 +78,67 @@ class ClockMonitorTest {
         .returns(ClockOffset.Level.ERROR, ClockFinding::level)
         .asString()
         .contains("node1 is 15.0 s ahead of the other nodes'");
+  }
+
+  /** The other nodes' announcements. */
+  private record Steps(Map<NodeName, Integer> counts) implements ClusterView {
+    @Override
+    public ClusterInfo info() {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Optional<byte[]> published(NodeName node, String key) {
+      return Optional.ofNullable(counts.get(node)).map(count -> new byte[count]);
+    }
+
+    @Override
+    public List<LogEntry> log(int max) {
+      return List.of();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"own step", "step", "0.3.0", "ahead", "behind", "silent", "time"})
+  void closeClocksAreMeasuredAgainOnlyAfterAHint(String hint) throws Exception {
+    Map<NodeName, Integer> steps = new TreeMap<>(Map.of(NODE2, 1, NODE3, 1));
+    long noonMs = NOON.toEpochMilli();
+    Map<NodeName, Long> reported = new TreeMap<>(Map.of(NODE2, noonMs, NODE3, noonMs));
+    Set<ByteBuffer> announced = new HashSet<>();
+    AtomicLong stepNs = new AtomicLong();
+    AtomicLong nanos = new AtomicLong();
+    ClockHints hints =
+        new ClockHints(
+            new Steps(steps),
+            value -> announced.add(ByteBuffer.wrap(value)),
+            () -> reported,
+            () -> NOON,
+            stepNs::get);
+    UnchangedInputs unchanged = new UnchangedInputs(nanos::get);
+    ahead.putAll(Map.of(NODE2, 0L, NODE3, 0L));
+    for (int i = 0; i < 4; i++) {
+      nanos.addAndGet(2_000_000_000L);
+      watch.checkIfChanged(hints, unchanged);
+    }
+    ahead.put(NODE3, 5_000L);
+    watch.checkIfChanged(hints, unchanged);
+    assertThat(log).isEmpty();
+
+    switch (hint) {
+      case "own step" -> stepNs.set(200_000_000);
+      case "step" -> steps.put(NODE3, 2);
+      case "0.3.0" -> steps.remove(NODE3);
+      case "ahead" -> reported.put(NODE3, noonMs + 2_000);
+      case "behind" -> reported.put(NODE3, noonMs - 13_000);
+      case "silent" -> reported.remove(NODE3);
+      default -> nanos.addAndGet(UnchangedInputs.LIFETIME.toNanos());
+    }
+    watch.checkIfChanged(hints, unchanged);
+    assertThat(log).hasSize(1);
+    assertThat(announced).hasSize(hint.equals("own step") ? 2 : 1);
+
+    ahead.put(NODE3, 0L);
+    watch.checkIfChanged(hints, unchanged);
+    assertThat(log).hasSize(2);
   }
 }

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -180,5 +181,26 @@ class NodeDriftTest {
     running.put("totem.cluster_name", "another");
     nowNs += RunningCorosync.LIFETIME.toNanos();
     assertThat(corosync.differing(edited)).isNotEmpty();
+  }
+
+  @Test
+  void daemonsAreSearchedAgainAfterAnInstallation() throws Exception {
+    for (String directory :
+        List.of(
+            "var/lib/dpkg",
+            "usr/sbin",
+            "./" + System.getProperty("quorate.home", "/usr/lib/quorate") + "/lib")) {
+      Files.createDirectories(root.resolve(directory).normalize());
+    }
+    assertThat(settled()).isEmpty();
+    assertThat(settled()).isEmpty();
+    write("proc/7/comm", "corosync");
+    link("proc/7/ns/pid", "host");
+    link("proc/7/exe", "corosync (deleted)");
+    assertThat(settled()).isEmpty();
+
+    Files.setLastModifiedTime(root.resolve("usr/sbin"), FileTime.fromMillis(1000));
+    assertThat(settled()).containsExactly("DAEMONS corosync");
+    assertThat(settled()).containsExactly("DAEMONS corosync");
   }
 }

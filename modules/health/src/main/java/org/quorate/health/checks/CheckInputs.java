@@ -15,7 +15,9 @@ import org.quorate.clusterfs.client.DatabaseSpace;
 import org.quorate.clusterfs.client.status.GuestState;
 import org.quorate.clusterfs.client.status.PublishedStatus;
 import org.quorate.corosync.conf.Votes;
+import org.quorate.ha.loss.NodeInterfaces;
 import org.quorate.ha.manage.report.HaStatusInputs;
+import org.quorate.ha.watchdog.WatchdogState;
 import org.quorate.health.node.NodeReport;
 import org.quorate.model.NodeName;
 
@@ -75,6 +77,16 @@ public record CheckInputs(ClusterFacts cluster) {
       all.add(guestsByState(node));
     }
     return Optional.of(all);
+  }
+
+  /** As {@link #ofNodes}, and the nodes' networks and watchdogs. */
+  public Optional<?> ofInfrastructure() {
+    List<Object> all = new ArrayList<>();
+    for (NodeName node : cluster.nodes()) {
+      all.add(cluster.view().published(node, NodeInterfaces.KEY).map(ByteBuffer::wrap));
+      all.add(cluster.published(node, WatchdogState.KEY));
+    }
+    return ofNodes().map(nodes -> List.of(nodes, all));
   }
 
   private Map<List<?>, Set<String>> guestsByState(NodeName node) {

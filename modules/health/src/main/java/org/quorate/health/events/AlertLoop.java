@@ -111,8 +111,9 @@ public final class AlertLoop {
   }
 
   public void run() throws IOException, InterruptedException {
-    boolean quorate = !cluster.reporting().quorate().isEmpty();
-    boolean first = cluster.reporting().isFirst(node);
+    List<NodeName> reporting = cluster.reporting().quorate();
+    boolean quorate = !reporting.isEmpty();
+    boolean first = reporting.indexOf(node) == 0;
     hadQuorum |= quorate;
     HealthReport report = first || !quorate ? monitor.periodic() : monitor.standby();
     Instant now = cluster.clock().instant();

@@ -76,6 +76,9 @@ public final class IncidentLoop {
   /** Whether the last observation found an incident that is not notified yet. */
   private boolean failingOver;
 
+  /** Whether this node was the first when it last had something to observe. */
+  private boolean first;
+
   /** Advanced by each run, on every node; reset once an outage is reported. */
   private volatile QuorumWatch quorum = new QuorumWatch.Joining();
 
@@ -148,11 +151,15 @@ public final class IncidentLoop {
     } catch (IOException later) { // the other nodes' incidents are recorded all the same
       LOG.debug("cannot publish the holds of this node's guests: {}", ErrorText.describe(later));
     }
-    if (!cluster.reporting().isFirst(node)) {
-      return false;
+    if (first || cluster.reporting().isFirst(node)) {
+      unchanged.run(
+          inputs(),
+          () -> {
+            first = cluster.reporting().isFirst(node);
+            return first && observe();
+          });
     }
-    unchanged.run(inputs(), this::observe);
-    return failingOver;
+    return first && failingOver;
   }
 
   /** What can begin an incident, or adds a decision to notify. */

@@ -4,6 +4,7 @@ import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.ByteBuffer;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -153,7 +154,17 @@ public final class HostReadings {
   }
 
   List<LinkInterface> interfaces(NodeName node) throws IOException {
-    byte[] conf = ReadLimit.DEFAULT.readBytes(root.resolve("etc/corosync/corosync.conf"));
-    return LinkInterface.ofThisHost(CorosyncConf.parse(conf), node);
+    return LinkInterface.ofThisHost(CorosyncConf.parse(corosyncConf()), node);
+  }
+
+  /** The routes and Corosync's links, as a value to compare. */
+  Object networkSettings(boolean clustered) throws IOException {
+    return List.of(
+        ByteBuffer.wrap(ReadLimit.DEFAULT.readBytes(Path.of("/proc/net/route"))),
+        ByteBuffer.wrap(clustered ? corosyncConf() : new byte[0]));
+  }
+
+  private byte[] corosyncConf() throws IOException {
+    return ReadLimit.DEFAULT.readBytes(root.resolve("etc/corosync/corosync.conf"));
   }
 }

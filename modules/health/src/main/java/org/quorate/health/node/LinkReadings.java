@@ -23,7 +23,7 @@ final class LinkReadings {
       return List.of();
     }
     List<NodeReport.PeerLink> links = new ArrayList<>();
-    int local = cfg.ask(Cfg::localNodeId);
+    int local = cluster.nodeid();
     for (int peer :
         cluster.nodes().stream()
             .map(ClusterNode::nodeid)

@@ -15,9 +15,11 @@ import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.clusterfs.client.status.CompressedJson;
 import org.quorate.ha.loss.NodeInterfaces;
 import org.quorate.health.run.Sample;
+import org.quorate.health.run.SampleBatch;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.config.FileNotice;
+import org.quorate.model.kernel.NetworkChanges;
 import org.quorate.operations.schedule.Scheduler;
 
 /** Publishes this node's {@link NodeReport}. A reading that hangs leaves out only its own part. */
@@ -55,6 +57,9 @@ public final class NodeReporter {
   private final Sample<List<NodeReport.ReplicationStatus>> replication;
   private final Sample<List<FileNotice>> notices;
 
+  /** What the previous round published, without measurements; empty if it published nothing. */
+  private List<?> justPublished = List.of();
+
   /**
    * @param jobs the rows of this node's replication jobs
    * @param files the notices about this node's files outside /etc/pve
@@ -78,20 +83,26 @@ public final class NodeReporter {
     disk = sample("root-disk", host::rootDisk);
     LinkReadings corosync = new LinkReadings();
     links = sample("links", () -> corosync.read(cluster.info()));
-    interfaces =
-        sample("interfaces", () -> cluster.info().clustered() ? host.interfaces(node) : List.of());
+    Callable<List<LinkInterface>> ofLinks =
+        () -> cluster.info().clustered() ? host.interfaces(node) : List.of();
+    interfaces = sample("interfaces", onNetworkChange(host, cluster, ofLinks));
     networks =
         sample(
-            "networks",
-            () ->
-                HostInterfaces.read(
-                    cluster.info().clustered() ? host.interfaces(node) : List.of()));
+            "networks", onNetworkChange(host, cluster, () -> HostInterfaces.read(ofLinks.call())));
     notices = sample("notices", () -> files.call().stream().limit(NOTICES_MAX).toList());
     NodeDrift unapplied = host.drift();
     drift = sample("drift", () -> unapplied.read(node, cluster.info().clustered()));
     name = sample("host-name", () -> HostReadings.nameProblem(node));
     refusal = sample("refusal", () -> cluster.refusal().orElse(""));
     replication = sample("replication", jobs);
+  }
+
+  private static <T> Callable<T> onNetworkChange(
+      HostReadings host, ClusterView cluster, Callable<T> read) {
+    return new NetworkReading<>(
+        new NetworkChanges()::mayHaveChanged,
+        () -> host.networkSettings(cluster.info().clustered()),
+        read);
   }
 
   private static <T> Sample<T> sample(String name, Callable<T> read) {
@@ -113,20 +124,24 @@ public final class NodeReporter {
         });
   }
 
+  /** One round. Every node parses each report, so an unchanged one skips every other round. */
   public void publish() throws IOException, InterruptedException {
     Object nodes = cluster.info().nodes();
     List<Sample<?>> samples =
         List.of(
             version, reboot, disk, links, name, replication, drift, refusal, interfaces, networks);
     List<Sample<?>> costly = List.of(name, interfaces, networks);
-    samples.forEach(
-        sample -> sample.refresh(nodes, costly.contains(sample) ? SLOW : Duration.ZERO));
+    SampleBatch.run(
+        batch ->
+            samples.forEach(
+                sample ->
+                    batch.refresh(
+                        sample, nodes, costly.contains(sample) ? SLOW : Duration.ZERO, false)));
     notices.refresh(nodes, NOTICES_INTERVAL); // not awaited: a later report has it
     long deadlineNs = System.nanoTime() + WAIT.toNanos();
     for (Sample<?> sample : samples) {
       sample.await(deadlineNs);
     }
-    publishNetworks(nodes);
     NodeReport report =
         new NodeReport(
             clock.millis(),
@@ -141,12 +156,20 @@ public final class NodeReporter {
             value(drift, nodes),
             value(refusal, nodes),
             value(interfaces, nodes));
+    List<?> content = List.of(nodes, report.withoutMeasurements(), value(networks, nodes));
+    boolean repeated = content.equals(justPublished);
+    justPublished = List.of();
+    if (repeated) {
+      return;
+    }
+    publishNetworks(nodes);
     byte[] bytes = CompressedJson.codedBytes(report);
     publisher.publish(
         NodeReport.KEY,
         bytes.length <= CompressedJson.MAX_BYTES
             ? bytes
             : CompressedJson.codedBytes(report.withoutReplication()));
+    justPublished = content;
   }
 
   /** They rarely change, so they have a status value of their own. */

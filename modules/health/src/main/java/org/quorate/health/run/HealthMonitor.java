@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -84,6 +85,10 @@ public final class HealthMonitor {
   /** The last reading of {@link #maintenance}; null before the first. */
   private volatile @Nullable Object lastMaintenance;
 
+  /** Replaced only when it differs, so that the samples compare it by identity. */
+  private final AtomicReference<Membership> lastMembership =
+      new AtomicReference<>(new Membership(false, List.of(), false));
+
   /** For a node that has booted, in a cluster without maintenance mode. */
   public HealthMonitor(List<HealthCheck> checks, ClusterView cluster, LongSupplier nanos) {
     this(checks, cluster, nanos, () -> false, List::of);
@@ -104,7 +109,9 @@ public final class HealthMonitor {
         new Sample<>("check-maintenance", () -> noteMaintenance(maintenance.call()), nanos);
     Map<HealthCheck.Inputs, Sample<Optional<?>>> shared = new HashMap<>();
     Function<HealthCheck.Inputs, Sample<Optional<?>>> sampleOf =
-        inputs -> shared.computeIfAbsent(inputs, _ -> new Sample<>("check-inputs", inputs, nanos));
+        inputs ->
+            shared.computeIfAbsent(
+                inputs, _ -> new Sample<>("check-inputs", interned(inputs), nanos));
     this.checks =
         checks.stream()
             .map(
@@ -113,7 +120,7 @@ public final class HealthMonitor {
                         check,
                         new Sample<>("check-" + check.name(), check.body(), nanos),
                         check.inputs().map(sampleOf),
-                        new UnchangedInputs(nanos)))
+                        new UnchangedInputs(nanos, check.lifetime())))
             .toList();
     this.cluster = cluster;
     this.nanos = nanos;
@@ -163,7 +170,13 @@ public final class HealthMonitor {
 
   private static Duration interval(Monitored one, Membership membership)
       throws InterruptedException {
-    return canSkip(one, membership) ? UnchangedInputs.LIFETIME : one.check().interval();
+    return canSkip(one, membership) ? one.check().lifetime() : one.check().interval();
+  }
+
+  /** Equal readings are one instance, so they are compared once and not for each check. */
+  private static Callable<Optional<?>> interned(HealthCheck.Inputs inputs) {
+    AtomicReference<Optional<?>> last = new AtomicReference<>(Optional.empty());
+    return () -> last.accumulateAndGet(inputs.call(), (old, now) -> now.equals(old) ? old : now);
   }
 
   /** Inputs that fail or are slow to read count as changed. */
@@ -209,14 +222,22 @@ public final class HealthMonitor {
     try {
       ClusterInfo info = cluster.info();
       membership =
-          new Membership(info.quorate() || !info.clustered(), info.nodes(), booting.getAsBoolean());
+          lastMembership.accumulateAndGet(
+              new Membership(
+                  info.quorate() || !info.clustered(), info.nodes(), booting.getAsBoolean()),
+              (old, now) -> now.equals(old) ? old : now);
     } catch (Refused unavailable) {
       return withoutClusterFs(selected);
     }
-    if (!daemonResponds(membership)) {
+    SampleBatch.run(
+        batch -> {
+          batch.refresh(daemon, membership, Duration.ZERO, true);
+          batch.refresh(maintenance, membership, Duration.ZERO, true);
+        });
+    if (!daemonResponds()) {
       return withoutClusterFs(selected);
     }
-    maintenance.refresh(membership, Duration.ZERO, _ -> true);
+
     maintenance.await(System.nanoTime() + FILE_READ.minus(maintenance.running()).toNanos());
     Predicate<Monitored> isRunnable =
         one -> membership.quorate() || one.check().name().equals(QUORUM);
@@ -265,8 +286,8 @@ public final class HealthMonitor {
         : outcome;
   }
 
-  private boolean daemonResponds(Membership membership) throws InterruptedException {
-    daemon.refresh(membership, Duration.ZERO, _ -> true);
+  private boolean daemonResponds() throws InterruptedException {
+
     return daemon.await(System.nanoTime() + DAEMON_SILENT.minus(daemon.running()).toNanos());
   }
 

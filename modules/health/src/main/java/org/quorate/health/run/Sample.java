@@ -47,7 +47,7 @@ public final class Sample<T> {
   private static final Logger LOG = LoggerFactory.getLogger(Sample.class);
 
   /** Starting a thread costs more than most readings. */
-  private static final Executor THREADS =
+  static final Executor THREADS =
       Executors.newCachedThreadPool(Thread.ofPlatform().daemon().factory());
 
   private final String name;
@@ -80,20 +80,25 @@ public final class Sample<T> {
   /**
    * @param urgent whether a value is to be confirmed soon, even if the reading is costly
    */
-  public synchronized void refresh(Object context, Duration maxAge, Predicate<T> urgent) {
+  public void refresh(Object context, Duration maxAge, Predicate<T> urgent) {
+    refresh(context, maxAge, urgent, THREADS);
+  }
+
+  synchronized void refresh(
+      Object context, Duration maxAge, Predicate<T> urgent, Executor threads) {
     Duration pauseMax =
         last != null && last.value().filter(urgent).isPresent() ? URGENT_PAUSE_MAX : PAUSE_MAX;
     long now = nanos.getAsLong();
     boolean recent =
         !expired
             && last != null
-            && last.context().equals(context)
+            && Objects.equals(last.context(), context)
             && now - last.beganNs()
                 < Math.max(maxAge.toNanos(), Math.min(SHARE * costNs, pauseMax.toNanos()));
     if (runningSinceNs.isEmpty() && !recent) {
       expired = false;
       runningSinceNs = OptionalLong.of(now);
-      THREADS.execute(() -> run(context, now));
+      threads.execute(() -> run(context, now));
     }
   }
 
@@ -152,7 +157,9 @@ public final class Sample<T> {
   /** The last reading, unless it had another context or the next one has run for too long. */
   public synchronized Optional<Reading<T>> valid(Object context, Duration patience) {
     return Optional.ofNullable(last)
-        .filter(reading -> reading.context().equals(context) && running().compareTo(patience) <= 0);
+        .filter(
+            reading ->
+                Objects.equals(reading.context(), context) && running().compareTo(patience) <= 0);
   }
 
   /** How long the current reading has run; zero if none runs. */

@@ -69,12 +69,14 @@ import org.quorate.notifications.Severity;
 import org.quorate.notifications.queue.NotificationQueue;
 import org.quorate.notifications.send.TargetSender;
 import org.quorate.operations.schedule.Scheduler;
+import org.quorate.operations.schedule.UnchangedInputs;
 
 /** Wires the checks, alerts, incidents and notifications of one node. */
 public final class HealthModule {
   private static final Duration OFTEN = Duration.ofSeconds(5);
   private static final Duration REGULARLY = Duration.ofSeconds(15);
   private static final Duration RARELY = Duration.ofMinutes(1);
+  private static final Duration LASTING = UnchangedInputs.LONG_LIFETIME;
 
   /**
    * What the daemon provides.
@@ -229,29 +231,38 @@ public final class HealthModule {
         new HealthCheck(HealthMonitor.QUORUM, OFTEN, nodes, quorum::quorum),
         new HealthCheck("nodes", OFTEN, nodes, quorum::nodes),
         new HealthCheck("qdevice", OFTEN, nodes, quorum::qdevice),
-        new HealthCheck("links", OFTEN, nodes, new LinkCheck(cluster)::run),
+        new HealthCheck("links", OFTEN, nodes, LASTING, new LinkCheck(cluster)::run),
         new HealthCheck("clocks", REGULARLY, hosts::clocks),
-        new HealthCheck("names", REGULARLY, nodes, hosts::names),
-        new HealthCheck("versions", REGULARLY, nodes, hosts::versions),
-        new HealthCheck("applied", REGULARLY, nodes, new AppliedCheck(cluster)::run),
-        new HealthCheck("certificates", RARELY, hosts::certificates),
+        new HealthCheck("names", REGULARLY, nodes, LASTING, hosts::names),
+        new HealthCheck("versions", REGULARLY, nodes, LASTING, hosts::versions),
+        new HealthCheck("applied", REGULARLY, nodes, LASTING, new AppliedCheck(cluster)::run),
+        new HealthCheck("certificates", RARELY, nodes, LASTING, hosts::certificates),
         new HealthCheck("space", OFTEN, nodes, storage::space),
         new HealthCheck("storages", OFTEN, nodes, storage::storages),
         new HealthCheck("ceph", RARELY, sources.ceph()::run),
         new HealthCheck("watchdogs", REGULARLY, guests, fencing::watchdogs),
         new HealthCheck("fence-devices", REGULARLY, nodes, fencing::fenceDevices),
-        new HealthCheck("redundancy", Duration.ofMinutes(1), new RedundancyCheck(cluster)::run),
+        new HealthCheck(
+            "redundancy",
+            RARELY,
+            Optional.of(inputs::ofInfrastructure),
+            LASTING,
+            new RedundancyCheck(cluster)::run),
         new HealthCheck("ha", REGULARLY, guests, ha::ha),
         new HealthCheck("impairments", REGULARLY, guests, new ImpairmentCheck(cluster)::run),
         new HealthCheck(
             "failover", RARELY, () -> new EnrolmentFindings(cluster).addTo(ha.failover())),
-        new HealthCheck("guests", REGULARLY, guests, ha::guests),
+        new HealthCheck("guests", REGULARLY, guests, LASTING, ha::guests),
         new HealthCheck("backups", REGULARLY, nodes, data::backups),
         new HealthCheck("replication", REGULARLY, nodes, data::replication),
-        new HealthCheck("firewall", RARELY, new FirewallCheck(cluster)::run),
+        new HealthCheck("firewall", RARELY, nodes, LASTING, new FirewallCheck(cluster)::run),
         new HealthCheck("configuration", RARELY, configuration::configuration),
         new HealthCheck(
-            "references", REGULARLY, nodes, new ReferenceCheck(cluster, sources.settings())::run),
+            "references",
+            REGULARLY,
+            nodes,
+            LASTING,
+            new ReferenceCheck(cluster, sources.settings())::run),
         new HealthCheck(
             "notifications",
             REGULARLY,

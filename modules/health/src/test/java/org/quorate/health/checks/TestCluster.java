@@ -68,7 +68,6 @@ import org.quorate.model.hold.HoldRecords;
 import org.quorate.model.tree.FileLock;
 import org.quorate.model.tree.SectionFile;
 import org.quorate.model.tree.Tree;
-import org.quorate.operations.schedule.UnchangedInputs;
 
 /** A healthy cluster with one HA guest, as node1 sees it. Tests break one thing at a time. */
 final class TestCluster implements ClusterView, AutoCloseable {
@@ -344,7 +343,7 @@ final class TestCluster implements ClusterView, AutoCloseable {
       Passed before = passed.remove(check.name());
       if (outcome.status() == HealthStatus.OK) {
         passed.put(check.name(), new Passed(inputs, now));
-      } else if (before != null && now.isBefore(before.at().plus(UnchangedInputs.LIFETIME))) {
+      } else if (before != null && now.isBefore(before.at().plus(check.lifetime()))) {
         assertThat(inputs).as("the inputs of %s", outcome).isNotEqualTo(before.inputs());
       }
     }

@@ -21,7 +21,9 @@ import org.quorate.ha.files.SituationFiles;
 import org.quorate.ha.files.StartReportJson;
 import org.quorate.ha.forecast.Capacity;
 import org.quorate.ha.forecast.CapacityCache;
+import org.quorate.ha.loss.NodeInterfaces;
 import org.quorate.ha.manage.live.LiveCluster;
+import org.quorate.ha.watchdog.WatchdogState;
 import org.quorate.model.ServiceId;
 
 /** Periodic work is skipped in a healthy cluster, and resumes with the first sign of a fault. */
@@ -159,5 +161,26 @@ class UnchangedClusterTest {
     assertThat(capacity(cache, 1, 2)).isSameAs(capacity(cache, 2, 2));
     cluster.write("datacenter.cfg", "crs: ha=dynamic\n");
     assertThat(capacity(cache, 1, 2)).isNotSameAs(capacity(cache, 2, 2));
+  }
+
+  @Test
+  void networksAndWatchdogsAreAChangeOfTheInfrastructure() {
+    CheckInputs inputs = new CheckInputs(cluster.module.cluster());
+    for (String key : List.of(NodeInterfaces.KEY, WatchdogState.KEY)) {
+      Optional<?> before = inputs.ofInfrastructure();
+      cluster.unpublish(2, key);
+      assertThat(inputs.ofInfrastructure()).isNotEqualTo(before);
+    }
+  }
+
+  @Test
+  void aNodeThatIsNoLongerFirstRecordsNothing() throws IOException {
+    cluster.host(1).refusal = "its disk is full";
+    idle();
+    cluster.host(3).member = false;
+    assertThat(cluster.module.incidents().run()).isFalse();
+    cluster.host(1).refusal = "";
+    cluster.pass(Duration.ZERO);
+    assertThat(cluster.module.incidents().run()).isTrue();
   }
 }

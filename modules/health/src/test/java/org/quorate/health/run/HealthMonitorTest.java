@@ -280,4 +280,17 @@ class HealthMonitorTest implements ClusterView {
       runsInNextRound(monitor::periodic);
     }
   }
+
+  @Test
+  void aHangingReadingBlocksNoOtherOfItsBatch() throws Exception {
+    answers.drainPermits();
+    Sample<CheckOutcome> behind = new Sample<>("behind", FINE, nanos::get);
+    SampleBatch.run(
+        batch -> {
+          batch.refresh(
+              new Sample<>("hanging", this::hanging, nanos::get), NODE, Duration.ZERO, false);
+          batch.refresh(behind, NODE, Duration.ZERO, false);
+        });
+    await().until(() -> behind.valid(NODE, Duration.ZERO).isPresent());
+  }
 }

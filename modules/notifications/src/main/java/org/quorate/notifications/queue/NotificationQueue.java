@@ -154,6 +154,9 @@ public final class NotificationQueue implements Notifier {
 
   /** Makes the attempts of the shared queue that are this node's turn. */
   public void deliver() throws IOException, InterruptedException {
+    if (shared.isEmpty()) {
+      return;
+    }
     List<NodeName> senders = cluster.senders();
     if (!senders.isEmpty()) {
       deliver(shared, senders, _ -> true);

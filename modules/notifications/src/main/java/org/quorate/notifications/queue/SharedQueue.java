@@ -131,4 +131,13 @@ final class SharedQueue implements DeliveryStore {
   private List<String> finished() throws IOException {
     return tree.read(FINISHED).orElse("").lines().toList();
   }
+
+  /** False if that is unknown. */
+  boolean isEmpty() {
+    try {
+      return tree.list(DIRECTORY).stream().noneMatch(name -> name.endsWith(SUFFIX));
+    } catch (IOException unknown) {
+      return false;
+    }
+  }
 }

@@ -14,6 +14,9 @@ public final class UnchangedInputs {
   /** Work that is due every 5 seconds still runs each minute, for what depends on time alone. */
   public static final Duration LIFETIME = Duration.ofSeconds(55);
 
+  /** For advisory work whose result does not change within minutes unless its inputs do. */
+  public static final Duration LONG_LIFETIME = Duration.ofMinutes(10);
+
   /** The kernel may serve a file's old attributes for this long after its change was reported. */
   private static final Duration SETTLING = Duration.ofSeconds(1);
 
@@ -25,6 +28,7 @@ public final class UnchangedInputs {
   }
 
   private final LongSupplier nanos;
+  private final Duration lifetime;
 
   /** Replaced by each observation. */
   private Optional<?> inputs = Optional.empty();
@@ -36,6 +40,14 @@ public final class UnchangedInputs {
   private volatile OptionalLong idleNs = OptionalLong.empty();
 
   public UnchangedInputs(LongSupplier nanos) {
+    this(nanos, LIFETIME);
+  }
+
+  /**
+   * @param lifetime the longest time for which runs are skipped
+   */
+  public UnchangedInputs(LongSupplier nanos, Duration lifetime) {
+    this.lifetime = lifetime;
     this.nanos = nanos;
   }
 
@@ -54,7 +66,7 @@ public final class UnchangedInputs {
     }
     inputs = current;
     return idleRunNs.getAsLong() - changedNs >= SETTLING.toNanos()
-        && nowNs - idleRunNs.getAsLong() < LIFETIME.toNanos();
+        && nowNs - idleRunNs.getAsLong() < lifetime.toNanos();
   }
 
   /** Runs the work unless it {@linkplain #skips can be skipped}. From one thread at a time. */
