@@ -2,7 +2,6 @@ package org.quorate.ha.watch;
 
 import java.time.Duration;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,9 +28,6 @@ public final class Rounds implements AutoCloseable {
    * on the previous one.
    */
   private static final int WITHOUT_GAP = 8;
-
-  /** Any delay but a multiple of this was computed from a deadline. */
-  private static final Duration FIXED_UNIT = Duration.ofMillis(500);
 
   private final Duration period;
   private final Round round;
@@ -81,7 +77,7 @@ public final class Rounds implements AutoCloseable {
       try {
         long now = System.nanoTime();
         dueNanos = Math.max(dueNanos, now - WITHOUT_GAP * GAP.toNanos()) + GAP.toNanos();
-        TimeUnit.NANOSECONDS.sleep(dueNanos - now);
+        Thread.sleep(Duration.ofNanos(dueNanos - now));
         await(next.compareTo(period) < 0 ? next : period);
       } catch (InterruptedException stop) {
         return;
@@ -89,24 +85,14 @@ public final class Rounds implements AutoCloseable {
     }
   }
 
-  /**
-   * Rounds with a fixed interval move to its multiples, so that they share a wake-up of the CPU.
-   * They are never late, and at most a tenth early.
-   */
-  static long deadline(long nowNanos, Duration delay) {
-    long nanos = delay.toNanos();
-    boolean fixed = nanos > 0 && nanos % FIXED_UNIT.toNanos() == 0;
-    return nowNanos + nanos - (fixed ? Math.min(Math.floorMod(nowNanos, nanos), nanos / 10) : 0);
-  }
-
   private synchronized void await(Duration limit) throws InterruptedException {
-    long deadline = deadline(System.nanoTime(), limit);
+    long deadline = System.nanoTime() + limit.toNanos();
     while (!woken) {
-      long leftNanos = deadline - System.nanoTime();
-      if (leftNanos <= 0) {
+      long leftMs = (deadline - System.nanoTime()) / 1_000_000;
+      if (leftMs <= 0) {
         break;
       }
-      TimeUnit.NANOSECONDS.timedWait(this, leftNanos);
+      wait(leftMs);
     }
     woken = false;
   }
