@@ -1,6 +1,7 @@
 package org.quorate.api.daemon;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +49,8 @@ record LocalGuestStates(List<GuestDriver> drivers, MetricStore history) implemen
   @Override
   public Optional<Object> polledState() {
     try {
-      return Optional.of(ContainerCgroup.running(ContainerCgroup.ROOT));
+      Path root = ContainerCgroup.ROOT;
+      return Optional.of(ContainerCgroup.running(root, ContainerCgroup.presentCached(root)));
     } catch (IOException unknown) {
       return Optional.empty();
     }

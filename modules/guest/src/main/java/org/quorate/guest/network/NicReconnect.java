@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import org.quorate.guest.GuestLocks;
@@ -24,6 +25,7 @@ import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.kernel.ChangeWatch;
 import org.quorate.model.kernel.NetworkChanges;
+import org.quorate.operations.schedule.UnchangedInputs;
 
 /**
  * Reconnects running guests after the host's network has changed. ifupdown2 takes ports out of a
@@ -54,10 +56,18 @@ public final class NicReconnect {
   private final GuestLocks locks;
   private final Taps taps;
   private final NetworkChanges changes = new NetworkChanges();
+
+  /** Only an interface that is down changes silently, and setting it up is reported. */
+  private final UnchangedInputs unchanged =
+      new UnchangedInputs(System::nanoTime, UnchangedInputs.LONG_LIFETIME);
+
   private final QemuProcesses processes;
 
   /** The polls since the last one that read the interfaces; guarded by this object. */
   private int skipped;
+
+  /** When a poll last read the interfaces; empty if that failed. Guarded by this object. */
+  private OptionalLong polledNs = OptionalLong.empty();
 
   /** As it was after the last {@link #repair}; guarded by this object. */
   private Topology last = new Topology(Map.of());
@@ -104,8 +114,16 @@ public final class NicReconnect {
       last = new Topology(Map.of()); // a guest that starts must not be compared with an old state
       return false;
     }
+    boolean settled = skipped == 0 && !unfinished;
     skipped = 0;
+    if (unchanged.skips(
+        Optional.of(changes.version()), settled ? polledNs : OptionalLong.empty())) {
+      return false;
+    }
+    long beganNs = System.nanoTime();
+    polledNs = OptionalLong.empty();
     repair(progress);
+    polledNs = OptionalLong.of(beganNs);
     return true;
   }
 

@@ -116,15 +116,22 @@ public final class DeviceWatch {
     long round = rounds.incrementAndGet();
     operated.values().removeIf(last -> round - last > BUSY_ROUNDS);
     QemuEvents events = reconciler.processes().events();
-    agreed.entrySet().removeIf(one -> !events.isAt(one.getKey(), one.getValue().version()));
+    agreed
+        .entrySet()
+        .removeIf(
+            one ->
+                (operated.containsKey(one.getKey()) || isDue(one.getKey(), round))
+                    && !events.isAt(one.getKey(), one.getValue().version()));
     Optional<TreeVersion.Guests> configs = Mount.guestsVersion(reconciler.store().root());
     return reconciler.processes().started().stream()
         .filter(
-            vmid ->
-                (operated.containsKey(vmid) && !agreed.containsKey(vmid))
-                    || (round + vmid.value()) % IDLE_ROUNDS == 0)
+            vmid -> (operated.containsKey(vmid) && !agreed.containsKey(vmid)) || isDue(vmid, round))
         .filter(vmid -> !stillAgrees(vmid, configs))
         .toList();
+  }
+
+  private static boolean isDue(VmId vmid, long round) {
+    return (round + vmid.value()) % IDLE_ROUNDS == 0;
   }
 
   private boolean stillAgrees(VmId vmid, Optional<TreeVersion.Guests> configs) {

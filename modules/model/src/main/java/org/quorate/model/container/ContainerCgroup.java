@@ -9,11 +9,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ReadLimit;
+import org.quorate.model.process.RunDirectory;
 
 /**
  * The cgroups of one container, which are the only evidence of whether it runs: {@code lxc-info}
@@ -54,9 +56,16 @@ public record ContainerCgroup(Path root, VmId vmid) {
 
   /** The containers that run on this host, wherever their configuration is. */
   public static SortedSet<VmId> running(Path root) throws IOException {
+    return running(root, present(root));
+  }
+
+  /** Those of these containers that run. */
+  public static SortedSet<VmId> running(Path root, Set<VmId> candidates) throws IOException {
+    List<Path> hierarchies = tracking(root);
     SortedSet<VmId> running = new TreeSet<>();
-    for (VmId vmid : present(root)) {
-      if (new ContainerCgroup(root, vmid).isRunning()) {
+    for (VmId vmid : candidates) {
+      ContainerCgroup one = new ContainerCgroup(root, vmid);
+      if (populated(trees(hierarchies, one.monitorName(), one.name()))) {
         running.add(vmid);
       }
     }
@@ -71,6 +80,17 @@ public record ContainerCgroup(Path root, VmId vmid) {
         for (Path group : CgroupTree.children(hierarchy.resolve(parent), VmId::isValid)) {
           present.add(VmId.parse(String.valueOf(group.getFileName())));
         }
+      }
+    }
+    return present;
+  }
+
+  /** As {@link #present}, for periodic readers: it lists a directory only after a change. */
+  public static SortedSet<VmId> presentCached(Path root) throws IOException {
+    SortedSet<VmId> present = new TreeSet<>();
+    for (Path hierarchy : tracking(root)) {
+      for (String parent : List.of(CONTAINERS, MONITORS)) {
+        present.addAll(RunDirectory.of(hierarchy.resolve(parent)).guests(""));
       }
     }
     return present;
@@ -143,13 +163,13 @@ public record ContainerCgroup(Path root, VmId vmid) {
 
   /** The proof that no process is left: as {@link #isRunning}, but it checks every hierarchy. */
   public boolean isEmpty() throws IOException {
-    return !populated(trees(hierarchies(root), monitorName(), name()));
+    return !isRunning() && !populated(trees(hierarchies(root), monitorName(), name()));
   }
 
   /** Waits for {@link #isEmpty}; false if the time is up. */
   public boolean awaitEmpty(Duration limit) throws IOException, InterruptedException {
     long end = System.nanoTime() + limit.toNanos();
-    while (isRunning() || !isEmpty()) {
+    while (!isEmpty()) {
       if (System.nanoTime() - end >= 0) {
         return false;
       }

@@ -32,6 +32,9 @@ public final class NetworkChanges implements AutoCloseable {
   /** The calls since the last that found a notification, or since a sleep. */
   private int quietCalls;
 
+  /** Incremented by each subscription. */
+  private long version;
+
   /**
    * Whether the interfaces must be read again. A notification can precede its change in sysfs, so
    * it counts for two calls.
@@ -59,7 +62,13 @@ public final class NetworkChanges implements AutoCloseable {
     return delay;
   }
 
+  /** Changes when {@link #mayHaveChanged} finds a notification, or may have missed one. */
+  public long version() {
+    return version;
+  }
+
   private void subscribe() {
+    version++;
     close();
     socket = SOCKET.invoke(AF_NETLINK, SOCK_RAW | PathHandle.O_CLOEXEC, 0);
     try (Arena arena = Arena.ofConfined()) {

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.model.VmId;
@@ -73,5 +74,17 @@ class ContainerCgroupTest {
     file("lxc/100/cpu.stat", "usage_usec 12\nuser_usec 5\n");
     file("lxc/100/io.stat", "7:0 rbytes=10 wbytes=1 rios=9\n8:0 rbytes=20 wbytes=2\n");
     assertThat(cgroup().counters()).isEqualTo(new ContainerCgroup.Counters(650, 7, 12_000, 30, 3));
+  }
+
+  @Test
+  void theCachedListFollowsEachChange() throws Exception {
+    file("cgroup.controllers", "memory");
+    assertThat(ContainerCgroup.presentCached(root)).isEmpty();
+    for (String parent : List.of("lxc", "lxc.monitor", "lxc")) {
+      Path group = Files.createDirectories(root.resolve(parent, "100"));
+      assertThat(ContainerCgroup.presentCached(root)).containsExactly(CT);
+      Files.delete(group);
+      assertThat(ContainerCgroup.presentCached(root)).isEmpty();
+    }
   }
 }

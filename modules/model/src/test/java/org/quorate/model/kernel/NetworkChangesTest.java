@@ -30,11 +30,13 @@ class NetworkChangesTest {
                 NetworkDevice tap = new NetworkDevice("tap100i0");
                 tap.createTap(false);
                 assertThat(calls(changes, 3)).containsExactly(true, true, false);
+                long version = changes.version();
                 for (int mtu = 1500; mtu < 2500; mtu++) {
                   tap.setMtu(mtu); // overflows the socket
                 }
                 assertThat(calls(changes, 3)).containsExactly(true, true, false);
                 assertThat(calls(changes, NetworkChanges.QUIET_CALLS_MAX)).containsOnlyOnce(true);
+                assertThat(changes.version()).isEqualTo(version + 1);
 
                 Semaphore woken = new Semaphore(0);
                 try (ChangeWatch watch = new ChangeWatch(woken::release)) {

@@ -57,7 +57,7 @@ public final class RunWiring {
         new MisplacedGuests(
             store,
             ownership,
-            () -> ContainerCgroup.present(processes.cgroups()),
+            () -> ContainerCgroup.presentCached(processes.cgroups()),
             processes::isRunning);
     launcher = new Launcher(new ContainerNetwork(node.taps()), new CpuSets(processes.cgroups()));
     Veths veths = new Veths(node.taps());
