@@ -195,7 +195,9 @@ public final class ApiDaemon implements AutoCloseable {
             node.clusterFs(),
             state.with(
                 new LocalGuestStates(
-                    List.of(guests.driver(), guests.containers().driver()), metrics.store())));
+                    List.of(guests.driver(), guests.containers().driver()), metrics.store()),
+                () ->
+                    metrics.hasEnabledServer() || health.module().monitor().wasScrapedRecently()));
     publishing.set(publisher);
     localGuests.recoverWhenMounted(
         node.scheduler(), settings.etcPve(), backup::registerRestartRecovery);

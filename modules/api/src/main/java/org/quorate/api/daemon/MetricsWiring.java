@@ -68,6 +68,10 @@ final class MetricsWiring implements AutoCloseable {
     return metrics.store();
   }
 
+  boolean hasEnabledServer() {
+    return metrics.sender().hasEnabledServer();
+  }
+
   List<MethodSet> methods() {
     return List.of(
         new RrdMethods(metrics.store(), metrics.guests()),

@@ -3,6 +3,7 @@ package org.quorate.api.daemon;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import org.quorate.api.overview.ClusterMethods;
 import org.quorate.cluster.status.GuestStates;
 import org.quorate.cluster.status.ReportedStorage;
@@ -29,8 +30,8 @@ final class NodeState {
     this.history = history;
   }
 
-  StatusPublisher.Sources with(GuestStates guests) {
-    return new StatusPublisher.Sources(this::node, guests, this::storages, this::tasks);
+  StatusPublisher.Sources with(GuestStates guests, BooleanSupplier monitored) {
+    return new StatusPublisher.Sources(this::node, guests, this::storages, this::tasks, monitored);
   }
 
   private Map<String, Object> node() {

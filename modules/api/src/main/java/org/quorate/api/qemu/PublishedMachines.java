@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.guest.migration.check.ArrivalCheck;
 import org.quorate.guest.migration.check.NodeMachines;
@@ -38,20 +39,35 @@ public record PublishedMachines(ClusterView cluster) {
         INTERVAL,
         () -> {
           try {
-            Optional<byte[]> published = cluster.published(node, KEY);
-            unchanged.run(
-                Optional.of(List.of(source.machinesVersion(), published.map(ByteBuffer::wrap))),
-                () -> {
-                  byte[] value = JsonMapper.shared().writeValueAsBytes(source.machines());
-                  boolean current = Arrays.equals(value, published.orElse(null));
-                  if (!current) {
-                    publisher.publish(KEY, value);
-                  }
-                  return current;
-                });
+            refresh(
+                unchanged,
+                source.machinesVersion(),
+                cluster.published(node, KEY),
+                source::machines,
+                publisher);
           } catch (IOException | Refused notNow) {
             LOG.debug("cannot publish the machine types: {}", ErrorText.describe(notNow));
           }
+        });
+  }
+
+  /** Reads the machine types unless their version and the published value are unchanged. */
+  static void refresh(
+      UnchangedInputs unchanged,
+      Object version,
+      Optional<byte[]> published,
+      Callable<NodeMachines> machines,
+      NodeReporter.Publisher publisher)
+      throws Exception {
+    unchanged.run(
+        Optional.of(List.of(version, published.map(ByteBuffer::wrap))),
+        () -> {
+          byte[] value = JsonMapper.shared().writeValueAsBytes(machines.call());
+          boolean current = Arrays.equals(value, published.orElse(null));
+          if (!current) {
+            publisher.publish(KEY, value);
+          }
+          return current;
         });
   }
 

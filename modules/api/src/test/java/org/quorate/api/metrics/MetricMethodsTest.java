@@ -169,4 +169,17 @@ class MetricMethodsTest {
     table.answer(Verb.DELETE, SERVERS + "four", Map.of(), NONE);
     assertThat(directory.resolve("status.cfg")).isEmptyFile();
   }
+
+  @Test
+  void theSenderKnowsWhetherAServerIsEnabled() throws Exception {
+    try (DatagramSocket server = new DatagramSocket(0, HERE)) {
+      add("off", "influxdb", server.getLocalPort(), Map.of("disable", "1"));
+      add("on", "influxdb", server.getLocalPort(), Map.of());
+      tell();
+      assertThat(sender.hasEnabledServer()).isTrue();
+      table.answer(Verb.DELETE, SERVERS + "on", Map.of(), NONE);
+      tell();
+      assertThat(sender.hasEnabledServer()).isFalse();
+    }
+  }
 }

@@ -9,14 +9,14 @@ final class QuietRounds {
   private Optional<?> published = Optional.empty();
 
   /** Begins a round. The supplier's value is empty if the state is unknown. */
-  boolean skips(boolean woken, Supplier<Optional<?>> state) {
+  boolean skips(boolean required, Supplier<Optional<?>> state) {
     Optional<?> before = published;
     published = Optional.empty();
-    return !woken && before.isPresent() && before.equals(state.get());
+    return !required && before.isPresent() && before.equals(state.get());
   }
 
   /** Ends a round that has succeeded. A change may have consequences that wake nobody. */
-  void published(boolean woken, Optional<?> state) {
-    published = woken ? Optional.empty() : state;
+  void published(boolean required, Optional<?> state) {
+    published = required ? Optional.empty() : state;
   }
 }

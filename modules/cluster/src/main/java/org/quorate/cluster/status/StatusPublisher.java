@@ -14,9 +14,10 @@ import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.quorate.clusterfs.client.ClusterFsClient;
+import org.quorate.clusterfs.client.ClusterDaemon;
 import org.quorate.clusterfs.client.status.CompressedJson;
 import org.quorate.clusterfs.client.status.GuestState;
 import org.quorate.clusterfs.client.status.PublishedStatus;
@@ -83,14 +84,20 @@ public final class StatusPublisher {
   private static final Logger LOG = LoggerFactory.getLogger(StatusPublisher.class);
   private static final JsonMapper JSON = JsonMapper.shared();
 
-  /** The sources of the published status. */
+  /**
+   * The sources of the published status.
+   *
+   * @param monitored whether a monitoring system computes rates from the counters, which it
+   *     timestamps when it gets them; no round is skipped then
+   */
   public record Sources(
       Supplier<Map<String, Object>> node,
       GuestStates guests,
       Supplier<List<ReportedStorage>> storages,
-      Supplier<List<TaskSummary>> tasks) {}
+      Supplier<List<TaskSummary>> tasks,
+      BooleanSupplier monitored) {}
 
-  private final ClusterFsClient client;
+  private final ClusterDaemon client;
   private final Sources sources;
 
   /** Set by {@link #wake}; reset when the burst of changes has settled. */
@@ -110,7 +117,7 @@ public final class StatusPublisher {
   private long restUntilNanos = System.nanoTime();
 
   /** Starts publishing; it ends when the scheduler is closed. */
-  public StatusPublisher(Scheduler scheduler, ClusterFsClient client, Sources sources) {
+  public StatusPublisher(Scheduler scheduler, ClusterDaemon client, Sources sources) {
     this.client = client;
     this.sources = sources;
     job = scheduler.every("status-publisher", PERIOD, this::publish);
@@ -139,10 +146,11 @@ public final class StatusPublisher {
     return first.await(PERIOD.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  private void publish() throws IOException, InterruptedException {
+  void publish() throws IOException, InterruptedException {
     boolean woken = changed.get();
+    boolean required = woken || sources.monitored().getAsBoolean();
     if (quiet.skips(
-        woken, () -> polledState(sources.guests().polledState(), sources.storages().get()))) {
+        required, () -> polledState(sources.guests().polledState(), sources.storages().get()))) {
       return;
     }
     if (woken) {
@@ -151,7 +159,7 @@ public final class StatusPublisher {
       changed.set(false);
     }
     long beganNanos = System.nanoTime();
-    Optional<Object> guests = woken ? Optional.empty() : sources.guests().polledState();
+    Optional<Object> guests = required ? Optional.empty() : sources.guests().polledState();
     // Everything is read first, so that its history is recorded even while publishing fails.
     Map<String, byte[]> state = new LinkedHashMap<>(guestValues(sources.guests()));
     state.put(PublishedStatus.SINGLE_PASS, JSON.writeValueAsBytes(true));
@@ -170,7 +178,7 @@ public final class StatusPublisher {
     first.countDown();
     if (Arrays.equals(state.get(PublishedStatus.WAITING), NO_GUESTS)
         && tasks.stream().allMatch(task -> task.endtime().isPresent())) {
-      quiet.published(woken, polledState(guests, storages));
+      quiet.published(required, polledState(guests, storages));
     }
     long now = System.nanoTime();
     restUntilNanos = now + rest(tasks, Duration.ofNanos(now - beganNanos)).toNanos();

@@ -44,6 +44,9 @@ public final class HealthMonitor {
   /** Enough for the checks that do not look at thousands of guests. */
   private static final Duration SCRAPE_WAIT = Duration.ofMillis(100);
 
+  /** Prometheus regards a series as stale after this time. */
+  private static final Duration SCRAPE_INTERVAL_MAX = Duration.ofMinutes(5);
+
   /** Nodes that do not report the findings keep a result ready for commands. */
   private static final Duration STANDBY = Duration.ofMinutes(1);
 
@@ -78,6 +81,9 @@ public final class HealthMonitor {
   private final Sample<Boolean> daemon;
 
   private final BooleanSupplier booting;
+
+  /** The time of the last {@link #scraped}. */
+  private volatile OptionalLong scrapedNs = OptionalLong.empty();
 
   /** Makes all checks due when maintenance mode changes. It reads /etc/pve, which may hang. */
   private final Sample<Object> maintenance;
@@ -165,7 +171,14 @@ public final class HealthMonitor {
 
   /** As {@link #periodic}, for metrics, which state each result's age and so need not wait long. */
   public HealthReport scraped() throws InterruptedException {
+    scrapedNs = OptionalLong.of(nanos.getAsLong());
     return report(checks, HealthMonitor::interval, _ -> false, SCRAPE_WAIT, WAIT);
+  }
+
+  public boolean wasScrapedRecently() {
+    OptionalLong last = scrapedNs;
+    return last.isPresent()
+        && nanos.getAsLong() - last.getAsLong() <= SCRAPE_INTERVAL_MAX.toNanos();
   }
 
   private static Duration interval(Monitored one, Membership membership)

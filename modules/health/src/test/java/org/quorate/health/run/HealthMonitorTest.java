@@ -293,4 +293,16 @@ class HealthMonitorTest implements ClusterView {
         });
     await().until(() -> behind.valid(NODE, Duration.ZERO).isPresent());
   }
+
+  @Test
+  void aScrapeCountsForFiveMinutes() throws Exception {
+    HealthMonitor monitor = monitor(FINE);
+    var unused = monitor.periodic();
+    assertThat(monitor.wasScrapedRecently()).isFalse();
+    unused = monitor.scraped();
+    nanos.addAndGet(Duration.ofMinutes(5).toNanos());
+    assertThat(monitor.wasScrapedRecently()).isTrue();
+    nanos.incrementAndGet();
+    assertThat(monitor.wasScrapedRecently()).isFalse();
+  }
 }

@@ -25,6 +25,9 @@ public final class MetricSender {
   /** Servers to which the last send failed; only the sending thread uses it. */
   private final Map<String, String> failing = new HashMap<>();
 
+  /** Set by each round that can read the configuration. */
+  private volatile boolean enabled;
+
   private final MetricServers configured;
   private final Supplier<List<Map<String, Object>>> rows;
   private final Supplier<Map<String, String>> identity;
@@ -57,6 +60,7 @@ public final class MetricSender {
     List<Map<String, Object>> resources;
     try {
       servers = configured.all().stream().filter(MetricServers::isEnabled).toList();
+      enabled = !servers.isEmpty();
       resources = servers.isEmpty() ? List.of() : rows.get();
     } catch (IOException | RuntimeException notNow) {
       LOG.debug("cannot send metrics: {}", ErrorText.describe(notNow));
@@ -82,5 +86,10 @@ public final class MetricSender {
       }
       failing.put(server.id(), problem);
     }
+  }
+
+  /** Whether the last round found an enabled server. */
+  public boolean hasEnabledServer() {
+    return enabled;
   }
 }

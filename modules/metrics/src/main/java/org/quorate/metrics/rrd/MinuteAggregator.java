@@ -13,10 +13,11 @@ public final class MinuteAggregator {
   /** A longer gap between samples counts as unknown. */
   private static final long SILENCE_MS = 120_000;
 
-  /** The weight of a sample without a predecessor, and the maximum weight. */
+  /** The weight of a sample without a predecessor. */
   private static final long FIRST_MS = 1000;
 
-  private static final long LONGEST_MS = 10_000;
+  /** The maximum weight; an idle node samples every 10 to 11 seconds. */
+  private static final long LONGEST_MS = 15_000;
 
   /** The shortest interval that counts for a peak; otherwise a single packet would be one. */
   private static final long PEAK_MS = 1000;

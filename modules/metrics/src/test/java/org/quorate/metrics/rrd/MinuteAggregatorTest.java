@@ -89,4 +89,12 @@ class MinuteAggregatorTest {
   private static org.assertj.core.data.Offset<Float> within() {
     return org.assertj.core.data.Offset.offset(1e-6f);
   }
+
+  @Test
+  void theGapOfAnIdleNodeCountsInFull() {
+    at(0, 0, 0);
+    at(11, 0, 0);
+    at(12, 0, 1200);
+    assertThat(now().mean(NET_IN)).isEqualTo(100);
+  }
 }

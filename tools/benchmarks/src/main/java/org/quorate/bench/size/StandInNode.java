@@ -91,7 +91,8 @@ final class StandInNode implements AutoCloseable {
         new StatusPublisher(
             scheduler,
             client,
-            new StatusPublisher.Sources(() -> host, () -> states, () -> storages, List::of));
+            new StatusPublisher.Sources(
+                () -> host, () -> states, () -> storages, List::of, () -> false));
     scheduler.every("lock-" + name, LOCK_PERIOD, this::holdLock);
     scheduler.every("heartbeat-" + name, HEARTBEAT_PERIOD, this::heartbeat);
     scheduler.every("results-" + name, RESULTS_PERIOD, () -> report(Instant.now()));
