@@ -82,6 +82,11 @@ public final class Call {
     return held.claimed(vmid);
   }
 
+  /** Whether a daemon or a command on another node made the request, not a remote client. */
+  public boolean isFromPeer() {
+    return caller.fromNode() && caller.address().equals(Caller.LOCAL_ROOT.address());
+  }
+
   /** The same user, for requests that this call forwards. Each node checks them again. */
   public Caller onward() {
     return isRoot() ? Caller.LOCAL_ROOT : new Caller(user(), client(), null, null, false);

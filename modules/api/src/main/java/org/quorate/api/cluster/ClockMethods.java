@@ -28,6 +28,14 @@ public final class ClockMethods implements MethodSet {
             "Get a node's time and the clock offsets of the other nodes.",
             Parameters.none(),
             Permission.on("/nodes/{node}", "Sys.Audit"),
-            Answering.with(ClockReport.class, call -> clocks.report())));
+            Answering.with(
+                ClockReport.class,
+                call -> {
+                  // Another node's measurement must neither wait nor cause one here.
+                  if (!call.isFromPeer()) {
+                    var unused = clocks.refresh();
+                  }
+                  return clocks.report();
+                })));
   }
 }

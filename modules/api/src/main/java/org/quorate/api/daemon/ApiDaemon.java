@@ -72,6 +72,7 @@ public final class ApiDaemon implements AutoCloseable {
   /** Longer than the pauses within a burst of requests. */
   private static final Duration HEAP_CALM = Duration.ofSeconds(20);
 
+  private final HealthWiring health;
   private final ConsoleTickets consoles = new ConsoleTickets(System::nanoTime);
   private final NodeContext node;
   private final AccessWiring access;
@@ -110,7 +111,7 @@ public final class ApiDaemon implements AutoCloseable {
     ReplicationWiring replication = new ReplicationWiring(node, guests, configs, ha);
     SettingsAudit audit = new SettingsAudit(node.tree(), configs, Roles.BUILT_IN.keySet());
     CephDelegation ceph = new CephDelegation(storage.ceph(), () -> node.cluster().info().storing());
-    HealthWiring health =
+    health =
         new HealthWiring(
             node,
             new HealthModule.Sources(
@@ -169,7 +170,7 @@ public final class ApiDaemon implements AutoCloseable {
             new FirewallMethods(unsupported),
             new SdnMethods(unsupported),
             new SubscriptionMethods()));
-    methods.addAll(health.methods());
+    methods.addAll(health.methods(cluster.clocks()));
     methods.addAll(update.methods());
     methods.addAll(ha.methods(storage.cephSafety()::withoutNode, this::dispatch));
     methods.addAll(guest.methods(ha.requests(), configs, consoles));
@@ -325,6 +326,7 @@ public final class ApiDaemon implements AutoCloseable {
   public void close() throws IOException {
     node.scheduler().close();
     node.journal().close();
+    health.close();
     watch.close();
     metrics.close();
     local.close();

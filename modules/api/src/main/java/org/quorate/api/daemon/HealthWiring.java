@@ -15,6 +15,7 @@ import org.quorate.api.health.NotificationMethods;
 import org.quorate.api.host.ProductVersion;
 import org.quorate.api.overview.NoticeMethods;
 import org.quorate.cluster.clock.ClockHints;
+import org.quorate.cluster.clock.ClockMonitor;
 import org.quorate.cluster.history.ClusterFsStatus;
 import org.quorate.guest.backup.job.BackupJobList;
 import org.quorate.health.metrics.ClusterMetrics;
@@ -79,10 +80,11 @@ final class HealthWiring {
     return health;
   }
 
-  List<MethodSet> methods() {
+  List<MethodSet> methods(ClockMonitor clocks) {
     return List.of(
         new HealthMethods(
             health.monitor(),
+            clocks,
             health.incidents(),
             health.metrics(JsonData.read(ProductVersion.row(), ClusterMetrics.ApiRelease.class))),
         new BackupResultMethods(health::backupResults),
@@ -112,5 +114,13 @@ final class HealthWiring {
         () -> health.cluster().reported(report -> Optional.of(report.timeMs())),
         node.clock(),
         System::nanoTime);
+  }
+
+  void close() {
+    try {
+      health.reporter().flush();
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+    }
   }
 }

@@ -49,7 +49,7 @@ final class HttpsEndpoint implements NodeForwarder, AutoCloseable {
   private static final Duration LOOK_EVERY = Duration.ofSeconds(2);
 
   /** While changes of the keys are signalled, only their expiry is left to find. */
-  private static final Duration LOOK_WHILE_WATCHED = Duration.ofSeconds(30);
+  private static final Duration LOOK_WHILE_WATCHED = Duration.ofMinutes(1);
 
   /** Whether the last {@link #refresh} has left nothing to retry. */
   private boolean complete;

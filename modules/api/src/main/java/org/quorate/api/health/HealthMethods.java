@@ -20,6 +20,7 @@ import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.disclosure.ClusterFileView;
 import org.quorate.api.disclosure.SettingView;
+import org.quorate.cluster.clock.ClockMonitor;
 import org.quorate.health.Finding;
 import org.quorate.health.HealthAnswer;
 import org.quorate.health.HealthReport;
@@ -42,11 +43,14 @@ public final class HealthMethods implements MethodSet {
           .and(Permission.partial("only the guests and storages that the caller may audit"));
 
   private final HealthMonitor monitor;
+  private final ClockMonitor clocks;
   private final IncidentLoop incidents;
   private final ClusterMetrics metrics;
 
-  public HealthMethods(HealthMonitor monitor, IncidentLoop incidents, ClusterMetrics metrics) {
+  public HealthMethods(
+      HealthMonitor monitor, ClockMonitor clocks, IncidentLoop incidents, ClusterMetrics metrics) {
     this.monitor = monitor;
+    this.clocks = clocks;
     this.incidents = incidents;
     this.metrics = metrics;
   }
@@ -96,6 +100,9 @@ public final class HealthMethods implements MethodSet {
 
   private HealthAnswer health(Call call) throws InterruptedException {
     Optional<String> check = call.optional("check");
+    if (check.map(HealthMonitor.CLOCKS::equals).orElse(true) && clocks.refresh()) {
+      monitor.expire(HealthMonitor.CLOCKS);
+    }
     HealthReport report = check.isPresent() ? monitor.current(check.get()) : monitor.current();
     return report.data(subject -> maySee(call, subject));
   }

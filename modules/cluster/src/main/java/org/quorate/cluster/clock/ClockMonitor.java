@@ -10,15 +10,19 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.quorate.cluster.remote.NodeQuery;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.io.ErrorText;
+import org.quorate.operations.schedule.Job;
 import org.quorate.operations.schedule.Scheduler;
 import org.quorate.operations.schedule.UnchangedInputs;
 import org.slf4j.Logger;
@@ -44,6 +48,9 @@ public final class ClockMonitor {
   /** An offset within this is far from a warning. */
   private static final long CLOSE_MS = ClockOffset.WARNING.toMillis() / 2;
 
+  /** Leaves a command time to answer within a second. */
+  private static final Duration WAIT = Duration.ofMillis(500);
+
   private final NodeName self;
   private final Supplier<List<NodeName>> members;
   private final NodeQuery others;
@@ -55,6 +62,15 @@ public final class ClockMonitor {
 
   /** The level last logged for each node; only changes are logged. */
   private Map<NodeName, ClockOffset.Level> said = Map.of();
+
+  /** Closed from a skipped round until the next measurement ends. */
+  private volatile CountDownLatch upToDate = new CountDownLatch(0);
+
+  /** Set by {@link #refresh}, and reset by the next round. */
+  private final AtomicBoolean requested = new AtomicBoolean();
+
+  /** Set once by {@link #schedule}. */
+  private volatile Runnable wake = () -> {};
 
   /**
    * @param members the other online nodes
@@ -77,14 +93,37 @@ public final class ClockMonitor {
   void checkIfChanged(ClockHints hints, UnchangedInputs unchanged)
       throws IOException, InterruptedException {
     List<NodeName> present = members.get();
+    Optional<?> inputs = hints.read(present);
+    AtomicBoolean skipped = new AtomicBoolean(true);
     unchanged.run(
-        hints.read(present),
+        requested.getAndSet(false) ? Optional.empty() : inputs,
         () -> {
+          skipped.set(false);
           check();
+          upToDate.countDown();
           return offsets.keySet().containsAll(present)
               && offsets.values().stream()
                   .allMatch(offset -> Math.abs(offset.aheadMs()) + offset.errorMs() < CLOSE_MS);
         });
+    if (skipped.get() && upToDate.getCount() == 0) {
+      upToDate = new CountDownLatch(1);
+    }
+  }
+
+  /**
+   * For commands: makes up for skipped rounds, and waits briefly for the measurement.
+   *
+   * @return whether a round had been skipped
+   */
+  public boolean refresh() throws InterruptedException {
+    CountDownLatch measured = upToDate;
+    if (measured.getCount() == 0) {
+      return false;
+    }
+    requested.set(true);
+    wake.run();
+    var unused = measured.await(WAIT.toNanos(), TimeUnit.NANOSECONDS);
+    return true;
   }
 
   /** Measures once and logs the changes. */
@@ -173,7 +212,7 @@ public final class ClockMonitor {
   public void schedule(Scheduler scheduler, ClockHints hints) {
     UnchangedInputs unchanged =
         new UnchangedInputs(System::nanoTime, UnchangedInputs.LONG_LIFETIME);
-    var unused =
+    Job job =
         scheduler.after(
             "clock-monitor",
             FIRST_DELAY,
@@ -185,5 +224,6 @@ public final class ClockMonitor {
                 LOG.debug("cannot compare the nodes' clocks: {}", ErrorText.describe(away));
               }
             });
+    wake = job::wake;
   }
 }

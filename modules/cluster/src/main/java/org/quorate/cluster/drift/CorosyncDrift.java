@@ -35,6 +35,9 @@ record CorosyncDrift(ClusterFiles files, Running running) {
   interface Running {
     Map<String, String> keys() throws CorosyncUnavailable;
 
+    /** Discards what it remembers about Corosync. */
+    default void forget() {}
+
     /** The keys in which it differs from a file. */
     default SortedSet<String> differing(byte[] conf) throws CorosyncUnavailable {
       return ConfKeys.differing(CorosyncConf.parse(conf), keys());
@@ -75,6 +78,7 @@ record CorosyncDrift(ClusterFiles files, Running running) {
     byte[] local = files.local().orElse(new byte[0]);
     Optional<byte[]> shared = shared();
     List<Drift> drifts = new ArrayList<>();
+    boolean compared = false;
     try {
       Optional<Message> error = localError(local, node);
       error.ifPresent(reason -> drifts.add(new Drift(Drift.Kind.LOCAL_INVALID, reason)));
@@ -91,9 +95,13 @@ record CorosyncDrift(ClusterFiles files, Running running) {
       if (error.isEmpty()
           && drifts.stream().noneMatch(drift -> drift.kind() == Drift.Kind.LOCAL_DIFFERS)) {
         notLoaded(local).ifPresent(drifts::add);
+        compared = true;
       }
     } catch (IOException noVerdict) {
       drifts.add(new Drift(Drift.Kind.UNTESTED, ErrorText.message(noVerdict)));
+    }
+    if (!compared) {
+      running.forget();
     }
     return new Comparison(
         Objects.hash(Arrays.hashCode(local), shared.map(Arrays::hashCode)), drifts);

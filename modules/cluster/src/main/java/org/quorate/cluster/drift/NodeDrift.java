@@ -56,6 +56,9 @@ public final class NodeDrift {
   /** Advanced by each search that finds no outdated daemon. */
   private long nextSearchNs;
 
+  /** As of the last comparison; empty if that failed or was left out. */
+  private Optional<?> comparedIn = Optional.empty();
+
   /**
    * @param root the host's {@code /}
    */
@@ -87,13 +90,22 @@ public final class NodeDrift {
     this.nextSearchNs = nanos.getAsLong();
   }
 
-  /** Call it every few seconds. It fails if the state is unknown. */
-  public synchronized List<Drift> read(NodeName node, boolean clustered)
+  /**
+   * Call it every few seconds. It fails if the state is unknown.
+   *
+   * @param clusterState changes with the membership and the cluster's files; empty if unknown
+   */
+  public synchronized List<Drift> read(NodeName node, boolean clustered, Optional<?> clusterState)
       throws IOException, CorosyncUnavailable {
     long now = nanos.getAsLong();
     Map<Observed, Drift> found = new LinkedHashMap<>();
+    if (clusterState.isEmpty() || !clusterState.equals(comparedIn)) {
+      corosync.running().forget();
+    }
+    comparedIn = Optional.empty();
     if (clustered) {
       CorosyncDrift.Comparison comparison = corosync.compare(node);
+      comparedIn = clusterState;
       comparison
           .drifts()
           .forEach(drift -> found.put(new Observed(drift.kind(), comparison.inputs()), drift));
@@ -131,8 +143,9 @@ public final class NodeDrift {
     return lasting;
   }
 
+  /** A missing directory has the time 0. Without any, nothing would show an installation. */
   private Optional<?> installationTimes() {
     List<Long> times = installation.stream().map(path -> path.toFile().lastModified()).toList();
-    return times.contains(0L) ? Optional.empty() : Optional.of(times);
+    return times.stream().allMatch(time -> time == 0) ? Optional.empty() : Optional.of(times);
   }
 }

@@ -14,7 +14,10 @@ import org.quorate.operations.schedule.UnchangedInputs;
  * requests for each key, which the thread that forwards the token must serve.
  */
 final class RunningCorosync implements CorosyncDrift.Running {
-  /** Without a change of the file, only a tool such as corosync-cmapctl ends the agreement. */
+  /**
+   * Without a change of the file or the membership, only a tool such as corosync-cmapctl ends the
+   * agreement.
+   */
   static final Duration LIFETIME = UnchangedInputs.LONG_LIFETIME;
 
   private final CorosyncDrift.Running corosync;
@@ -41,12 +44,17 @@ final class RunningCorosync implements CorosyncDrift.Running {
     if (Arrays.equals(conf, agreed) && now - agreedNs < LIFETIME.toNanos()) {
       return new TreeSet<>();
     }
-    agreed = new byte[0];
+    forget();
     SortedSet<String> keys = corosync.differing(conf);
     if (keys.isEmpty()) {
       agreed = conf;
       agreedNs = now;
     }
     return keys;
+  }
+
+  @Override
+  public void forget() {
+    agreed = new byte[0];
   }
 }

@@ -99,7 +99,8 @@ class ClockMonitorTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"own step", "step", "0.3.0", "ahead", "behind", "silent", "time"})
+  @ValueSource(
+      strings = {"own step", "step", "0.3.0", "ahead", "behind", "silent", "time", "command"})
   void closeClocksAreMeasuredAgainOnlyAfterAHint(String hint) throws Exception {
     Map<NodeName, Integer> steps = new TreeMap<>(Map.of(NODE2, 1, NODE3, 1));
     long noonMs = NOON.toEpochMilli();
@@ -126,6 +127,7 @@ class ClockMonitorTest {
 
     switch (hint) {
       case "own step" -> stepNs.set(200_000_000);
+      case "command" -> assertThat(watch.refresh()).isTrue();
       case "step" -> steps.put(NODE3, 2);
       case "0.3.0" -> steps.remove(NODE3);
       case "ahead" -> reported.put(NODE3, noonMs + 2_000);
@@ -135,6 +137,7 @@ class ClockMonitorTest {
     }
     watch.checkIfChanged(hints, unchanged);
     assertThat(log).hasSize(1);
+    assertThat(watch.refresh()).isFalse();
     assertThat(announced).hasSize(hint.equals("own step") ? 2 : 1);
 
     ahead.put(NODE3, 0L);

@@ -17,6 +17,8 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.corosync.conf.ConfKeys;
 import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.corosync.conf.LinkAddress;
@@ -35,6 +37,7 @@ class NodeDriftTest {
   @TempDir Path root;
   private final Map<String, String> running = new HashMap<>(ConfKeys.of(CONF));
   private long nowNs;
+  private Optional<?> clusterState = Optional.of(1);
   private NodeDrift drift;
 
   @BeforeEach
@@ -73,7 +76,7 @@ class NodeDriftTest {
 
   private List<String> after(Duration time) throws Exception {
     nowNs += time.toNanos();
-    return drift.read(NODE, true).stream()
+    return drift.read(NODE, true, clusterState).stream()
         .map(one -> (one.kind() + " " + one.detail()).strip())
         .toList();
   }
@@ -185,13 +188,7 @@ class NodeDriftTest {
 
   @Test
   void daemonsAreSearchedAgainAfterAnInstallation() throws Exception {
-    for (String directory :
-        List.of(
-            "var/lib/dpkg",
-            "usr/sbin",
-            "./" + System.getProperty("quorate.home", "/usr/lib/quorate") + "/lib")) {
-      Files.createDirectories(root.resolve(directory).normalize());
-    }
+    Files.createDirectories(root.resolve("usr/sbin"));
     assertThat(settled()).isEmpty();
     assertThat(settled()).isEmpty();
     write("proc/7/comm", "corosync");
@@ -202,5 +199,29 @@ class NodeDriftTest {
     Files.setLastModifiedTime(root.resolve("usr/sbin"), FileTime.fromMillis(1000));
     assertThat(settled()).containsExactly("DAEMONS corosync");
     assertThat(settled()).containsExactly("DAEMONS corosync");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"skipped", "membership", "unknown"})
+  void anAgreementIsForgottenWhenCorosyncMayHaveChanged(String cause) throws Exception {
+    drift =
+        new NodeDrift(
+            root,
+            _ -> Optional.empty(),
+            new RunningCorosync(() -> running, () -> nowNs),
+            () -> nowNs);
+    assertThat(settled()).isEmpty();
+    running.put("totem.token", "2000");
+    assertThat(settled()).isEmpty();
+    switch (cause) {
+      case "skipped" -> {
+        write(LOCAL, CONF.text().replace("token: 1000", "token: 2000"));
+        assertThat(settled()).containsExactly("LOCAL_DIFFERS");
+        write(LOCAL, CONF.text());
+      }
+      case "membership" -> clusterState = Optional.of(2);
+      default -> clusterState = Optional.empty();
+    }
+    assertThat(settled()).containsExactly("NOT_LOADED totem.token");
   }
 }

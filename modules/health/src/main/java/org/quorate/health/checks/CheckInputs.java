@@ -84,7 +84,7 @@ public record CheckInputs(ClusterFacts cluster) {
     List<Object> all = new ArrayList<>();
     for (NodeName node : cluster.nodes()) {
       all.add(cluster.view().published(node, NodeInterfaces.KEY).map(ByteBuffer::wrap));
-      all.add(cluster.published(node, WatchdogState.KEY));
+      all.add(cluster.view().published(node, WatchdogState.KEY).map(HaStatusInputs::watchdog));
     }
     return ofNodes().map(nodes -> List.of(nodes, all));
   }

@@ -52,7 +52,7 @@ public record DataProtectionChecks(
     Instant now = cluster.clock().instant();
     DueBackups runs = new DueBackups(records, coverage.call(), cluster.nodes(), now);
     List<Finding> findings = new ArrayList<>();
-    Set<NodeName> idle = withoutRecentBackupTask(now);
+    Set<NodeName> idle = null; // read only if a backup is late
     int current = 0;
     int failed = 0;
     int overdue = 0;
@@ -70,6 +70,9 @@ public record DataProtectionChecks(
       long from =
           record.coveredSince() == 0 ? 0 : Math.max(record.success(), record.coveredSince());
       Optional<Instant> due = runs.next(vmid, node, from == 0 ? now.getEpochSecond() : from);
+      if (idle == null && due.filter(now::isAfter).isPresent()) {
+        idle = withoutRecentBackupTask(now);
+      }
       if (due.isPresent() && withoutReports.test(node)) {
         unrecorded.add(node);
       } else if (record.failed()
@@ -79,7 +82,8 @@ public record DataProtectionChecks(
         findings.add(failed(type, vmid, record));
       } else if (due.isEmpty()) {
         uncovered++;
-      } else if (now.isAfter(due.get().plus(idle.contains(node) ? START_GRACE : BACKUP_GRACE))) {
+      } else if (idle != null
+          && now.isAfter(due.get().plus(idle.contains(node) ? START_GRACE : BACKUP_GRACE))) {
         overdue++;
         findings.add(overdue(type, vmid, node, record, due.get(), now));
       } else if (lacksLastRun(record, runs.next(vmid, node, record.kept().time()))) {

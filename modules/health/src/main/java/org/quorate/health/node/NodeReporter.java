@@ -60,6 +60,17 @@ public final class NodeReporter {
   /** What the previous round published, without measurements; empty if it published nothing. */
   private List<?> justPublished = List.of();
 
+  /** The status value that was published last. */
+  private byte[] lastValue = new byte[0];
+
+  /** The report of the last round, if that was skipped. */
+  private volatile Optional<NodeReport> withheld = Optional.empty();
+
+  /** The last reading of the networks, and its status value. */
+  private Optional<NodeInterfaces> encodedNetworks = Optional.empty();
+
+  private byte[] networksValue = new byte[0];
+
   /**
    * @param jobs the rows of this node's replication jobs
    * @param files the notices about this node's files outside /etc/pve
@@ -91,7 +102,10 @@ public final class NodeReporter {
             "networks", onNetworkChange(host, cluster, () -> HostInterfaces.read(ofLinks.call())));
     notices = sample("notices", () -> files.call().stream().limit(NOTICES_MAX).toList());
     NodeDrift unapplied = host.drift();
-    drift = sample("drift", () -> unapplied.read(node, cluster.info().clustered()));
+    drift =
+        sample(
+            "drift",
+            () -> unapplied.read(node, cluster.info().clustered(), cluster.settingsVersion()));
     name = sample("host-name", () -> HostReadings.nameProblem(node));
     refusal = sample("refusal", () -> cluster.refusal().orElse(""));
     replication = sample("replication", jobs);
@@ -157,28 +171,56 @@ public final class NodeReporter {
             value(refusal, nodes),
             value(interfaces, nodes));
     List<?> content = List.of(nodes, report.withoutMeasurements(), value(networks, nodes));
-    boolean repeated = content.equals(justPublished);
+    boolean repeated = content.equals(justPublished) && isPublished(NodeReport.KEY, lastValue);
+    withheld = repeated ? Optional.of(report) : Optional.empty();
     justPublished = List.of();
     if (repeated) {
       return;
     }
     publishNetworks(nodes);
-    byte[] bytes = CompressedJson.codedBytes(report);
-    publisher.publish(
-        NodeReport.KEY,
-        bytes.length <= CompressedJson.MAX_BYTES
-            ? bytes
-            : CompressedJson.codedBytes(report.withoutReplication()));
+    lastValue = encode(report);
+    publisher.publish(NodeReport.KEY, lastValue);
     justPublished = content;
+  }
+
+  /** At shutdown: makes up for a skipped round, which would shorten the time for a restart. */
+  public void flush() throws InterruptedException {
+    NodeReport report = withheld.orElse(null);
+    if (report != null) {
+      Sample<Boolean> last =
+          sample(
+              "flush",
+              () -> {
+                publisher.publish(NodeReport.KEY, encode(report));
+                return true;
+              });
+      last.refresh(node, Duration.ZERO);
+      last.await(System.nanoTime() + WAIT.toNanos());
+    }
+  }
+
+  private static byte[] encode(NodeReport report) {
+    byte[] bytes = CompressedJson.codedBytes(report);
+    return bytes.length <= CompressedJson.MAX_BYTES
+        ? bytes
+        : CompressedJson.codedBytes(report.withoutReplication());
+  }
+
+  private boolean isPublished(String key, byte[] value) {
+    return Arrays.equals(value, cluster.published(node, key).orElse(null));
   }
 
   /** They rarely change, so they have a status value of their own. */
   private void publishNetworks(Object nodes) throws IOException {
-    byte[] bytes = value(networks, nodes).map(CompressedJson::bytes).orElse(null);
-    if (bytes != null
-        && bytes.length <= CompressedJson.MAX_BYTES
-        && !Arrays.equals(bytes, cluster.published(node, NodeInterfaces.KEY).orElse(null))) {
-      publisher.publish(NodeInterfaces.KEY, bytes);
+    Optional<NodeInterfaces> current = value(networks, nodes);
+    if (current.isPresent() && !current.equals(encodedNetworks)) {
+      networksValue = CompressedJson.bytes(current.get());
+    }
+    encodedNetworks = current;
+    if (current.isPresent()
+        && networksValue.length <= CompressedJson.MAX_BYTES
+        && !isPublished(NodeInterfaces.KEY, networksValue)) {
+      publisher.publish(NodeInterfaces.KEY, networksValue);
     }
   }
 

@@ -1,6 +1,7 @@
 package org.quorate.health.run;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +32,8 @@ import org.quorate.operations.schedule.UnchangedInputs;
 public final class HealthMonitor {
   /** The only check that means something without quorum, when all other data may be outdated. */
   public static final String QUORUM = "quorum";
+
+  public static final String CLOCKS = "clocks";
 
   /** A command gets results that are this recent, if their checks finish in time. */
   private static final Duration ON_DEMAND = Duration.ofSeconds(2);
@@ -164,15 +167,49 @@ public final class HealthMonitor {
         FIRST_RESULT);
   }
 
+  /** Makes a check due, because what it reads has changed. */
+  public void expire(String name) {
+    checks.stream()
+        .filter(one -> one.check().name().equals(name))
+        .forEach(one -> one.sample().expire());
+  }
+
   /** For alerts: each check runs at its own interval, unless its inputs are unchanged. */
   public HealthReport periodic() throws InterruptedException {
     return report(checks, HealthMonitor::interval, _ -> false, WAIT, Duration.ZERO);
   }
 
-  /** As {@link #periodic}, for metrics, which state each result's age and so need not wait long. */
+  /**
+   * As {@link #periodic}, for metrics, which state each result's age and so need not wait long. A
+   * skipped check is as recent as the reading of its unchanged inputs.
+   */
   public HealthReport scraped() throws InterruptedException {
     scrapedNs = OptionalLong.of(nanos.getAsLong());
-    return report(checks, HealthMonitor::interval, _ -> false, SCRAPE_WAIT, WAIT);
+    Map<String, Duration> confirmed = new HashMap<>();
+    MaxAge maxAge =
+        (one, membership) -> {
+          if (!canSkip(one, membership)) {
+            return one.check().interval();
+          }
+          one.inputs()
+              .flatMap(inputs -> inputs.valid(membership, HUNG))
+              .ifPresent(
+                  reading ->
+                      confirmed.put(
+                          one.check().name(),
+                          Duration.ofNanos(nanos.getAsLong() - reading.beganNs())));
+          return one.check().lifetime();
+        };
+    List<HealthReport.Entry> entries = new ArrayList<>();
+    for (HealthReport.Entry entry :
+        report(checks, maxAge, _ -> false, SCRAPE_WAIT, WAIT).checks()) {
+      Duration age = confirmed.getOrDefault(entry.name(), entry.age());
+      entries.add(
+          age.compareTo(entry.age()) < 0
+              ? new HealthReport.Entry(entry.name(), entry.outcome(), age)
+              : entry);
+    }
+    return new HealthReport(entries);
   }
 
   public boolean wasScrapedRecently() {

@@ -232,7 +232,7 @@ public final class HealthModule {
         new HealthCheck("nodes", OFTEN, nodes, quorum::nodes),
         new HealthCheck("qdevice", OFTEN, nodes, quorum::qdevice),
         new HealthCheck("links", OFTEN, nodes, LASTING, new LinkCheck(cluster)::run),
-        new HealthCheck("clocks", REGULARLY, hosts::clocks),
+        new HealthCheck(HealthMonitor.CLOCKS, REGULARLY, hosts::clocks),
         new HealthCheck("names", REGULARLY, nodes, LASTING, hosts::names),
         new HealthCheck("versions", REGULARLY, nodes, LASTING, hosts::versions),
         new HealthCheck("applied", REGULARLY, nodes, LASTING, new AppliedCheck(cluster)::run),
@@ -322,6 +322,10 @@ public final class HealthModule {
 
   public HealthMonitor monitor() {
     return monitor;
+  }
+
+  public NodeReporter reporter() {
+    return reporter;
   }
 
   public AlertLoop alerts() {

@@ -183,4 +183,15 @@ class UnchangedClusterTest {
     cluster.pass(Duration.ZERO);
     assertThat(cluster.module.incidents().run()).isTrue();
   }
+
+  @Test
+  void aWatchdogsCountdownIsNoChangeOfTheInfrastructure() {
+    CheckInputs inputs = new CheckInputs(cluster.module.cluster());
+    cluster.publish(2, WatchdogState.KEY, "armed by LRM, 27 s left, /dev/watchdog");
+    Optional<?> before = inputs.ofInfrastructure();
+    cluster.publish(2, WatchdogState.KEY, "armed by LRM, 26 s left, /dev/watchdog");
+    assertThat(inputs.ofInfrastructure()).isEqualTo(before);
+    cluster.publish(2, WatchdogState.KEY, "armed by LRM, 26 s left, none");
+    assertThat(inputs.ofInfrastructure()).isNotEqualTo(before);
+  }
 }

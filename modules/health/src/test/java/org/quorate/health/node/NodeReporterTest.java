@@ -8,9 +8,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -25,7 +27,8 @@ class NodeReporterTest implements ClusterView {
   private static final NodeName NODE = new NodeName("localhost");
 
   @TempDir Path root;
-  private final List<String> keys = new ArrayList<>();
+  private final List<String> keys = new CopyOnWriteArrayList<>();
+  private final Map<String, byte[]> values = new ConcurrentHashMap<>();
   private volatile List<ClusterNode> nodes = List.of();
 
   @Override
@@ -35,7 +38,7 @@ class NodeReporterTest implements ClusterView {
 
   @Override
   public Optional<byte[]> published(NodeName node, String key) {
-    return Optional.empty();
+    return Optional.ofNullable(values.get(key));
   }
 
   @Override
@@ -58,9 +61,17 @@ class NodeReporterTest implements ClusterView {
             List::of,
             List::of,
             this,
-            (key, _) -> keys.add(key),
+            (key, value) -> {
+              values.put(key, value);
+              keys.add(key);
+            },
             InstantSource.system());
     await().atMost(Duration.ofMinutes(1)).until(() -> !publishes(reporter));
+    reporter.flush();
+    await().until(() -> keys.contains(NodeReport.KEY));
+    assertThat(publishes(reporter)).isTrue();
+    values.clear(); // quorate-clusterfs has restarted
+
     assertThat(publishes(reporter)).isTrue();
     nodes = List.of(new ClusterNode(NODE, 1, true, true, ""));
     assertThat(publishes(reporter)).isTrue();

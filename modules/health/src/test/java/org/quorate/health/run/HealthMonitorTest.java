@@ -305,4 +305,13 @@ class HealthMonitorTest implements ClusterView {
     nanos.incrementAndGet();
     assertThat(monitor.wasScrapedRecently()).isFalse();
   }
+
+  @Test
+  void metricsCountUnchangedInputsAsAResult() throws Exception {
+    HealthMonitor monitor = withInputs(() -> Optional.of(1), CheckOutcome.ok(Message.EMPTY));
+    untilSkipped(monitor);
+    int before = runs.get();
+    assertThat(monitor.scraped().checks().getFirst().age()).isZero();
+    assertThat(runs).hasValue(before);
+  }
 }

@@ -51,7 +51,8 @@ public final class HaStatusInputs {
     return all;
   }
 
-  private static List<Boolean> watchdog(byte[] published) {
+  /** A published state of a watchdog, without its countdown. */
+  public static List<Boolean> watchdog(byte[] published) {
     String state = new String(published, StandardCharsets.UTF_8).strip();
     return List.of(
         WatchdogState.isUnused(state),
