@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
         "Measure the CPU time and memory of the daemons on an idle HA master with 100 running"
             + " guests, in a three-node lab. It needs 8 GiB of free memory.",
     footerHeading = "%nExamples:%n",
-    footer = {"  ./bench idle", "  ./bench idle --containers 40 --minutes 10"})
+    footer = {"  ./bench idle", "  ./bench idle --containers 40 --minutes 2"})
 final class IdleCommand extends BenchCommand {
   /** Each needs one of the lab's 64 loop devices. */
   private static final int CONTAINERS_MAX = 50;
@@ -27,8 +27,8 @@ final class IdleCommand extends BenchCommand {
   @Option(
       names = "--minutes",
       paramLabel = "N",
-      defaultValue = "1",
-      description = "Print the results for each of N minutes (default: ${DEFAULT-VALUE}).")
+      defaultValue = "15",
+      description = "Measure N minutes, and judge the last ten (default: ${DEFAULT-VALUE}).")
   int minutes;
 
   @Override

@@ -5,6 +5,7 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -36,6 +37,9 @@ public final class IdleBench {
 
   private static final Duration WINDOW = Duration.ofMinutes(1);
 
+  /** Long enough to include the work that runs only every ten minutes. */
+  private static final int JUDGED_MINUTES = 10;
+
   private final LabPaths paths;
   private final PrintStream out;
 
@@ -65,14 +69,20 @@ public final class IdleBench {
           master.name(), IdleGuests.RUNNING - containers, containers);
       Map<String, Path> processes = processes(master);
       Waiting.pause(CALM);
+      List<Map<String, Usage>> readings = new ArrayList<>(List.of(usage(processes)));
       for (int minute = 1; minute <= minutes; minute++) {
-        Map<String, Usage> before = usage(processes);
         Waiting.pause(WINDOW);
-        Map<String, Usage> used = usage(processes);
-        before.forEach((name, earlier) -> used.merge(name, earlier, Usage::since));
-        report(minute, used);
+        readings.add(usage(processes));
+        var unused = report("minute " + minute, readings.subList(minute - 1, minute + 1));
       }
       guests.requireUndisturbed(master);
+      int skipped = Math.max(0, minutes - JUDGED_MINUTES);
+      Usage all =
+          report(
+              "minutes " + (skipped + 1) + " to " + minutes,
+              readings.subList(skipped, minutes + 1));
+      verdict("CPU", percent(all.cpuSeconds() + all.childSeconds()), CPU_PERCENT_MAX, "%");
+      verdict("memory", all.residentMib(), RESIDENT_MIB_MAX, "MiB");
     } finally {
       var unused = new Removal(paths).down();
     }
@@ -98,13 +108,16 @@ public final class IdleBench {
     return usage;
   }
 
-  private void report(int minute, Map<String, Usage> used) {
-    say("%nminute %-12d %% of a core  of it in programs  resident MiB  peak MiB", minute);
+  /** Prints the average minute between the readings, and returns that of the three daemons. */
+  private Usage report(String title, List<Map<String, Usage>> readings) {
+    Map<String, Usage> used = new LinkedHashMap<>(readings.getLast());
+    readings.getFirst().forEach((name, earlier) -> used.merge(name, earlier, Usage::since));
+    used.replaceAll((_, total) -> total.averageOf(readings.size() - 1));
+    say("%n%-19s %% of a core  of it in programs  resident MiB  peak MiB", title);
     used.forEach(this::row);
     Usage all = DAEMONS.stream().map(used::get).reduce(Usage::plus).orElseThrow();
     row("the three daemons", all);
-    verdict("CPU", percent(all.cpuSeconds() + all.childSeconds()), CPU_PERCENT_MAX, "%");
-    verdict("memory", all.residentMib(), RESIDENT_MIB_MAX, "MiB");
+    return all;
   }
 
   private void row(String name, Usage used) {

@@ -44,6 +44,11 @@ record Usage(double cpuSeconds, double childSeconds, double residentMib, double 
         cpuSeconds - before.cpuSeconds, childSeconds - before.childSeconds, residentMib, peakMib);
   }
 
+  /** The CPU time in one of so many equal periods. */
+  Usage averageOf(int periods) {
+    return new Usage(cpuSeconds / periods, childSeconds / periods, residentMib, peakMib);
+  }
+
   Usage plus(Usage other) {
     return new Usage(
         cpuSeconds + other.cpuSeconds,
