@@ -311,8 +311,7 @@ public class ConfigStore<C extends GuestConfig> {
 
   private static SortedSet<VmId> ids(Path directory) throws IOException {
     SortedSet<VmId> ids = new TreeSet<>();
-    for (Path file : Mount.list(directory)) {
-      String name = String.valueOf(file.getFileName());
+    for (String name : Mount.listNames(directory)) {
       String id = name.endsWith(SUFFIX) ? name.substring(0, name.length() - SUFFIX.length()) : "";
       if (VmId.isValid(id)) {
         ids.add(VmId.parse(id));

@@ -423,7 +423,7 @@ public final class Taps {
         InterfaceTraffic.parse(
             ReadLimit.DEFAULT.readString(
                 Path.of("/proc/self/net/dev"), StandardCharsets.ISO_8859_1),
-            kind));
+            name -> name.startsWith(kind)));
   }
 
   /** One reading of all interfaces, for the guests whose interfaces have this prefix. */

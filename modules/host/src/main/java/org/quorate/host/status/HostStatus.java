@@ -17,7 +17,6 @@ import org.quorate.host.status.HostDetails.SwapUsage;
 import org.quorate.host.status.ProcFiles.CpuTicks;
 import org.quorate.host.status.ProcFiles.Traffic;
 import org.quorate.model.io.ReadLimit;
-import org.quorate.model.kernel.InterfaceStack;
 import org.quorate.model.pressure.Pressure;
 
 /** Samples this host's status. CPU metrics are averages between the last two {@link #sample}s. */
@@ -94,7 +93,6 @@ public final class HostStatus {
     Path interfaces = root.resolve("sys/class/net");
     List<Traffic> cards =
         all.entrySet().stream()
-            .filter(one -> !InterfaceStack.isGuestPort(one.getKey()))
             .filter(one -> Files.exists(interfaces.resolve(one.getKey()).resolve("device")))
             .map(Map.Entry::getValue)
             .toList();

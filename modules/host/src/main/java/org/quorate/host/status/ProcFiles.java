@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.quorate.model.kernel.InterfaceStack;
 import org.quorate.model.kernel.InterfaceTraffic;
 
 /** Parses the files of proc(5). Damaged or missing values read as 0. */
@@ -66,11 +67,12 @@ final class ProcFiles {
   }
 
   /**
-   * /proc/net/dev: {@code eth0: bytes packets errs drop fifo frame compressed multicast bytes …}.
+   * /proc/net/dev without the guests' ports: {@code eth0: bytes packets errs drop fifo frame
+   * compressed multicast bytes …}.
    */
   static Map<String, Traffic> traffic(String dev) {
     Map<String, Traffic> out = new HashMap<>();
-    InterfaceTraffic.parse(dev)
+    InterfaceTraffic.parse(dev, name -> !InterfaceStack.isGuestPort(name))
         .forEach((name, bytes) -> out.put(name, new Traffic(bytes.received(), bytes.sent())));
     out.remove("lo");
     return out;

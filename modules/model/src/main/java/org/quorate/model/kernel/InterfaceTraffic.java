@@ -5,23 +5,20 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.StringTokenizer;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /** The bytes that a network interface has received and sent. */
 public record InterfaceTraffic(long received, long sent) {
   private static final int SENT_COLUMN = 8;
 
-  /** Those of all interfaces by name, from the text of {@code /proc/net/dev}. */
-  public static NavigableMap<String, InterfaceTraffic> parse(String table) {
-    return parse(table, "");
-  }
-
-  /** Only those whose name has this prefix. */
-  public static NavigableMap<String, InterfaceTraffic> parse(String table, String prefix) {
+  /** Those of the wanted interfaces by name, from the text of {@code /proc/net/dev}. */
+  public static NavigableMap<String, InterfaceTraffic> parse(
+      String table, Predicate<String> wanted) {
     NavigableMap<String, InterfaceTraffic> all = new TreeMap<>();
     for (String line : table.split("\n", -1)) {
       int colon = line.lastIndexOf(':');
       String name = line.substring(0, Math.max(colon, 0)).strip();
-      if (!name.startsWith(prefix)) {
+      if (!wanted.test(name)) {
         continue;
       }
       StringTokenizer columns = new StringTokenizer(line.substring(colon + 1));

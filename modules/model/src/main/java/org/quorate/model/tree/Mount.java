@@ -70,12 +70,16 @@ public final class Mount {
 
   /** The sorted entries of a directory that may be absent; see {@link #read}. */
   public static List<Path> list(Path directory) throws IOException {
-    List<String> names =
-        cached(TreeCache.LOCAL.listings(), directory, () -> names(Tree.ETC_PVE, directory));
+    List<String> names = listNames(directory);
     // Only the kernel's bytes name a file whose name is not valid in this locale.
     return names.stream().anyMatch(name -> name.indexOf('\ufffd') >= 0)
         ? read(directory, Mount::entries).orElse(List.of())
         : names.stream().map(directory::resolve).toList();
+  }
+
+  /** The names in {@link #list}, for a caller that needs no paths. */
+  public static List<String> listNames(Path directory) throws IOException {
+    return cached(TreeCache.LOCAL.listings(), directory, () -> names(Tree.ETC_PVE, directory));
   }
 
   /** A text file that may be absent; see {@link #read}. */

@@ -8,9 +8,11 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -18,6 +20,7 @@ import org.quorate.model.container.BlockDevice;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.model.kernel.OpenFile;
 import org.quorate.model.kernel.PathHandle;
+import org.quorate.model.kernel.SymbolicLinks;
 import org.quorate.model.process.MountEntry;
 
 /**
@@ -48,6 +51,9 @@ final class Descriptors {
   private final Lookups lookups;
   private final Map<Integer, MountEntry> mounts = new HashMap<>();
   private final List<Open> found = new ArrayList<>();
+
+  /** The text of each descriptor's link. */
+  private final SequencedMap<String, String> names = new LinkedHashMap<>();
 
   /** The descriptors of the TCP sockets, by inode. */
   private final Map<Long, Integer> connections = new HashMap<>();
@@ -101,6 +107,8 @@ final class Descriptors {
         }
       }
     }
+    lookups.observed.expect(
+        new SymbolicLinks(writer.directory().resolve("fd"), names)::areUnchanged, true);
     if (!connections.isEmpty()) {
       readConnections();
     }
@@ -131,7 +139,8 @@ final class Descriptors {
   }
 
   private void read(Path link, int descriptor) throws IOException {
-    String name = lookups.observed.read(() -> Files.readSymbolicLink(link)).toString();
+    String name = Files.readSymbolicLink(link).toString();
+    names.put(Integer.toString(descriptor), name);
     if (name.startsWith("/") && !NO_FILE.matcher(name).matches()) {
       file(link, descriptor, name).ifPresent(target -> found.add(new Open(descriptor, target)));
       return;

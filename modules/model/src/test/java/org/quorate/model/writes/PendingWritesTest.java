@@ -199,6 +199,8 @@ class PendingWritesTest {
               "exec 7<>d",
               "rm d; exec 7<>d",
               "mv d e",
+              "mv e ee",
+              "mv ee e",
               "exec 7>&-")) {
         commands.append(change + "; echo done\n").flush();
         assertThat(answers.readLine()).isEqualTo("done");
