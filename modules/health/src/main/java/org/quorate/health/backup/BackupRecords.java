@@ -182,6 +182,10 @@ public final class BackupRecords {
     }
   }
 
+  public boolean hasUnsaved() {
+    return !unsaved.isEmpty() || !unsavedRuns.isEmpty();
+  }
+
   /** Adds the new results to this node's file. It asks no storage, and waits for none. */
   public synchronized void saveResults() throws IOException {
     Map<VmId, BackupRecord> added = Map.copyOf(unsaved);

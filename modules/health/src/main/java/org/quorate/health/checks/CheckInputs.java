@@ -15,11 +15,16 @@ import org.quorate.clusterfs.client.DatabaseSpace;
 import org.quorate.clusterfs.client.status.GuestState;
 import org.quorate.clusterfs.client.status.PublishedStatus;
 import org.quorate.corosync.conf.Votes;
+import org.quorate.ha.files.DefaultsFile;
+import org.quorate.ha.files.PlacementFiles;
 import org.quorate.ha.loss.NodeInterfaces;
+import org.quorate.ha.manage.live.LiveCluster;
 import org.quorate.ha.manage.report.HaStatusInputs;
+import org.quorate.ha.scheduling.SchedulerMode;
 import org.quorate.ha.watchdog.WatchdogState;
 import org.quorate.health.node.NodeReport;
 import org.quorate.model.NodeName;
+import org.quorate.model.replication.ReplicationJob;
 
 /**
  * What the checks read, without the timestamps and measurements that change in a healthy cluster.
@@ -77,6 +82,24 @@ public record CheckInputs(ClusterFacts cluster) {
       all.add(guestsByState(node));
     }
     return Optional.of(all);
+  }
+
+  /**
+   * As {@link #ofGuests}, and the nodes' sizes. Unknown if time or usage counts: with replicas, HA
+   * by default or the dynamic scheduler.
+   */
+  public Optional<?> ofFailover() throws IOException {
+    if (!cluster.ha().tree().read(ReplicationJob.FILE).orElse("").isBlank()
+        || DefaultsFile.read(cluster.ha()).isEnabledAnywhere()
+        || new PlacementFiles(cluster.ha()).settings().effectiveMode() == SchedulerMode.DYNAMIC) {
+      return Optional.empty();
+    }
+    LiveCluster live = new LiveCluster(cluster.view());
+    List<Object> sizes = new ArrayList<>();
+    for (NodeName node : cluster.nodes()) {
+      sizes.add(live.load(node).map(load -> List.of(load.maxCpus(), load.maxMemoryBytes())));
+    }
+    return ofGuests().map(guests -> List.of(guests, sizes));
   }
 
   /** As {@link #ofNodes}, and the nodes' networks and watchdogs. */

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.quorate.ha.status.ServiceState;
 import org.quorate.health.CheckOutcome;
@@ -47,6 +48,11 @@ public final class AlertLoop {
   private final IncidentLoop incidents;
   private final JsonFile<Alerts> shared;
   private final long startedMs;
+
+  /** The text of {@link #shared} when it was last parsed, and its value. */
+  private Optional<String> storedText = Optional.empty();
+
+  private Alerts stored = Alerts.NONE;
 
   /** This node's own alert about its missing quorum. */
   private Alerts own = Alerts.NONE;
@@ -118,7 +124,7 @@ public final class AlertLoop {
     HealthReport report = first || !quorate ? monitor.periodic() : monitor.standby();
     Instant now = cluster.clock().instant();
     if (first && report.all().stream().noneMatch(AlertLoop::isLostQuorum)) {
-      Alerts before = shared.read();
+      Alerts before = readShared();
       Alerts.Step step = before.step(report, now.toEpochMilli());
       // Messages first: after a crash they are recognized as repetitions, but cannot get lost.
       new AlertMessages(node, report, now).of(step).forEach(queue::postShared);
@@ -127,6 +133,15 @@ public final class AlertLoop {
       }
     }
     reportOwnQuorum(report, now);
+  }
+
+  private Alerts readShared() throws IOException {
+    Optional<String> text = shared.tree().read(shared.path());
+    if (!text.equals(storedText)) {
+      stored = shared.parse(text);
+      storedText = text;
+    }
+    return stored;
   }
 
   private void reportOwnQuorum(HealthReport report, Instant now) throws IOException {

@@ -24,13 +24,17 @@ public record HoldReports(NodeName node, HoldRecords records, NodeReporter.Publi
   private static final int HOLDS_MAX = 1000;
 
   void publish(ClusterFacts cluster) throws IOException {
-    boolean ongoing = !records.all().isEmpty(); // first, so that no hold is missed as it ends
+    boolean any = !records.guests().isEmpty();
+    // First, so that no hold is missed as it ends.
+    boolean ongoing = any && !records.all().isEmpty();
     List<Incident.Hold> ended =
-        records.ended().stream()
-            .filter(one -> one.hold().age().minus(one.duration()).compareTo(REPORTED_FOR) < 0)
-            .limit(HOLDS_MAX)
-            .map(this::report)
-            .toList();
+        !any
+            ? List.of()
+            : records.ended().stream()
+                .filter(one -> one.hold().age().minus(one.duration()).compareTo(REPORTED_FOR) < 0)
+                .limit(HOLDS_MAX)
+                .map(this::report)
+                .toList();
     byte[] none = new byte[0];
     byte[] value =
         ongoing || !ended.isEmpty() ? CompressedJson.bytes(new Holds(ongoing, ended)) : none;

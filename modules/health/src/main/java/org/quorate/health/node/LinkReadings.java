@@ -18,7 +18,14 @@ final class LinkReadings {
   private final PersistentConnection<Cmap> statistics =
       new PersistentConnection<>(Cmap::connectToStatistics);
 
-  synchronized List<NodeReport.PeerLink> read(ClusterInfo cluster) throws CorosyncUnavailable {
+  /** The result of the last reading. */
+  private List<NodeReport.PeerLink> last = List.of();
+
+  /**
+   * @param measure whether to read the latencies of the links whose state is unchanged too
+   */
+  synchronized List<NodeReport.PeerLink> read(ClusterInfo cluster, boolean measure)
+      throws CorosyncUnavailable {
     if (!cluster.clustered()) {
       return List.of();
     }
@@ -32,6 +39,15 @@ final class LinkReadings {
             .toList()) {
       for (LinkStatus link :
           cfg.ask(corosync -> corosync.nodeStatus(peer)).map(NodeStatus::links).orElse(List.of())) {
+        if (!measure && links.size() < last.size()) {
+          NodeReport.PeerLink known = last.get(links.size());
+          if (known.peerId() == peer
+              && known.link() == link.number()
+              && known.connected() == link.connected()) {
+            links.add(known);
+            continue;
+          }
+        }
         OptionalDouble latency =
             statistics.ask(corosync -> corosync.latencyMs(peer, link.number()));
         links.add(
@@ -39,6 +55,7 @@ final class LinkReadings {
                 link.number(), peer, link.connected(), latency.stream().boxed().findFirst()));
       }
     }
+    last = links;
     return links;
   }
 }

@@ -43,6 +43,7 @@ public final class NodeReporter {
   private final NodeName node;
   private final ClusterView cluster;
   private final Publisher publisher;
+  private final ReportingNodes reporting;
   private final InstantSource clock;
   private final String runningVersion;
   private final Sample<String> version;
@@ -59,6 +60,9 @@ public final class NodeReporter {
 
   /** What the previous round published, without measurements; empty if it published nothing. */
   private List<?> justPublished = List.of();
+
+  /** Whether this round reads the latencies: every second one, and each after a skipped one. */
+  private volatile boolean measuring;
 
   /** The status value that was published last. */
   private byte[] lastValue = new byte[0];
@@ -82,18 +86,20 @@ public final class NodeReporter {
       Callable<List<FileNotice>> files,
       ClusterView cluster,
       Publisher publisher,
+      ReportingNodes reporting,
       InstantSource clock)
       throws IOException {
     this.node = node;
     this.cluster = cluster;
     this.publisher = publisher;
+    this.reporting = reporting;
     this.clock = clock;
     runningVersion = host.version();
     version = sample("version", host::version);
     reboot = sample("reboot", host::rebootReason);
     disk = sample("root-disk", host::rootDisk);
     LinkReadings corosync = new LinkReadings();
-    links = sample("links", () -> corosync.read(cluster.info()));
+    links = sample("links", () -> corosync.read(cluster.info(), measuring));
     Callable<List<LinkInterface>> ofLinks =
         () -> cluster.info().clustered() ? host.interfaces(node) : List.of();
     interfaces = sample("interfaces", onNetworkChange(host, cluster, ofLinks));
@@ -141,6 +147,7 @@ public final class NodeReporter {
   /** One round. Every node parses each report, so an unchanged one skips every other round. */
   public void publish() throws IOException, InterruptedException {
     Object nodes = cluster.info().nodes();
+    measuring = !measuring || justPublished.isEmpty();
     List<Sample<?>> samples =
         List.of(
             version, reboot, disk, links, name, replication, drift, refusal, interfaces, networks);
@@ -199,11 +206,13 @@ public final class NodeReporter {
     }
   }
 
-  private static byte[] encode(NodeReport report) {
+  private byte[] encode(NodeReport report) {
     byte[] bytes = CompressedJson.codedBytes(report);
-    return bytes.length <= CompressedJson.MAX_BYTES
-        ? bytes
-        : CompressedJson.codedBytes(report.withoutReplication());
+    if (bytes.length > CompressedJson.MAX_BYTES) {
+      return CompressedJson.codedBytes(report.withoutReplication());
+    }
+    reporting.expect(bytes, report);
+    return bytes;
   }
 
   private boolean isPublished(String key, byte[] value) {

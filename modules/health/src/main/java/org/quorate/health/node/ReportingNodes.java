@@ -42,6 +42,9 @@ public final class ReportingNodes {
 
   private final NodeStarts starts = new NodeStarts();
 
+  /** Replaced by {@link #expect}. */
+  private volatile Seen own = new Seen(new byte[0], Optional.empty(), OptionalLong.empty());
+
   public ReportingNodes(ClusterView cluster, InstantSource clock, LongSupplier nanos) {
     this.cluster = cluster;
     this.clock = clock;
@@ -66,6 +69,11 @@ public final class ReportingNodes {
     }
     starts.observe(info, reports.keySet(), clock.instant(), nanos.getAsLong());
     return reports;
+  }
+
+  /** Saves parsing a value that this node is about to publish. It never blocks. */
+  void expect(byte[] value, NodeReport report) {
+    own = new Seen(value, Optional.of(report), OptionalLong.empty());
   }
 
   /** Notes how long ago this node booted. */
@@ -97,7 +105,11 @@ public final class ReportingNodes {
         && (online || before.changedNs().isEmpty())) {
       return before;
     }
-    Optional<NodeReport> report = CompressedJson.read(value, NodeReport.class);
+    Seen expected = own;
+    Optional<NodeReport> report =
+        Arrays.equals(expected.value(), value)
+            ? expected.report()
+            : CompressedJson.read(value, NodeReport.class);
     boolean recent =
         before != null
             || report

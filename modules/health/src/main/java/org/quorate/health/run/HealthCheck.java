@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.quorate.health.CheckOutcome;
+import org.quorate.health.HealthStatus;
 import org.quorate.operations.schedule.UnchangedInputs;
 
 /**
@@ -14,12 +15,14 @@ import org.quorate.operations.schedule.UnchangedInputs;
  * @param inputs what must change before a check that has passed can find something, time aside;
  *     checks with the same instance share its readings
  * @param lifetime how long a passed result stands while the inputs are unchanged
+ * @param exact whether the inputs determine the whole result, so that one with findings stands too
  */
 public record HealthCheck(
     String name,
     Duration interval,
     Optional<Inputs> inputs,
     Duration lifetime,
+    boolean exact,
     Callable<CheckOutcome> body) {
   /** Reads an immutable value to compare; empty if it is unknown. */
   @FunctionalInterface
@@ -30,9 +33,38 @@ public record HealthCheck(
     this(name, interval, Optional.empty(), body);
   }
 
-  /** A check that runs at least each minute. */
+  /** A check that runs at least each minute while its feature is in use. */
   public HealthCheck(
       String name, Duration interval, Optional<Inputs> inputs, Callable<CheckOutcome> body) {
     this(name, interval, inputs, UnchangedInputs.LIFETIME, body);
+  }
+
+  /** A check that runs at every interval while it has findings. */
+  public HealthCheck(
+      String name,
+      Duration interval,
+      Optional<Inputs> inputs,
+      Duration lifetime,
+      Callable<CheckOutcome> body) {
+    this(name, interval, inputs, lifetime, false, body);
+  }
+
+  /** A check whose result depends on nothing but its inputs. */
+  public static HealthCheck exact(
+      String name, Duration interval, Inputs inputs, Callable<CheckOutcome> body) {
+    return new HealthCheck(
+        name, interval, Optional.of(inputs), UnchangedInputs.LONG_LIFETIME, true, body);
+  }
+
+  /** Whether this result holds while the inputs are unchanged. */
+  public boolean stands(CheckOutcome outcome) {
+    return exact ? !outcome.failed() : outcome.status() == HealthStatus.OK;
+  }
+
+  /** Time alone causes no finding about a feature that is not in use. */
+  public Duration lifetimeOf(CheckOutcome outcome) {
+    return outcome.coverage() == CheckOutcome.Coverage.UNUSED
+        ? UnchangedInputs.LONG_LIFETIME
+        : lifetime;
   }
 }

@@ -74,6 +74,26 @@ public final class HealthMonitor {
   /** The age at which a check's result is replaced. */
   private interface MaxAge {
     Duration of(Monitored one, Membership membership) throws InterruptedException;
+
+    /** Adds the readings that {@link #of} will need. */
+    default void prepare(SampleBatch batch, Membership membership) {}
+  }
+
+  /** Each check's interval, unless it can be skipped. */
+  private final class Intervals implements MaxAge {
+    @Override
+    public Duration of(Monitored one, Membership membership) throws InterruptedException {
+      return canSkip(one, membership) ? UnchangedInputs.LONG_LIFETIME : one.check().interval();
+    }
+
+    @Override
+    public void prepare(SampleBatch batch, Membership membership) {
+      for (Monitored one : checks) {
+        if (membership.quorate() && one.inputs().isPresent()) {
+          batch.refresh(one.inputs().get(), membership, one.check().interval(), true);
+        }
+      }
+    }
   }
 
   private final List<Monitored> checks;
@@ -129,7 +149,7 @@ public final class HealthMonitor {
                         check,
                         new Sample<>("check-" + check.name(), check.body(), nanos),
                         check.inputs().map(sampleOf),
-                        new UnchangedInputs(nanos, check.lifetime())))
+                        new UnchangedInputs(nanos, UnchangedInputs.LONG_LIFETIME)))
             .toList();
     this.cluster = cluster;
     this.nanos = nanos;
@@ -176,7 +196,7 @@ public final class HealthMonitor {
 
   /** For alerts: each check runs at its own interval, unless its inputs are unchanged. */
   public HealthReport periodic() throws InterruptedException {
-    return report(checks, HealthMonitor::interval, _ -> false, WAIT, Duration.ZERO);
+    return report(checks, new Intervals(), _ -> false, WAIT, Duration.ZERO);
   }
 
   /**
@@ -198,7 +218,7 @@ public final class HealthMonitor {
                       confirmed.put(
                           one.check().name(),
                           Duration.ofNanos(nanos.getAsLong() - reading.beganNs())));
-          return one.check().lifetime();
+          return UnchangedInputs.LONG_LIFETIME;
         };
     List<HealthReport.Entry> entries = new ArrayList<>();
     for (HealthReport.Entry entry :
@@ -218,11 +238,6 @@ public final class HealthMonitor {
         && nanos.getAsLong() - last.getAsLong() <= SCRAPE_INTERVAL_MAX.toNanos();
   }
 
-  private static Duration interval(Monitored one, Membership membership)
-      throws InterruptedException {
-    return canSkip(one, membership) ? one.check().lifetime() : one.check().interval();
-  }
-
   /** Equal readings are one instance, so they are compared once and not for each check. */
   private static Callable<Optional<?>> interned(HealthCheck.Inputs inputs) {
     AtomicReference<Optional<?>> last = new AtomicReference<>(Optional.empty());
@@ -230,7 +245,7 @@ public final class HealthMonitor {
   }
 
   /** Inputs that fail or are slow to read count as changed. */
-  private static boolean canSkip(Monitored one, Membership membership) throws InterruptedException {
+  private boolean canSkip(Monitored one, Membership membership) throws InterruptedException {
     Sample<Optional<?>> inputs = one.inputs().orElse(null);
     if (inputs == null) {
       return false;
@@ -240,15 +255,18 @@ public final class HealthMonitor {
         inputs.await(System.nanoTime() + FILE_READ.minus(inputs.running()).toNanos())
             ? inputs.valid(membership, HUNG).flatMap(Sample.Reading::value).orElse(Optional.empty())
             : Optional.empty();
-    OptionalLong passedNs =
-        one.sample()
-            .valid(membership, HUNG)
-            .filter(
-                last ->
-                    last.value().filter(outcome -> outcome.status() == HealthStatus.OK).isPresent())
-            .map(last -> OptionalLong.of(last.beganNs()))
-            .orElse(OptionalLong.empty());
-    return one.unchanged().skips(current, passedNs);
+    Sample.Reading<CheckOutcome> last = one.sample().valid(membership, HUNG).orElse(null);
+    CheckOutcome outcome = last == null ? null : last.value().orElse(null);
+    if (last == null || outcome == null || !one.check().stands(outcome)) {
+      return one.unchanged().skips(current, OptionalLong.empty());
+    }
+    // A command's run may have seen a fault that came and went between two readings of the inputs.
+    Optional<?> compared =
+        outcome.status() == HealthStatus.OK
+            ? current
+            : current.map(value -> List.of(value, outcome));
+    return one.unchanged().skips(compared, OptionalLong.of(last.beganNs()))
+        && nanos.getAsLong() - last.beganNs() < one.check().lifetimeOf(outcome).toNanos();
   }
 
   /** Keeps results ready on a node that does not report. */
@@ -283,6 +301,7 @@ public final class HealthMonitor {
         batch -> {
           batch.refresh(daemon, membership, Duration.ZERO, true);
           batch.refresh(maintenance, membership, Duration.ZERO, true);
+          maxAge.prepare(batch, membership);
         });
     if (!daemonResponds()) {
       return withoutClusterFs(selected);

@@ -17,7 +17,10 @@ public record JsonFile<T>(Tree tree, String path, Class<T> type, T initial) {
   private static final Logger LOG = LoggerFactory.getLogger(JsonFile.class);
 
   public T read() throws IOException {
-    Optional<String> text = tree.read(path);
+    return parse(tree.read(path));
+  }
+
+  public T parse(Optional<String> text) {
     try {
       return text.map(json -> StoredJson.read(json, type)).orElse(initial);
     } catch (JacksonException damaged) {

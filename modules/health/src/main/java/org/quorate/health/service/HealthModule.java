@@ -124,6 +124,7 @@ public final class HealthModule {
   private final TargetSender sender;
   private final NotificationQueue queue;
   private final BackupRecords backups;
+  private final UnchangedInputs withoutBackups;
   private final HealthMonitor monitor;
   private final IncidentLoop incidents;
   private final AlertLoop alerts;
@@ -157,6 +158,7 @@ public final class HealthModule {
     backups =
         new BackupRecords(
             tree, node.name(), node.clock(), ZoneId.systemDefault(), sources.archives());
+    withoutBackups = new UnchangedInputs(node.nanos(), LASTING);
     node.host().sinceBoot().ifPresent(cluster.reporting()::booted);
     monitor =
         new HealthMonitor(
@@ -182,6 +184,7 @@ public final class HealthModule {
             sources.ownFileNotices(),
             node.view(),
             node.publisher(),
+            cluster.reporting(),
             node.clock());
   }
 
@@ -240,35 +243,56 @@ public final class HealthModule {
         new HealthCheck("space", OFTEN, nodes, storage::space),
         new HealthCheck("storages", OFTEN, nodes, storage::storages),
         new HealthCheck("ceph", RARELY, sources.ceph()::run),
-        new HealthCheck("watchdogs", REGULARLY, guests, fencing::watchdogs),
-        new HealthCheck("fence-devices", REGULARLY, nodes, fencing::fenceDevices),
-        new HealthCheck(
-            "redundancy",
-            RARELY,
-            Optional.of(inputs::ofInfrastructure),
-            LASTING,
-            new RedundancyCheck(cluster)::run),
-        new HealthCheck("ha", REGULARLY, guests, ha::ha),
+        new HealthCheck("watchdogs", REGULARLY, guests, LASTING, fencing::watchdogs),
+        new HealthCheck("fence-devices", REGULARLY, nodes, LASTING, fencing::fenceDevices),
+        HealthCheck.exact(
+            "redundancy", RARELY, inputs::ofInfrastructure, new RedundancyCheck(cluster)::run),
+        new HealthCheck("ha", REGULARLY, guests, LASTING, ha::ha),
         new HealthCheck("impairments", REGULARLY, guests, new ImpairmentCheck(cluster)::run),
         new HealthCheck(
-            "failover", RARELY, () -> new EnrolmentFindings(cluster).addTo(ha.failover())),
+            "failover",
+            RARELY,
+            Optional.of(inputs::ofFailover),
+            LASTING,
+            () -> new EnrolmentFindings(cluster).addTo(ha.failover())),
         new HealthCheck("guests", REGULARLY, guests, LASTING, ha::guests),
         new HealthCheck("backups", REGULARLY, nodes, data::backups),
         new HealthCheck("replication", REGULARLY, nodes, data::replication),
         new HealthCheck("firewall", RARELY, nodes, LASTING, new FirewallCheck(cluster)::run),
-        new HealthCheck("configuration", RARELY, configuration::configuration),
+        new HealthCheck(
+            "configuration",
+            RARELY,
+            Optional.of(this::configurationInputs),
+            LASTING,
+            configuration::configuration),
         new HealthCheck(
             "references",
             REGULARLY,
             nodes,
             LASTING,
             new ReferenceCheck(cluster, sources.settings())::run),
-        new HealthCheck(
+        HealthCheck.exact(
             "notifications",
             REGULARLY,
+            this::notificationInputs,
             () ->
                 new AlertingFindings(cluster, sender, sources.backupJobs())
                     .addTo(configuration.notifications())));
+  }
+
+  /** Unknown if there are jobs, because a schedule can run out. */
+  private Optional<?> configurationInputs() throws Exception {
+    Optional<Long> version = node.view().settingsVersion();
+    return sources.ha().tree().read("jobs.cfg").orElse("").isBlank()
+            && sources.backupJobs().call().all().isEmpty()
+        ? version.map(files -> List.of(files, nodeNotices()))
+        : Optional.empty();
+  }
+
+  private Optional<?> notificationInputs() throws IOException {
+    return queue.pending().isEmpty()
+        ? node.view().settingsVersion().map(files -> List.of(files, sender.hasSendmail()))
+        : Optional.empty();
   }
 
   /**
@@ -284,9 +308,16 @@ public final class HealthModule {
 
   /** Records this node's backup results in {@code /etc/pve}. */
   public void saveBackups() throws Exception {
-    if (!cluster.reporting().quorate().isEmpty()) {
-      backups.save(guests(), sources.backupJobs().call());
-    }
+    withoutBackups.run(
+        backups.hasUnsaved() ? Optional.empty() : node.view().settingsVersion(),
+        () -> {
+          if (cluster.reporting().quorate().isEmpty()) {
+            return false;
+          }
+          BackupCoverage jobs = sources.backupJobs().call();
+          backups.save(guests(), jobs);
+          return jobs.all().isEmpty() && backups.all(List.of(node.name())).isEmpty();
+        });
   }
 
   private Map<VmId, NodeName> guests() {

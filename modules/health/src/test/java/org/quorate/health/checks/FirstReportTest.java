@@ -28,6 +28,7 @@ class FirstReportTest {
               List::of,
               cluster,
               (key, _) -> events.add(key),
+              cluster.module.cluster().reporting(),
               InstantSource.system())
           .schedule(
               scheduler,

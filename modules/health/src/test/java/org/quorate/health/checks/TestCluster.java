@@ -54,7 +54,6 @@ import org.quorate.ha.manage.report.HaStatus;
 import org.quorate.ha.watchdog.WatchdogState;
 import org.quorate.health.CheckOutcome;
 import org.quorate.health.HealthReport;
-import org.quorate.health.HealthStatus;
 import org.quorate.health.metrics.ClusterMetrics;
 import org.quorate.health.node.HostReadings;
 import org.quorate.health.node.NodeReport;
@@ -113,9 +112,9 @@ final class TestCluster implements ClusterView, AutoCloseable {
   Callable<Optional<List<Health>>> ceph = Optional::empty;
   private final Map<String, byte[]> values = new HashMap<>();
 
-  private record Passed(Optional<?> inputs, Instant at) {}
+  private record Passed(Optional<?> inputs, Instant at, CheckOutcome outcome) {}
 
-  /** The checks whose last run passed. */
+  /** The checks whose last result stands. */
   private final Map<String, Passed> passed = new HashMap<>();
 
   TestCluster(Path directory, int size) throws IOException {
@@ -341,9 +340,12 @@ final class TestCluster implements ClusterView, AutoCloseable {
     if (check.inputs().isPresent()) {
       Optional<?> inputs = check.inputs().get().call();
       Passed before = passed.remove(check.name());
-      if (outcome.status() == HealthStatus.OK) {
-        passed.put(check.name(), new Passed(inputs, now));
-      } else if (before != null && now.isBefore(before.at().plus(check.lifetime()))) {
+      if (check.stands(outcome) && inputs.isPresent()) {
+        passed.put(check.name(), new Passed(inputs, now, outcome));
+      }
+      if (before != null
+          && (check.exact() ? !outcome.equals(before.outcome()) : !check.stands(outcome))
+          && now.isBefore(before.at().plus(check.lifetimeOf(before.outcome())))) {
         assertThat(inputs).as("the inputs of %s", outcome).isNotEqualTo(before.inputs());
       }
     }
@@ -353,7 +355,7 @@ final class TestCluster implements ClusterView, AutoCloseable {
   @Override
   public Optional<Long> settingsVersion() {
     try (Stream<Path> all = Files.walk(tree.root())) {
-      long sum = 0;
+      long sum = notices.hashCode(); // they stand for the content of files
       for (Path file : all.filter(Files::isRegularFile).toList()) {
         if (!file.toString().endsWith("_status")) {
           sum += Objects.hash(file, Arrays.hashCode(Files.readAllBytes(file)));

@@ -194,4 +194,29 @@ class UnchangedClusterTest {
     cluster.publish(2, WatchdogState.KEY, "armed by LRM, 26 s left, none");
     assertThat(inputs.ofInfrastructure()).isNotEqualTo(before);
   }
+
+  @Test
+  void failoverDependsOnTheSizesOfNodesAndOnWhatChangesByItself() throws IOException {
+    CheckInputs inputs = new CheckInputs(cluster.module.cluster());
+    Optional<?> before = inputs.ofFailover();
+    cluster.publish(2, PublishedStatus.NODE, "{\"cpu\":0,\"maxcpu\":8,\"maxmem\":1024,\"mem\":1}");
+    assertThat(inputs.ofFailover()).isPresent().isNotEqualTo(before);
+    cluster.write("datacenter.cfg", "crs: ha=dynamic\n");
+    assertThat(inputs.ofFailover()).isEmpty();
+    cluster.write("datacenter.cfg", "");
+    cluster.write("replication.cfg", "local: 100-0\n\ttarget node1\n");
+    assertThat(inputs.ofFailover()).isEmpty();
+  }
+
+  @Test
+  void theFirstBackupJobIsRecordedAtOnce() throws Exception {
+    for (int i = 0; i < 4; i++) {
+      cluster.pass(Duration.ofSeconds(2));
+      cluster.module.saveBackups();
+    }
+    cluster.write("nodes/node1/qemu-server/101.conf", "memory: 512\n");
+    cluster.write("jobs.cfg", "vzdump: all\n\tschedule daily\n\tall 1\n\tstorage nas\n");
+    cluster.module.saveBackups();
+    assertThat(cluster.tree.exists("priv/health/backups-node1.json")).isTrue();
+  }
 }

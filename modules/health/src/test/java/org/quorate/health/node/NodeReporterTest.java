@@ -65,6 +65,7 @@ class NodeReporterTest implements ClusterView {
               values.put(key, value);
               keys.add(key);
             },
+            new ReportingNodes(this, InstantSource.system(), System::nanoTime),
             InstantSource.system());
     await().atMost(Duration.ofMinutes(1)).until(() -> !publishes(reporter));
     reporter.flush();

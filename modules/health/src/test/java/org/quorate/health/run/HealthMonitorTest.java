@@ -314,4 +314,33 @@ class HealthMonitorTest implements ClusterView {
     assertThat(monitor.scraped().checks().getFirst().age()).isZero();
     assertThat(runs).hasValue(before);
   }
+
+  @Test
+  void anExactResultStandsUnlessACommandHasSeenAnother() {
+    CheckOutcome incomplete = CheckOutcome.ok(Message.EMPTY).without(List.of(NODE));
+    AtomicReference<CheckOutcome> outcome = new AtomicReference<>(CheckOutcome.ok(Message.EMPTY));
+    HealthCheck check =
+        HealthCheck.exact(
+            "redundancy",
+            Duration.ofSeconds(5),
+            () -> Optional.of(1),
+            () -> {
+              runs.incrementAndGet();
+              return outcome.get();
+            });
+    HealthMonitor monitor = new HealthMonitor(List.of(check), this, nanos::get);
+    untilSkipped(monitor);
+    outcome.set(incomplete);
+    runsInNextRound(monitor::current);
+    runsInNextRound(monitor::periodic);
+    untilSkipped(monitor);
+  }
+
+  @Test
+  void aCheckOfAFeatureInUseRunsEachMinute() {
+    HealthMonitor monitor = withInputs(() -> Optional.of(1), CheckOutcome.ok(Message.EMPTY));
+    untilSkipped(monitor);
+    nanos.addAndGet(Duration.ofSeconds(30).toNanos());
+    runsInNextRound(monitor::periodic);
+  }
 }
