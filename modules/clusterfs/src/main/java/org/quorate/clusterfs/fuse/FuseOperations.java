@@ -166,12 +166,12 @@ final class FuseOperations {
         && names.lease(node, request.requester(), moment)) {
       return reply.entry(node, status, FileNames.LEASE, 0);
     }
-    int seconds = known ? attributeSeconds(node, status, moment) : 0;
-    return reply.entry(node, status, cache.nameLifetime(now.kind()), seconds);
+    int seconds = known ? attributeSeconds(node, path, status, moment) : 0;
+    return reply.entry(node, status, cache.nameLifetime(path, now.kind()), seconds);
   }
 
-  private int attributeSeconds(long node, Status status, int moment) {
-    return names.isBlocked(node) ? 0 : cache.attributeSeconds(status, moment);
+  private int attributeSeconds(long node, String path, Status status, int moment) {
+    return names.isBlocked(node) ? 0 : cache.attributeSeconds(path, status, moment);
   }
 
   /**
@@ -195,7 +195,7 @@ final class FuseOperations {
       if (nodes.is(request.node(), now.kind())) {
         Status status = Status.of(path, now, gid);
         return Reply.ok(request, ATTR_REPLY)
-            .attributes(status, attributeSeconds(request.node(), status, moment));
+            .attributes(status, attributeSeconds(request.node(), path, status, moment));
       }
     } catch (FsException gone) {
       if (gone.errno() != Errno.ENOENT && gone.errno() != Errno.ENOTDIR) {

@@ -28,6 +28,9 @@ final class KernelCache {
   /** Bounds the staleness if a notification is ever lost. */
   private static final int KEEP_SECONDS = 1;
 
+  /** The same for the ancestors of the locks, which each refresh would look up again. */
+  private static final int LOCK_ANCESTOR_SECONDS = 30;
+
   /**
    * The protocol of Linux 6.2. From then on the kernel revalidates a name that is about to be
    * created or replaced, even if cached; before that, mkdir(2) of a directory that another node
@@ -76,15 +79,19 @@ final class KernelCache {
   }
 
   /** How long a name may be cached without a lease. */
-  Duration nameLifetime(Attributes.Kind kind) {
-    return Duration.ofSeconds(names && kind != Attributes.Kind.FILE ? KEEP_SECONDS : 0);
+  Duration nameLifetime(String path, Attributes.Kind kind) {
+    return Duration.ofSeconds(names && kind != Attributes.Kind.FILE ? keepSeconds(path) : 0);
   }
 
   /**
    * How long these attributes may be cached; those of a virtual file change without notification.
    */
-  int attributeSeconds(Status status, int moment) {
-    return fd >= 0 && isOfNow(moment) && !status.generated() ? KEEP_SECONDS : 0;
+  int attributeSeconds(String path, Status status, int moment) {
+    return fd >= 0 && isOfNow(moment) && !status.generated() ? keepSeconds(path) : 0;
+  }
+
+  private static int keepSeconds(String path) {
+    return path.equals("priv") || path.equals("priv/lock") ? LOCK_ANCESTOR_SECONDS : KEEP_SECONDS;
   }
 
   /**

@@ -3,7 +3,6 @@ package org.quorate.fencing.lease;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.OptionalLong;
-import java.util.stream.LongStream;
 
 /**
  * The holders of the node's watchdog, and the duty of its loop. The loop checks after waking and
@@ -94,8 +93,10 @@ public record WatchdogUse(Map<Holder, Long> beganMs, boolean over) {
     if (beganMs.isEmpty() && !over) {
       return new Look(this, Duty.IDLE);
     }
-    boolean ended =
-        over || beganMs.values().stream().anyMatch(began -> !lease.mayFeed(nowMs - began));
+    boolean ended = over;
+    for (long began : beganMs.values()) {
+      ended |= !lease.mayFeed(nowMs - began);
+    }
     if (ended) {
       return new Look(new WatchdogUse(beganMs, true), Duty.OVER);
     }
@@ -123,11 +124,16 @@ public record WatchdogUse(Map<Holder, Long> beganMs, boolean over) {
    * @param mostMs the usual interval; shortened if the duty changes earlier
    */
   public long lookAgainMs(Lease lease, long nowMs, long mostMs) {
-    return beganMs.values().stream()
-        .flatMapToLong(began -> LongStream.of(began + lease.stopGuestsMs(), began + lease.feedMs()))
-        .map(change -> change - nowMs)
-        .filter(left -> left > 0)
-        .reduce(mostMs, Math::min);
+    long waitMs = mostMs;
+    for (long began : beganMs.values()) {
+      for (long ageMs : new long[] {lease.stopGuestsMs(), lease.feedMs()}) {
+        long leftMs = began + ageMs - nowMs;
+        if (leftMs > 0) {
+          waitMs = Math.min(waitMs, leftMs);
+        }
+      }
+    }
+    return waitMs;
   }
 
   private Map<Holder, Long> copy() {

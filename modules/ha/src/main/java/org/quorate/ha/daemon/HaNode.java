@@ -281,6 +281,8 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
   }
 
   void start() {
+    // Without it, quorate-api watches the parent and wakes for each renewal of the lease.
+    var unused = settings.run().resolve(HoldRecords.NAME).toFile().mkdir();
     rounds().forEach(Rounds::start);
   }
 
@@ -369,7 +371,9 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
 
   private void wakeHolds() {
     ownership.wake();
-    holdSteps.wake();
+    if (!guard.holds().isEmpty()) {
+      holdSteps.wake();
+    }
   }
 
   private void wakeRestarts() {
@@ -445,6 +449,7 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
     }
     if (path.isEmpty() || path.equals(ProbesFile.PATH)) {
       health.reread();
+      wakeHealth();
     }
     if (holds.changed(path)) {
       ownership.wake();

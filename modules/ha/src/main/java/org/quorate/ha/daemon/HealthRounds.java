@@ -39,6 +39,9 @@ final class HealthRounds implements Rounds.Round {
   /** Half the shortest probe interval. */
   private static final Duration PERIOD = Duration.ofSeconds(1);
 
+  /** A change of the probes file wakes the rounds. */
+  private static final Duration WITHOUT_PROBES = Duration.ofMinutes(1);
+
   /** The maximum age of the published state. */
   private static final long SHOWN_AGAIN_MS = 30_000;
 
@@ -95,7 +98,7 @@ final class HealthRounds implements Rounds.Round {
     }
     read();
     if (probes.checks().isEmpty() && memory.guests().isEmpty()) {
-      return PERIOD;
+      return reread ? PERIOD : WITHOUT_PROBES;
     }
     long now = node.monotonicMs().getAsLong();
     if (!tookOver) {

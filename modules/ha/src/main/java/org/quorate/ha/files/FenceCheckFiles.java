@@ -22,6 +22,12 @@ public final class FenceCheckFiles {
   private static final String DIRECTORY = "ha/fence-checks";
   private static final String SUFFIX = ".json";
 
+  /** Two switches for each of 16 nodes. */
+  private static final int CACHED = 32;
+
+  private static final ParseCache<FenceSwitch, String> FINGERPRINTS = new ParseCache<>(CACHED);
+  private static final ParseCache<String, DeviceCheck> CHECKS = new ParseCache<>(CACHED);
+
   private final HaFiles files;
 
   public FenceCheckFiles(HaFiles files) {
@@ -34,7 +40,7 @@ public final class FenceCheckFiles {
   }
 
   private static String name(NodeName node, FenceSwitch one) {
-    return node + "." + one.fingerprint() + SUFFIX;
+    return node + "." + FINGERPRINTS.of(one, FenceSwitch::fingerprint) + SUFFIX;
   }
 
   /** A missing or damaged record verifies nothing. */
@@ -44,7 +50,11 @@ public final class FenceCheckFiles {
 
   private DeviceCheck read(String path) throws IOException {
     try {
-      return files.tree().read(path).map(text -> parse(text, path)).orElse(DeviceCheck.NEVER);
+      return files
+          .tree()
+          .read(path)
+          .map(text -> CHECKS.of(text, _ -> parse(text, path)))
+          .orElse(DeviceCheck.NEVER);
     } catch (InvalidInput damaged) {
       return DeviceCheck.NEVER;
     }

@@ -27,6 +27,8 @@ public record FenceStates(
   /** corosync.conf(5): {@code ring0_addr} to {@code ring7_addr}. */
   private static final int LINKS_MAX = 8;
 
+  private static final ParseCache<String, Map<NodeName, Integer>> LINKS = new ParseCache<>();
+
   /** A switch of a node and its record. */
   public record Checked(NodeName node, FenceSwitch device, DeviceCheck check) {
     public String name() {
@@ -119,7 +121,10 @@ public record FenceStates(
     for (NodeName node : config.switches().keySet()) {
       checks.put(node, read(files, config, node));
     }
-    return new FenceStates(config, checks, links(files.tree().read("corosync.conf").orElse("")));
+    return new FenceStates(
+        config,
+        checks,
+        LINKS.of(files.tree().read("corosync.conf").orElse(""), FenceStates::links));
   }
 
   private static List<Checked> read(HaFiles files, FenceConfig config, NodeName node)
@@ -134,7 +139,7 @@ public record FenceStates(
   private static Map<NodeName, Integer> links(String corosyncConf) {
     Map<NodeName, Integer> links = new HashMap<>();
     linkNumbers(corosyncConf).forEach((node, numbers) -> links.put(node, numbers.size()));
-    return links;
+    return Map.copyOf(links);
   }
 
   /** The numbers of each node's Corosync links, from any text. */

@@ -12,6 +12,7 @@ public final class ProfileFiles {
   public static final String QUORATE = "quorate.cfg";
 
   private static final String COROSYNC = "corosync.conf";
+  private static final ParseCache<String, RingFacts> RING = new ParseCache<>();
 
   private final HaFiles files;
 
@@ -37,6 +38,6 @@ public final class ProfileFiles {
   }
 
   public RingFacts ring() throws IOException {
-    return RingFacts.of(files.tree().read(COROSYNC).orElse(""));
+    return RING.of(files.tree().read(COROSYNC).orElse(""), RingFacts::of);
   }
 }

@@ -27,6 +27,7 @@ public record GuestMemory(Path guests, Path proc) {
   private static final long HUGE_PAGES_MS_PER_GIB = 4;
 
   private static final long KIB_PER_GIB = 1L << 20;
+  private static final Pattern KIB = Pattern.compile("(?m)\\s+([0-9]{1,15}) kB$");
 
   /**
    * The time for the largest of these guests; the kernel frees several at once. Counting the small
@@ -81,8 +82,12 @@ public record GuestMemory(Path guests, Path proc) {
   }
 
   private static long kib(String text, String field) {
-    Matcher line = Pattern.compile("(?m)^" + field + ":\\s+([0-9]{1,15}) kB$").matcher(text);
-    return line.find() ? Long.parseLong(line.group(1)) : 0;
+    int at = ("\n" + text).indexOf("\n" + field + ":");
+    if (at < 0) {
+      return 0;
+    }
+    Matcher value = KIB.matcher(text).region(at + field.length() + 1, text.length());
+    return value.lookingAt() ? Long.parseLong(value.group(1)) : 0;
   }
 
   private static String read(Path file) {

@@ -1,6 +1,7 @@
 package org.quorate.ha.sensor;
 
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -85,6 +86,9 @@ final class BridgeUplinks {
   /** The value of each {@code carrier} that was read. */
   private final Map<String, String> carriers = new HashMap<>();
 
+  /** Opened by {@link #hasSameCarriers}, until {@link #closeCarriers}. */
+  private final Map<String, RandomAccessFile> carrierFiles = new HashMap<>();
+
   /** Filled on first use. */
   private final Map<String, Link> links = new HashMap<>();
 
@@ -123,11 +127,34 @@ final class BridgeUplinks {
   /** Reads the carriers again, since the kernel delays their notification by up to a second. */
   boolean hasSameCarriers() {
     for (Map.Entry<String, String> one : carriers.entrySet()) {
-      if (!read(one.getKey(), "carrier").equals(one.getValue())) {
+      if (!rereadCarrier(one.getKey()).equals(one.getValue())) {
         return false;
       }
     }
     return true;
+  }
+
+  /** Sysfs renews a value for each read from its start, and fails once the interface is gone. */
+  private String rereadCarrier(String name) {
+    try {
+      RandomAccessFile file = carrierFiles.get(name);
+      if (file == null) {
+        file = new RandomAccessFile(interfaces.resolve(name, "carrier").toFile(), "r");
+        carrierFiles.put(name, file);
+      }
+      file.seek(0);
+      int digit = file.read();
+      return digit < 0 ? "" : Character.toString(digit);
+    } catch (IOException none) {
+      return "";
+    }
+  }
+
+  void closeCarriers() throws IOException {
+    for (RandomAccessFile file : carrierFiles.values()) {
+      file.close();
+    }
+    carrierFiles.clear();
   }
 
   boolean hasOpenVswitch() {

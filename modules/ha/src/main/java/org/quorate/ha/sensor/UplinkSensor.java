@@ -109,6 +109,9 @@ final class UplinkSensor implements Sensor {
       last = before;
       return result.reading();
     }
+    if (before != null) {
+      before.closeCarriers();
+    }
     BridgeUplinks host = new BridgeUplinks(root.resolve("sys/class/net"));
     Map<String, BridgeUplinks.Uplink> uplinks = new TreeMap<>();
     host.bridges().forEach(bridge -> uplinks.put(bridge, host.of(bridge)));

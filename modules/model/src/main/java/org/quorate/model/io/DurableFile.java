@@ -146,7 +146,7 @@ public final class DurableFile {
   /** As {@link #write(Path, byte[])}, with exactly this mode and at no time a wider one. */
   public static void write(Path file, byte[] content, Set<PosixFilePermission> mode)
       throws IOException {
-    Files.createDirectories(directory(file));
+    createDirectoryOf(file);
     try (Staged staged = new Staged(file, temporary(file), true).fill(content, mode)) {
       Files.setPosixFilePermissions(staged.temporary, mode); // the umask may have narrowed it
       staged.commit();
@@ -157,13 +157,13 @@ public final class DurableFile {
    * The first half of {@link #write(Path, byte[])}, with a temporary file of the caller's choice.
    */
   public static Staged stage(Path file, Path temporary, byte[] content) throws IOException {
-    Files.createDirectories(directory(file));
+    createDirectoryOf(file);
     return new Staged(file, temporary, true).fill(content);
   }
 
   /** Replaces a file without waiting for the disk. */
   public static void writeUnsynced(Path file, String text) throws IOException {
-    Files.createDirectories(directory(file));
+    createDirectoryOf(file);
     try (Staged staged = new Staged(file, temporary(file), false).fill(text.getBytes(UTF_8))) {
       staged.commit();
     }
@@ -177,7 +177,7 @@ public final class DurableFile {
   /** As {@link #writeUnsynced(Path, String)}, with at most this mode. */
   public static void writeUnsynced(Path file, byte[] content, Set<PosixFilePermission> mode)
       throws IOException {
-    Files.createDirectories(directory(file));
+    createDirectoryOf(file);
     try (Staged staged = new Staged(file, temporary(file), false).fill(content, mode)) {
       staged.commit();
     }
@@ -238,5 +238,13 @@ public final class DurableFile {
 
   private static Path directory(Path file) {
     return Objects.requireNonNull(file.toAbsolutePath().getParent());
+  }
+
+  /** For an existing directory, the JDK would throw and catch two exceptions. */
+  private static void createDirectoryOf(Path file) throws IOException {
+    Path directory = directory(file);
+    if (!Files.isDirectory(directory)) {
+      Files.createDirectories(directory);
+    }
   }
 }

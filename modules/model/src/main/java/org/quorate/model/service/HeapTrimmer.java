@@ -16,6 +16,9 @@ public final class HeapTrimmer implements AutoCloseable {
   /** A smaller gain is not worth a pause. */
   private static final long WORTH_BYTES = 8L << 20;
 
+  /** The shortest interval while there is nothing to gain. */
+  private static final long IDLE_MS = 10_000;
+
   private final LongSupplier heapBytes;
   private final Runnable collection;
 
@@ -47,7 +50,9 @@ public final class HeapTrimmer implements AutoCloseable {
 
   private void run(Duration interval) {
     try {
-      while (!closed.await(interval.toMillis(), TimeUnit.MILLISECONDS)) {
+      while (!closed.await(
+          Math.max(interval.toMillis(), last - settled < WORTH_BYTES ? IDLE_MS : 0),
+          TimeUnit.MILLISECONDS)) {
         look();
       }
     } catch (InterruptedException stop) {

@@ -3,9 +3,9 @@ package org.quorate.model.tree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.concurrent.TimeUnit;
+import org.quorate.model.kernel.FileTimes;
 
 /**
  * Refreshes a lock in {@code /etc/pve/priv/lock}, whatever the wall clock shows. The file system
@@ -21,7 +21,7 @@ public final class LockRefresh {
   public static void apply(Path lock) throws IOException {
     long last = Files.getLastModifiedTime(lock).to(TimeUnit.SECONDS);
     long next = mtime(last, Instant.now().getEpochSecond());
-    Files.setLastModifiedTime(lock, FileTime.from(next, TimeUnit.SECONDS));
+    FileTimes.set(lock, next); // pmxcfs needs both times
   }
 
   /** While the clock is behind, the mtime still changes, so that readers see the refresh. */

@@ -1,9 +1,11 @@
 package org.quorate.model.tree;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
@@ -11,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.quorate.model.kernel.FileTimes;
 
 class LockRefreshTest {
   @Test
@@ -32,5 +35,18 @@ class LockRefreshTest {
   })
   void everyClockGivesAnMtimeThatTheFileSystemAccepts(long last, long now, long expected) {
     assertThat(LockRefresh.mtime(last, now)).isEqualTo(expected);
+  }
+
+  @Test
+  void setsBothTimesAndFailsLikeTheJdk(@TempDir Path directory) throws IOException {
+    Path file = Files.createFile(directory.resolve("file"));
+    FileTimes.set(file, 0xFFFF_FFFL);
+    assertThat(Files.getLastModifiedTime(file))
+        .isEqualTo(FileTime.fromMillis(0xFFFF_FFFL * 1000))
+        .isEqualTo(Files.getAttribute(file, "lastAccessTime"));
+    assertThatThrownBy(() -> FileTimes.set(directory.resolve("none"), 1))
+        .isInstanceOf(NoSuchFileException.class);
+    assertThatThrownBy(() -> FileTimes.set(file.resolve("below"), 1))
+        .hasMessageEndingWith("below: Not a directory");
   }
 }
