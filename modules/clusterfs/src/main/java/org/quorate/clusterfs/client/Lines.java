@@ -28,7 +28,6 @@ public final class Lines {
   /** Longest line in bytes, newline included: a 512 KiB value in base64 fits. */
   public static final int MAX_LINE = 1 << 20;
 
-  private static final int USUAL_LINE = 160;
   private static final JsonMapper JSON = JsonMapper.builder().build();
 
   private Lines() {}
@@ -55,34 +54,9 @@ public final class Lines {
     throw new InvalidInput("the line on the quorate-clusterfs socket is not a JSON object");
   }
 
-  /** The line with its newline. Most are flat and plain, and cheaper to write without Jackson. */
+  /** The line with its newline. */
   public static byte[] bytes(ObjectNode object) {
-    StringBuilder line = new StringBuilder(USUAL_LINE).append('{');
-    for (Map.Entry<String, JsonNode> field : object.properties()) {
-      JsonNode value = field.getValue();
-      boolean plain =
-          value.isString()
-              ? isPlain(value.asString())
-              : value.isBoolean() || value.isIntegralNumber();
-      if (!plain || !isPlain(field.getKey())) {
-        return (object + "\n").getBytes(StandardCharsets.UTF_8);
-      }
-      String quote = value.isString() ? "\"" : "";
-      line.append(line.length() > 1 ? ",\"" : "\"").append(field.getKey()).append("\":");
-      line.append(quote).append(value.asString()).append(quote);
-    }
-    return line.append("}\n").toString().getBytes(StandardCharsets.ISO_8859_1);
-  }
-
-  /** Whether the text is ASCII that JSON does not escape. */
-  private static boolean isPlain(String text) {
-    for (int i = 0; i < text.length(); i++) {
-      char letter = text.charAt(i);
-      if (letter < ' ' || letter > '~' || letter == '"' || letter == '\\') {
-        return false;
-      }
-    }
-    return true;
+    return (object + "\n").getBytes(StandardCharsets.UTF_8);
   }
 
   public static ObjectNode write(ObjectNode out, ClusterInfo info) {
