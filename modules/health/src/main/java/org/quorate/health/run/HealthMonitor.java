@@ -258,7 +258,7 @@ public final class HealthMonitor {
     Sample.Reading<CheckOutcome> last = one.sample().valid(membership, HUNG).orElse(null);
     CheckOutcome outcome = last == null ? null : last.value().orElse(null);
     if (last == null || outcome == null || !one.check().stands(outcome)) {
-      return one.unchanged().skips(current, OptionalLong.empty());
+      return one.unchanged().skips(Optional.empty(), OptionalLong.empty());
     }
     // A command's run may have seen a fault that came and went between two readings of the inputs.
     Optional<?> compared =

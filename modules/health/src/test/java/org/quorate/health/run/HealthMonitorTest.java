@@ -218,6 +218,10 @@ class HealthMonitorTest implements ClusterView {
   }
 
   private HealthMonitor withInputs(HealthCheck.Inputs inputs, CheckOutcome outcome) {
+    return withInputs(inputs, () -> outcome);
+  }
+
+  private HealthMonitor withInputs(HealthCheck.Inputs inputs, Callable<CheckOutcome> body) {
     return new HealthMonitor(
         List.of(
             new HealthCheck(
@@ -226,7 +230,7 @@ class HealthMonitorTest implements ClusterView {
                 Optional.of(inputs),
                 () -> {
                   runs.incrementAndGet();
-                  return outcome;
+                  return body.call();
                 })),
         this,
         nanos::get);
@@ -279,6 +283,18 @@ class HealthMonitorTest implements ClusterView {
     for (int i = 0; i < 5; i++) {
       runsInNextRound(monitor::periodic);
     }
+  }
+
+  @Test
+  void aCheckThatHasPassedOnlyForACommandRunsAgain() {
+    CheckOutcome passed = CheckOutcome.ok(Message.EMPTY);
+    AtomicReference<CheckOutcome> outcome = new AtomicReference<>(passed.without(List.of(NODE)));
+    HealthMonitor monitor = withInputs(() -> Optional.of(1), outcome::get);
+    runsInNextRound(monitor::periodic);
+    runsInNextRound(monitor::periodic);
+    outcome.set(passed);
+    runsInNextRound(monitor::current);
+    runsInNextRound(monitor::periodic);
   }
 
   @Test
