@@ -43,7 +43,7 @@ public final class NicWatch implements Progress {
     }
     var unused = cables.poll(this);
     Duration delay = cables.nextPoll(watch, PERIOD);
-    slept = !delay.equals(PERIOD);
+    slept = delay.equals(ChangeWatch.IDLE);
     return delay;
   }
 

@@ -19,6 +19,8 @@ public final class ChangeWatch implements AutoCloseable {
   /** Bounds {@link #follow} while paths come and go. */
   private static final int ATTEMPTS = 3;
 
+  private static final int SOONER = 5;
+
   /** Local paths, which need not exist. The list may depend on the directories in it. */
   @FunctionalInterface
   public interface Paths {
@@ -35,6 +37,9 @@ public final class ChangeWatch implements AutoCloseable {
 
   /** Set from an idle delay until the next event. */
   private boolean sleeping;
+
+  /** Set by the event that ends a sleep, and cleared by {@link #idleDelay}. */
+  private boolean justWoken;
 
   /** Set once. */
   private volatile boolean closed;
@@ -69,11 +74,16 @@ public final class ChangeWatch implements AutoCloseable {
     complete = ChangeEvents.SHARED.subscribeOnce(this, socket);
   }
 
-  /** {@link #IDLE} if the next change will wake the job, and otherwise its polling interval. */
+  /**
+   * {@link #IDLE} if the next change will wake the job, and otherwise its polling interval. The
+   * first run after a sleep is repeated sooner, since its event is rarely the whole change.
+   */
   public synchronized Duration idleDelay(Duration polling) {
+    Duration awake = justWoken ? polling.dividedBy(SOONER) : polling;
     sleeping = complete && !changed;
     changed = false;
-    return sleeping ? IDLE : polling;
+    justWoken = false;
+    return sleeping ? IDLE : awake;
   }
 
   /** Reports a change, from any thread. */
@@ -81,6 +91,7 @@ public final class ChangeWatch implements AutoCloseable {
     changed = true;
     if (sleeping) {
       sleeping = false;
+      justWoken = true;
       wake.run();
     }
   }

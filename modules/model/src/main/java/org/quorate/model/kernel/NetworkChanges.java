@@ -56,7 +56,7 @@ public final class NetworkChanges implements AutoCloseable {
     }
     watch.followSocket(socket);
     Duration delay = watch.idleDelay(polling);
-    if (!delay.equals(polling)) {
+    if (delay.equals(ChangeWatch.IDLE)) {
       quietCalls = 0;
     }
     return delay;

@@ -73,6 +73,8 @@ class ChangeWatchTest {
     Path file = dir.resolve("file");
     assertThat(wakeUps(file, () -> Files.writeString(file, "1"))).isOne();
     assertThat(wakeUps(file, () -> Files.writeString(file, "2"))).isOne();
+    assertThat(watch.idleDelay(POLL)).isLessThan(POLL);
+    watch.signal();
     assertThat(watch.idleDelay(POLL)).isEqualTo(POLL);
   }
 
