@@ -1,6 +1,7 @@
 package org.quorate.access.ldap;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.LocalDateTime;
@@ -139,8 +140,9 @@ public final class SyncJobs {
    *
    * @param mine whether this node currently runs the jobs; one node suffices
    */
-  public void schedule(Scheduler scheduler, Tasks tasks, BooleanSupplier mine) {
-    JobSchedule.watch(scheduler, "realm-sync-jobs", now(), seen -> startDue(seen, tasks, mine));
+  public void schedule(Scheduler scheduler, Path run, Tasks tasks, BooleanSupplier mine) {
+    JobSchedule.watch(
+        scheduler, "realm-sync-jobs", run, now(), seen -> startDue(seen, tasks, mine));
   }
 
   private LocalDateTime startDue(LocalDateTime seen, Tasks tasks, BooleanSupplier mine) {

@@ -63,6 +63,8 @@ final class AccessWiring {
   }
 
   void schedule() {
-    access.syncJobs().schedule(node.scheduler(), node.tasks(), node.members()::isFirst);
+    access
+        .syncJobs()
+        .schedule(node.scheduler(), node.settings().run(), node.tasks(), node.members()::isFirst);
   }
 }

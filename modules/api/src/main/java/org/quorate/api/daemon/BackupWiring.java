@@ -116,7 +116,7 @@ final class BackupWiring {
         new BackupJobs.Nodes(
             guests.configs(), node.members()::quorate, new RemoteBackups(api, Caller.LOCAL_ROOT));
     new BackupJobs(jobs, runner, guests.ownership(), node.name(), nodes, node.clock())
-        .schedule(node.scheduler(), node.tasks());
+        .schedule(node.scheduler(), node.settings().run(), node.tasks());
   }
 
   private static List<VmId> poolGuests(AccessStore users, String pool) {

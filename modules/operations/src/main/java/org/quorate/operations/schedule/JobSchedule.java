@@ -1,12 +1,12 @@
 package org.quorate.operations.schedule;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 import org.quorate.model.CalendarEvent;
 import org.quorate.model.InvalidInput;
@@ -26,14 +26,20 @@ public final class JobSchedule {
   /**
    * Schedules the check for jobs that are due.
    *
-   * @param from the start of the period that the first check covers
+   * @param run normally {@code /run}
+   * @param from the start of the period that the first check covers, unless an earlier daemon has
+   *     checked
    * @param check starts the jobs that became due since a time, and returns the start of the next
    *     period
    */
   public static void watch(
-      Scheduler scheduler, String name, LocalDateTime from, UnaryOperator<LocalDateTime> check) {
-    AtomicReference<LocalDateTime> seen = new AtomicReference<>(from);
-    scheduler.after(name, EVERY, EVERY, () -> seen.set(check.apply(seen.get())));
+      Scheduler scheduler,
+      String name,
+      Path run,
+      LocalDateTime from,
+      UnaryOperator<LocalDateTime> check) {
+    CheckedPeriod checked = new CheckedPeriod(run.resolve("quorate/schedules", name), from);
+    scheduler.after(name, EVERY, EVERY, () -> checked.extend(check));
   }
 
   /** Whether a job is enabled; false if its {@code enabled} option is unparsable. */

@@ -1,6 +1,7 @@
 package org.quorate.guest.backup.job;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.InstantSource;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
@@ -83,8 +84,8 @@ public final class BackupJobs {
   }
 
   /** Runs the scheduler until interrupted. */
-  public void schedule(Scheduler scheduler, Tasks tasks) {
-    JobSchedule.watch(scheduler, "backup-jobs", now(), seen -> look(seen, tasks));
+  public void schedule(Scheduler scheduler, Path run, Tasks tasks) {
+    JobSchedule.watch(scheduler, "backup-jobs", run, now(), seen -> look(seen, tasks));
   }
 
   private LocalDateTime now() {
