@@ -56,6 +56,7 @@ public record DataProtectionChecks(
     int current = 0;
     int failed = 0;
     int overdue = 0;
+    int pending = 0;
     int removed = 0;
     int first = 0;
     int uncovered = 0;
@@ -91,11 +92,14 @@ public record DataProtectionChecks(
         findings.add(removed(type, vmid, record, now));
       } else if (record.success() == 0) {
         first++;
+      } else if (now.isAfter(due.get())) {
+        pending++;
       } else {
         current++;
       }
     }
-    int all = current + failed + overdue + removed + first + uncovered + unrecorded.size();
+    int all =
+        current + failed + overdue + pending + removed + first + uncovered + unrecorded.size();
     if (all == uncovered) {
       return CheckOutcome.unused(
           Message.of("health.backups.unused", "no guest is in a backup job"));
@@ -111,6 +115,7 @@ public record DataProtectionChecks(
                     all),
                 part(failed, Message.of("health.backups.failed", "{count} failed", failed)),
                 part(overdue, Message.of("health.backups.overdue", "{count} overdue", overdue)),
+                part(pending, Message.of("health.backups.due", "{count} due", pending)),
                 part(
                     removed,
                     Message.of(
@@ -217,7 +222,8 @@ public record DataProtectionChecks(
                 last),
             Message.of(
                 "remedy.backups.overdue",
-                "A run that a node misses while it is down is not repeated: run the backup job now."))
+                "A run that a node misses while it is down is not repeated: run the backup job"
+                    + " now."))
         .about(Finding.VMID, vmid)
         .causedBy(QuorumChecks.offline(node));
   }
