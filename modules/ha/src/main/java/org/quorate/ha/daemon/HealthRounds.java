@@ -40,7 +40,7 @@ final class HealthRounds implements Rounds.Round {
   private static final Duration PERIOD = Duration.ofSeconds(1);
 
   /** A change of the probes file wakes the rounds. */
-  private static final Duration WITHOUT_PROBES = Duration.ofMinutes(1);
+  private static final Duration WITHOUT_PROBES = Duration.ofSeconds(10);
 
   /** The maximum age of the published state. */
   private static final long SHOWN_AGAIN_MS = 30_000;

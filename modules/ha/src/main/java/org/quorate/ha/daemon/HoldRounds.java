@@ -42,7 +42,7 @@ final class HoldRounds implements Rounds.Round {
   private static final Duration IDLE = Duration.ofSeconds(1);
 
   /** The first hold wakes {@link #maintain}. */
-  private static final Duration WITHOUT_HOLDS = Duration.ofMinutes(1);
+  private static final Duration WITHOUT_HOLDS = Duration.ofSeconds(10);
 
   /** Events wake the rounds; this covers the inputs that have none. */
   private static final Duration STAMP_EVERY = Duration.ofSeconds(5);

@@ -37,7 +37,7 @@ public final class HaStatusInputs {
       }
       Optional<LrmStatus> lrm = files.lrmStatus(node);
       long written = lrm.map(LrmStatus::timestampSeconds).orElse(0L);
-      all.add(lrm.map(status -> List.of(status.state(), status.mode())));
+      all.add(lrm.map(status -> List.of(status.state(), status.mode(), status.results())));
       all.add(
           HaStatus.age(
               Heartbeat.latest(written, view.published(node, Heartbeat.AGENT.key())), now));
