@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.quorate.ha.files.ParseCache;
 import org.quorate.ha.status.ServiceState;
 import org.quorate.health.CheckOutcome;
 import org.quorate.health.Finding;
@@ -49,10 +50,7 @@ public final class AlertLoop {
   private final JsonFile<Alerts> shared;
   private final long startedMs;
 
-  /** The text of {@link #shared} when it was last parsed, and its value. */
-  private Optional<String> storedText = Optional.empty();
-
-  private Alerts stored = Alerts.NONE;
+  private final ParseCache<Optional<String>, Alerts> stored = new ParseCache<>();
 
   /** This node's own alert about its missing quorum. */
   private Alerts own = Alerts.NONE;
@@ -124,7 +122,7 @@ public final class AlertLoop {
     HealthReport report = first || !quorate ? monitor.periodic() : monitor.standby();
     Instant now = cluster.clock().instant();
     if (first && report.all().stream().noneMatch(AlertLoop::isLostQuorum)) {
-      Alerts before = readShared();
+      Alerts before = stored.of(shared.tree().read(shared.path()), shared::parse);
       Alerts.Step step = before.step(report, now.toEpochMilli());
       // Messages first: after a crash they are recognized as repetitions, but cannot get lost.
       new AlertMessages(node, report, now).of(step).forEach(queue::postShared);
@@ -133,15 +131,6 @@ public final class AlertLoop {
       }
     }
     reportOwnQuorum(report, now);
-  }
-
-  private Alerts readShared() throws IOException {
-    Optional<String> text = shared.tree().read(shared.path());
-    if (!text.equals(storedText)) {
-      stored = shared.parse(text);
-      storedText = text;
-    }
-    return stored;
   }
 
   private void reportOwnQuorum(HealthReport report, Instant now) throws IOException {

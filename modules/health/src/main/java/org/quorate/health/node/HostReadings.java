@@ -1,12 +1,10 @@
 package org.quorate.health.node;
 
-import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.nio.file.DirectoryStream;
-import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -23,6 +21,7 @@ import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.io.OsRelease;
 import org.quorate.model.io.ReadLimit;
+import org.quorate.model.kernel.FileSystemSpace;
 
 /** Reads this host's state for its {@link NodeReport}. */
 public final class HostReadings {
@@ -123,18 +122,9 @@ public final class HostReadings {
   }
 
   private static NodeReport.DiskSpace space(Path path) throws IOException {
-    File disk = path.toFile(); // a FileStore would parse the mount table first
-    long total = disk.getTotalSpace();
-    long free = disk.getFreeSpace();
-    long usable = disk.getUsableSpace();
-    if (total > 0 && free > 0 && usable > 0) { // otherwise, a call may have failed
-      return new NodeReport.DiskSpace(total, total - free, usable);
-    }
-    FileStore store = Files.getFileStore(path);
+    FileSystemSpace disk = FileSystemSpace.of(path);
     return new NodeReport.DiskSpace(
-        store.getTotalSpace(),
-        store.getTotalSpace() - store.getUnallocatedSpace(),
-        store.getUsableSpace());
+        disk.bytes(), disk.bytes() - disk.freeBytes(), disk.usableBytes());
   }
 
   /** What is wrong with the resolution of a node's name; empty text if nothing is. */
@@ -157,7 +147,9 @@ public final class HostReadings {
     return LinkInterface.ofThisHost(CorosyncConf.parse(corosyncConf()), node);
   }
 
-  /** The routes and Corosync's links, as a value to compare. */
+  /**
+   * What the readings of interfaces depend on besides netlink: IPv4 routes and Corosync's links.
+   */
   Object networkSettings(boolean clustered) throws IOException {
     return List.of(
         ByteBuffer.wrap(ReadLimit.DEFAULT.readBytes(Path.of("/proc/net/route"))),

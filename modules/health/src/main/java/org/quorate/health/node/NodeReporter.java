@@ -13,6 +13,7 @@ import org.quorate.cluster.link.HostInterfaces;
 import org.quorate.cluster.link.LinkInterface;
 import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.clusterfs.client.status.CompressedJson;
+import org.quorate.ha.files.ParseCache;
 import org.quorate.ha.loss.NodeInterfaces;
 import org.quorate.health.run.Sample;
 import org.quorate.health.run.SampleBatch;
@@ -70,10 +71,7 @@ public final class NodeReporter {
   /** The report of the last round, if that was skipped. */
   private volatile Optional<NodeReport> withheld = Optional.empty();
 
-  /** The last reading of the networks, and its status value. */
-  private Optional<NodeInterfaces> encodedNetworks = Optional.empty();
-
-  private byte[] networksValue = new byte[0];
+  private final ParseCache<NodeInterfaces, byte[]> encodedNetworks = new ParseCache<>();
 
   /**
    * @param jobs the rows of this node's replication jobs
@@ -222,12 +220,11 @@ public final class NodeReporter {
   /** They rarely change, so they have a status value of their own. */
   private void publishNetworks(Object nodes) throws IOException {
     Optional<NodeInterfaces> current = value(networks, nodes);
-    if (current.isPresent() && !current.equals(encodedNetworks)) {
-      networksValue = CompressedJson.bytes(current.get());
+    if (current.isEmpty()) {
+      return;
     }
-    encodedNetworks = current;
-    if (current.isPresent()
-        && networksValue.length <= CompressedJson.MAX_BYTES
+    byte[] networksValue = encodedNetworks.of(current.get(), CompressedJson::bytes);
+    if (networksValue.length <= CompressedJson.MAX_BYTES
         && !isPublished(NodeInterfaces.KEY, networksValue)) {
       publisher.publish(NodeInterfaces.KEY, networksValue);
     }

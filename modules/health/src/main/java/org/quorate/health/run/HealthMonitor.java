@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -81,9 +82,19 @@ public final class HealthMonitor {
 
   /** Each check's interval, unless it can be skipped. */
   private final class Intervals implements MaxAge {
+    private final BiConsumer<Monitored, Membership> skipped;
+
+    Intervals(BiConsumer<Monitored, Membership> skipped) {
+      this.skipped = skipped;
+    }
+
     @Override
     public Duration of(Monitored one, Membership membership) throws InterruptedException {
-      return canSkip(one, membership) ? UnchangedInputs.LONG_LIFETIME : one.check().interval();
+      if (!canSkip(one, membership)) {
+        return one.check().interval();
+      }
+      skipped.accept(one, membership);
+      return UnchangedInputs.LONG_LIFETIME;
     }
 
     @Override
@@ -196,7 +207,7 @@ public final class HealthMonitor {
 
   /** For alerts: each check runs at its own interval, unless its inputs are unchanged. */
   public HealthReport periodic() throws InterruptedException {
-    return report(checks, new Intervals(), _ -> false, WAIT, Duration.ZERO);
+    return report(checks, new Intervals((_, _) -> {}), _ -> false, WAIT, Duration.ZERO);
   }
 
   /**
@@ -206,23 +217,19 @@ public final class HealthMonitor {
   public HealthReport scraped() throws InterruptedException {
     scrapedNs = OptionalLong.of(nanos.getAsLong());
     Map<String, Duration> confirmed = new HashMap<>();
-    MaxAge maxAge =
-        (one, membership) -> {
-          if (!canSkip(one, membership)) {
-            return one.check().interval();
-          }
-          one.inputs()
-              .flatMap(inputs -> inputs.valid(membership, HUNG))
-              .ifPresent(
-                  reading ->
-                      confirmed.put(
-                          one.check().name(),
-                          Duration.ofNanos(nanos.getAsLong() - reading.beganNs())));
-          return UnchangedInputs.LONG_LIFETIME;
-        };
+    BiConsumer<Monitored, Membership> confirm =
+        (one, membership) ->
+            one.inputs()
+                .flatMap(inputs -> inputs.valid(membership, HUNG))
+                .ifPresent(
+                    reading ->
+                        confirmed.put(
+                            one.check().name(),
+                            Duration.ofNanos(nanos.getAsLong() - reading.beganNs())));
+
     List<HealthReport.Entry> entries = new ArrayList<>();
     for (HealthReport.Entry entry :
-        report(checks, maxAge, _ -> false, SCRAPE_WAIT, WAIT).checks()) {
+        report(checks, new Intervals(confirm), _ -> false, SCRAPE_WAIT, WAIT).checks()) {
       Duration age = confirmed.getOrDefault(entry.name(), entry.age());
       entries.add(
           age.compareTo(entry.age()) < 0

@@ -8,7 +8,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -18,6 +17,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.io.ErrorText;
+import org.quorate.storage.process.QueryThreads;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,8 +47,7 @@ public final class Sample<T> {
   private static final Logger LOG = LoggerFactory.getLogger(Sample.class);
 
   /** Starting a thread costs more than most readings. */
-  static final Executor THREADS =
-      Executors.newCachedThreadPool(Thread.ofPlatform().daemon().factory());
+  static final Executor THREADS = reading -> QueryThreads.start("sample", reading);
 
   private final String name;
   private final Callable<T> read;

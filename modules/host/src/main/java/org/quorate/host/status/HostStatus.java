@@ -1,6 +1,5 @@
 package org.quorate.host.status;
 
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +16,7 @@ import org.quorate.host.status.HostDetails.SwapUsage;
 import org.quorate.host.status.ProcFiles.CpuTicks;
 import org.quorate.host.status.ProcFiles.Traffic;
 import org.quorate.model.io.ReadLimit;
+import org.quorate.model.kernel.FileSystemSpace;
 import org.quorate.model.pressure.Pressure;
 
 /** Samples this host's status. CPU metrics are averages between the last two {@link #sample}s. */
@@ -157,12 +157,13 @@ public final class HostStatus {
   }
 
   private RootUsage disk() {
-    File store = root.toFile(); // a FileStore would read the mount table
-    long total = store.getTotalSpace();
-    long free = store.getFreeSpace();
-    return total == 0
-        ? RootUsage.UNKNOWN
-        : new RootUsage(total, total - free, free, store.getUsableSpace());
+    try {
+      FileSystemSpace disk = FileSystemSpace.of(root);
+      return new RootUsage(
+          disk.bytes(), disk.bytes() - disk.freeBytes(), disk.freeBytes(), disk.usableBytes());
+    } catch (IOException unreadable) {
+      return RootUsage.UNKNOWN;
+    }
   }
 
   private KernelInfo kernel() {

@@ -1,10 +1,5 @@
 package org.quorate.model.kernel;
 
-import static java.lang.foreign.ValueLayout.JAVA_INT;
-import static java.lang.foreign.ValueLayout.JAVA_LONG;
-
-import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -17,17 +12,6 @@ import java.util.Set;
  * inotify instance. Sources: inotify(7), epoll(7).
  */
 final class ChangeEvents {
-  private static final KernelCall CREATE = new KernelCall("epoll_create1");
-  private static final KernelCall CONTROL = new KernelCall("epoll_ctl");
-  private static final KernelCall WAIT = new KernelCall("epoll_wait");
-  private static final int EPOLL_CTL_ADD = 1;
-  private static final int EPOLL_CTL_MOD = 3;
-  private static final int EPOLLIN = 1;
-  private static final int EPOLLONESHOT = 1 << 30;
-  private static final int EINTR = 4;
-
-  /** Within the user data of a struct epoll_event, whether the architecture packs it or not. */
-  private static final int DATA_OFFSET = 8;
 
   static final ChangeEvents SHARED = new ChangeEvents();
 
@@ -44,8 +28,7 @@ final class ChangeEvents {
   private final Map<ChangeWatch, Set<Source>> paths = new HashMap<>();
   private final Map<Integer, ChangeWatch> sockets = new HashMap<>();
 
-  /** Negative until the kernel has granted it; never closed. */
-  private int epoll = -1;
+  private final Epoll epoll = new Epoll();
 
   /** Whether the thread runs. The next subscriber replaces one that has failed. */
   private boolean running;
@@ -56,23 +39,9 @@ final class ChangeEvents {
     if (running) {
       return;
     }
-    if (epoll < 0) {
-      epoll = CREATE.require("create an epoll instance", PathHandle.O_CLOEXEC);
-    }
-    arm(inotify.descriptor(), EPOLLIN);
+    epoll.watch(inotify.descriptor());
     Thread.ofPlatform().daemon().name("change-events").start(this::deliver);
     running = true;
-  }
-
-  private void arm(int descriptor, int events) throws KernelException {
-    try (Arena arena = Arena.ofConfined()) {
-      MemorySegment event = arena.allocate(JAVA_LONG, 2);
-      event.set(JAVA_INT, 0, events);
-      event.set(JAVA_INT, DATA_OFFSET, descriptor);
-      if (CONTROL.invoke(epoll, EPOLL_CTL_MOD, descriptor, event.address()) < 0) {
-        CONTROL.require("watch a descriptor", epoll, EPOLL_CTL_ADD, descriptor, event.address());
-      }
-    }
   }
 
   /** Watches a path, or its nearest existing ancestor. Holds no lock, since a disk may hang. */
@@ -120,7 +89,7 @@ final class ChangeEvents {
     sockets.values().remove(subscriber);
     try {
       start();
-      arm(socket, EPOLLIN | EPOLLONESHOT);
+      epoll.watchOnce(socket);
       sockets.put(socket, subscriber);
       return true;
     } catch (KernelException unavailable) {
@@ -129,15 +98,12 @@ final class ChangeEvents {
   }
 
   private void deliver() {
-    try (Arena arena = Arena.ofConfined()) {
-      MemorySegment event = arena.allocate(JAVA_LONG, 2);
-      int ready;
-      do {
-        ready = WAIT.invoke(epoll, event.address(), 1, -1);
-        if (ready > 0) {
-          readable(event.get(JAVA_INT, DATA_OFFSET));
-        }
-      } while (ready >= 0 || ready == -EINTR);
+    try {
+      while (true) {
+        epoll.next(-1).ifPresent(this::readable);
+      }
+    } catch (KernelException failed) {
+      // The subscribers are woken, and start another thread.
     } finally {
       ended();
     }

@@ -16,7 +16,9 @@ public final class Epoll {
   private static final KernelCall WAIT = new KernelCall("epoll_wait");
   private static final int ADD = 1;
   private static final int DELETE = 2;
+  private static final int MODIFY = 3;
   private static final int EPOLLIN = 1;
+  private static final int EPOLLONESHOT = 1 << 30;
   private static final int EVENT_BYTES = 16;
 
   /**
@@ -28,15 +30,35 @@ public final class Epoll {
   private volatile int epoll = -1;
 
   /** Returns false if the kernel refuses. */
-  public synchronized boolean add(int descriptor) {
+  public boolean add(int descriptor) {
+    try {
+      watch(descriptor);
+      return true;
+    } catch (KernelException refused) {
+      return false;
+    }
+  }
+
+  void watch(int descriptor) throws KernelException {
+    arm(descriptor, EPOLLIN);
+  }
+
+  /** Reports only the next time that the descriptor is readable. */
+  void watchOnce(int descriptor) throws KernelException {
+    arm(descriptor, EPOLLIN | EPOLLONESHOT);
+  }
+
+  private synchronized void arm(int descriptor, int events) throws KernelException {
     if (epoll < 0) {
-      epoll = CREATE.invoke(PathHandle.O_CLOEXEC);
+      epoll = CREATE.require("create an epoll instance", PathHandle.O_CLOEXEC);
     }
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment event = arena.allocate(EVENT_BYTES, Long.BYTES);
-      event.set(JAVA_INT, 0, EPOLLIN);
+      event.set(JAVA_INT, 0, events);
       event.set(JAVA_INT, DATA, descriptor);
-      return CONTROL.invoke(epoll, ADD, descriptor, event.address()) == 0;
+      if (CONTROL.invoke(epoll, MODIFY, descriptor, event.address()) < 0) {
+        CONTROL.require("watch a descriptor", epoll, ADD, descriptor, event.address());
+      }
     }
   }
 
@@ -49,9 +71,11 @@ public final class Epoll {
   public OptionalInt next(int waitMs) throws KernelException {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment event = arena.allocate(EVENT_BYTES, Long.BYTES);
-      return WAIT.require("poll descriptors", epoll, event.address(), 1, waitMs) == 0
-          ? OptionalInt.empty()
-          : OptionalInt.of(event.get(JAVA_INT, DATA));
+      int ready = WAIT.uninterrupted(epoll, event.address(), 1, waitMs);
+      if (ready < 0) {
+        throw new KernelException("poll descriptors", -ready);
+      }
+      return ready == 0 ? OptionalInt.empty() : OptionalInt.of(event.get(JAVA_INT, DATA));
     }
   }
 }

@@ -3,17 +3,13 @@ package org.quorate.model.kernel;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import java.lang.foreign.Arena;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
 /** utimensat(2). The JDK opens the file instead, which costs a FUSE daemon two more requests. */
 public final class FileTimes {
   private static final KernelCall SET = new KernelCall("utimensat");
   private static final int AT_FDCWD = -100;
-  private static final int EINTR = 4;
-  private static final int EACCES = 13;
 
   private FileTimes() {}
 
@@ -24,19 +20,10 @@ public final class FileTimes {
     try (Arena arena = Arena.ofConfined()) {
       long path = arena.allocateFrom(name).address();
       long times = arena.allocateFrom(JAVA_LONG, epochSeconds, 0, epochSeconds, 0).address();
-      do {
-        errno = -SET.invoke(AT_FDCWD, path, times, 0);
-      } while (errno == EINTR);
+      errno = -SET.uninterrupted(AT_FDCWD, path, times, 0);
     }
     if (errno != 0) {
-      String reason = KernelException.text(errno);
-      throw switch (errno) {
-        case KernelException.ENOENT -> new NoSuchFileException(name);
-        case EACCES -> new AccessDeniedException(name);
-        default ->
-            new FileSystemException(
-                name, null, Character.toUpperCase(reason.charAt(0)) + reason.substring(1));
-      };
+      throw KernelException.ofFile(name, errno);
     }
   }
 }

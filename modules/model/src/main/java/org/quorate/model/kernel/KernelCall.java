@@ -53,4 +53,13 @@ final class KernelCall {
     }
     return result;
   }
+
+  /** As {@link #invoke}, repeated after a signal. */
+  int uninterrupted(long... arguments) {
+    int result;
+    do {
+      result = invoke(arguments);
+    } while (result == -KernelException.EINTR);
+    return result;
+  }
 }

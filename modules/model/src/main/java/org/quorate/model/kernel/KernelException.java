@@ -1,6 +1,16 @@
 package org.quorate.model.kernel;
 
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+
 import java.io.IOException;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemorySegment;
+import java.lang.invoke.MethodHandle;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
 
 /** A system call failed. */
 public final class KernelException extends IOException {
@@ -18,6 +28,8 @@ public final class KernelException extends IOException {
   public static final int ESTALE = 116;
   public static final int ENODATA = 61;
 
+  static final int EINTR = 4;
+  private static final int EACCES = 13;
   private static final long serialVersionUID = 1L;
 
   private final int errno;
@@ -39,7 +51,7 @@ public final class KernelException extends IOException {
       case ENOENT -> "no such file or directory";
       case 5 -> "input/output error";
       case ENXIO -> "no such device or address";
-      case 13 -> "permission denied";
+      case EACCES -> "permission denied";
       case EBUSY -> "device or resource busy";
       case 19 -> "no such device";
       case ENOTDIR -> "not a directory";
@@ -52,5 +64,30 @@ public final class KernelException extends IOException {
       case ESTALE -> "stale file handle";
       default -> "errno " + errno;
     };
+  }
+
+  /** The exception that the JDK throws for this errno. */
+  static FileSystemException ofFile(String path, int errno) {
+    return switch (errno) {
+      case ENOENT -> new NoSuchFileException(path);
+      case EACCES -> new AccessDeniedException(path);
+      default -> new FileSystemException(path, null, strerror(errno));
+    };
+  }
+
+  /** The C library's text, by which a storage's outage is recognized. */
+  private static String strerror(int errno) {
+    Linker linker = Linker.nativeLinker();
+    MethodHandle strerror =
+        linker.downcallHandle(
+            linker.defaultLookup().findOrThrow("strerror"),
+            FunctionDescriptor.of(ADDRESS, JAVA_INT));
+    try {
+      return ((MemorySegment) strerror.invokeExact(errno))
+          .reinterpret(Integer.MAX_VALUE)
+          .getString(0);
+    } catch (Throwable t) {
+      throw SystemCalls.impossible(t);
+    }
   }
 }

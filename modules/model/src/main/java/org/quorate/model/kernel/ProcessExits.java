@@ -64,7 +64,7 @@ public final class ProcessExits {
     while (true) {
       try {
         return PIDFDS.next(-1).orElseThrow();
-      } catch (KernelException interrupted) {
+      } catch (KernelException failed) {
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RETRY_MS));
       }
     }

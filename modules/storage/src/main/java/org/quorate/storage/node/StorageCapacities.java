@@ -24,7 +24,7 @@ public final class StorageCapacities {
   /** Local storages respond immediately, network storages within this time. */
   private static final Duration PATIENCE = Duration.ofMillis(500);
 
-  /** A result older than this is refreshed. HA asks every 5 s, or up to a tenth sooner. */
+  /** A result older than this is refreshed. Less than the 5 s at which it is polled. */
   private static final long FRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(4400);
 
   /**

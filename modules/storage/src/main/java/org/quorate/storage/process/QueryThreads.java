@@ -3,7 +3,7 @@ package org.quorate.storage.process;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 
-/** Runs each query of a storage at once, on a platform thread that is reused if it returns. */
+/** Runs each query that may hang at once, on a platform thread that is reused if it returns. */
 public final class QueryThreads {
   private static final Executor THREADS =
       Executors.newCachedThreadPool(Thread.ofPlatform().daemon().factory());
