@@ -28,6 +28,7 @@
     <module>modules/ha</module>
     <module>modules/storage</module>
     <module>modules/ceph</module>
+    <module>modules/firewall</module>
     <module>modules/guest</module>
     <module>modules/access</module>
     <module>modules/cluster</module>
@@ -97,6 +98,7 @@
       <dependency><groupId>org.quorate</groupId><artifactId>ha</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.quorate</groupId><artifactId>storage</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.quorate</groupId><artifactId>ceph</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>org.quorate</groupId><artifactId>firewall</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.quorate</groupId><artifactId>guest</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.quorate</groupId><artifactId>operations</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.quorate</groupId><artifactId>access</artifactId><version>${project.version}</version></dependency>

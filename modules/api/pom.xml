@@ -51,6 +51,10 @@
     </dependency>
     <dependency>
       <groupId>org.quorate</groupId>
+      <artifactId>firewall</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.quorate</groupId>
       <artifactId>operations</artifactId>
     </dependency>
     <dependency>

@@ -47,6 +47,10 @@
     </dependency>
     <dependency>
       <groupId>org.quorate</groupId>
+      <artifactId>firewall</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.quorate</groupId>
       <artifactId>cluster</artifactId>
     </dependency>
     <dependency>

@@ -31,6 +31,10 @@
     </dependency>
     <dependency>
       <groupId>org.quorate</groupId>
+      <artifactId>firewall</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.quorate</groupId>
       <artifactId>access</artifactId>
     </dependency>
     <dependency>

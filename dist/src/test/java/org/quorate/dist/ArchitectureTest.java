@@ -48,11 +48,13 @@ class ArchitectureTest {
           Map.entry(
               "cluster", List.of("model", "corosync", "clusterfs", "operations", "host", "ha")),
           Map.entry("host", List.of("model", "clusterfs", "storage", "operations")),
+          Map.entry("firewall", List.of("model", "operations")),
           Map.entry("metrics", List.of("model", "operations")),
           Map.entry("notifications", List.of("model", "operations")),
           Map.entry(
               "health",
               List.of(
+                  "firewall",
                   "model",
                   "operations",
                   "corosync",
@@ -78,6 +80,7 @@ class ArchitectureTest {
           Map.entry(
               "api",
               List.of(
+                  "firewall",
                   "model",
                   "operations",
                   "corosync",
@@ -95,10 +98,12 @@ class ArchitectureTest {
                   "health",
                   "update")),
           Map.entry(
-              "preflight", List.of("model", "operations", "storage", "guest", "access", "host")),
+              "preflight",
+              List.of("firewall", "model", "operations", "storage", "guest", "access", "host")),
           Map.entry(
               "cli",
               List.of(
+                  "firewall",
                   "model",
                   "corosync",
                   "ha",
@@ -110,10 +115,11 @@ class ArchitectureTest {
                   "api",
                   "preflight")),
           Map.entry("simulator", List.of("model", "clusterfs", "fencing", "ha", "update")),
-          Map.entry("lab", List.of("model")),
+          Map.entry("lab", List.of("firewall", "model")),
           Map.entry(
               "bench",
               List.of(
+                  "firewall",
                   "model",
                   "corosync",
                   "clusterfs",

@@ -1,0 +1,3 @@
+/** Evaluates the rules for one packet, independently of the compiler. */
+@org.jspecify.annotations.NullMarked
+package org.quorate.firewall.simulate;
