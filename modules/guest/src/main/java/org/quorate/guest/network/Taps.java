@@ -1,5 +1,6 @@
 package org.quorate.guest.network;
 
+import org.quorate.guest.firewall.GuestFirewall;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -43,11 +44,18 @@ public final class Taps {
 
   private final MissingBridgeReason absence;
 
+  /** Replaced once, before anything can start a guest. */
+  private volatile GuestFirewall firewall = GuestFirewall.NONE;
+
   /**
    * @param etcPve normally {@code /etc/pve}
    */
   public Taps(Path etcPve) {
     absence = new MissingBridgeReason(Path.of("/"), etcPve);
+  }
+
+  public void filterWith(GuestFirewall filter) {
+    firewall = filter;
   }
 
   /** Runs work while no other thread creates or moves an interface. */

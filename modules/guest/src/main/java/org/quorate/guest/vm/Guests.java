@@ -1,5 +1,6 @@
 package org.quorate.guest.vm;
 
+import org.quorate.guest.firewall.GuestFirewall;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.quorate.guest.BootQueue;
@@ -94,6 +95,11 @@ public final class Guests {
   /** This node's containers, which share the locks, the journal and the storages with the VMs. */
   public Containers containers() {
     return containers;
+  }
+
+  /** Sets the packet filter of all VMs and containers. Call it before anything can start one. */
+  public void filterWith(GuestFirewall firewall) {
+    wiring.runtime.taps.filterWith(firewall);
   }
 
   /** The recovery of what a previous daemon left unfinished. */

@@ -1,0 +1,68 @@
+package org.quorate.guest.firewall;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import org.quorate.model.Message;
+import org.quorate.model.VmId;
+
+/** The node's packet filter. It is asked only about network devices with {@code firewall=1}. */
+public interface GuestFirewall {
+  /** For guests outside a daemon. */
+  GuestFirewall NONE =
+      new GuestFirewall() {
+        @Override
+        public void admit(VmId vmid, List<Port> ports) {}
+
+        @Override
+        public void release(VmId vmid, String port) {}
+
+        @Override
+        public void release(VmId vmid) {}
+
+        @Override
+        public Optional<Message> obstacle(VmId vmid) {
+          return Optional.empty();
+        }
+
+        @Override
+        public boolean guards(VmId vmid) {
+          return false;
+        }
+      };
+
+  /**
+   * A network device with {@code firewall=1}.
+   *
+   * @param index the N of {@code netN}
+   * @param name the host's end, such as {@code tap100i0}
+   * @param mac the guest's
+   * @param addresses a container's static addresses, without their prefix lengths
+   */
+  record Port(int index, String name, String mac, List<String> addresses) {
+    public Port {
+      addresses = List.copyOf(addresses);
+    }
+  }
+
+  /**
+   * Returns when the kernel filters these ports as the firewall files demand now. Until its {@link
+   * #release}, a port stays filtered by these values: while its interface does not exist, whatever
+   * the guest's configuration says, whichever node has that, and after a restart of the daemon.
+   *
+   * @throws IOException if the rules are not known to be loaded
+   */
+  void admit(VmId vmid, List<Port> ports) throws IOException, InterruptedException;
+
+  /** The port is gone or has lost its flag. Neither waits nor fails, also for an unknown port. */
+  void release(VmId vmid, String port);
+
+  /** The same for all ports of the guest. */
+  void release(VmId vmid);
+
+  /** Why {@link #admit} would fail now for a guest of any node. Changes nothing. */
+  Optional<Message> obstacle(VmId vmid) throws IOException, InterruptedException;
+
+  /** Whether the cluster enforces its firewall, and that of this guest of any node is enabled. */
+  boolean guards(VmId vmid) throws IOException;
+}
