@@ -110,5 +110,11 @@ public final class Suite {
   /** Guards against the real programs whose verdicts they trust, on both Debian releases. */
   public static final String VERDICTS = "verdicts";
 
+  /** nftables in network namespaces of the test, and ACME against Pebble; needs root. */
+  public static final String FIREWALL = "firewall";
+
+  /** The firewall on the nodes of a lab. */
+  public static final String FIREWALL_LAB = "firewall-lab";
+
   private Suite() {}
 }
