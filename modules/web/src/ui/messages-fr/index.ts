@@ -5,6 +5,7 @@ import backup from './backup.json';
 import ceph from './ceph.json';
 import cluster from './cluster.json';
 import containers from './containers.json';
+import firewallSteps from './firewall-steps.json';
 import guests from './guests.json';
 import ha from './ha.json';
 import health from './health.json';
@@ -19,6 +20,7 @@ export default {
   ...ceph,
   ...cluster,
   ...containers,
+  ...firewallSteps,
   ...guests,
   ...ha,
   ...health,

@@ -1,0 +1,27 @@
+package org.quorate.firewall.simulate;
+
+import org.quorate.firewall.rules.NodeRules;
+import org.quorate.model.VmId;
+
+/** The sender or the receiver of a packet. */
+public sealed interface Endpoint {
+  /** A machine that no node filters. */
+  Endpoint OUTSIDE = new Outside();
+
+  /** See {@link #OUTSIDE}. */
+  record Outside() implements Endpoint {}
+
+  /**
+   * A node itself.
+   *
+   * @param device on which the packet arrives or leaves; {@code lo} if a node talks to itself
+   */
+  record Host(NodeRules rules, String device) implements Endpoint {}
+
+  /**
+   * A guest's interface, which is unfiltered unless the rules of its node have it.
+   *
+   * @param index the N of {@code netN}
+   */
+  record Guest(NodeRules rules, VmId vmid, int index) implements Endpoint {}
+}

@@ -1,0 +1,60 @@
+package org.quorate.firewall.simulate;
+
+import java.util.Optional;
+import org.quorate.firewall.rules.Action;
+import org.quorate.firewall.rules.Direction;
+import org.quorate.firewall.rules.Origin;
+import org.quorate.firewall.rules.Policy;
+import org.quorate.firewall.rules.Rule;
+import org.quorate.model.Message;
+
+/** The step that matches in a filter, with its action. */
+record StepResult(Action action, Step step, Optional<Origin> origin, Message reason) {
+  static StepResult accept(Step step) {
+    return of(Action.ACCEPT, step, Optional.empty());
+  }
+
+  static StepResult drop(Step step) {
+    return of(Action.DROP, step, Optional.empty());
+  }
+
+  static StepResult of(Rule rule) {
+    return of(rule.action(), Step.RULE, Optional.of(rule.origin()));
+  }
+
+  static StepResult of(Policy policy) {
+    return of(policy.action(), Step.POLICY, policy.origin());
+  }
+
+  private static StepResult of(Action action, Step step, Optional<Origin> origin) {
+    StepResult result = new StepResult(action, step, origin, step.description());
+    return origin.map(StepResult::quoted).map(result::because).orElse(result);
+  }
+
+  private static Message quoted(Origin origin) {
+    return Message.of(
+        "firewall.step.line",
+        "{file}, line {line}: {text}",
+        origin.file(),
+        origin.line(),
+        origin.text());
+  }
+
+  StepResult because(Message detail) {
+    return new StepResult(action, step, origin, reason.then(": ", detail));
+  }
+
+  /** For a packet that {@code REJECT} does not answer. */
+  StepResult unanswered() {
+    if (action != Action.REJECT) {
+      return this;
+    }
+    Message note =
+        Message.of("firewall.step.unanswered", "REJECT drops this packet without an answer");
+    return new StepResult(Action.DROP, step, origin, reason.then("; ", note));
+  }
+
+  Decision at(Endpoint filter, Direction direction) {
+    return new Decision(filter, direction, action, step, origin, reason);
+  }
+}
