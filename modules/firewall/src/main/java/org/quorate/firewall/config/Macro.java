@@ -1,0 +1,53 @@
+package org.quorate.firewall.config;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.stream.Collectors;
+import org.quorate.firewall.rules.Service;
+
+/** A name for the protocols and ports of a service. */
+public record Macro(String name, String description, List<Service> services) {
+  private static final List<Macro> ALL =
+      NameTable.rows("macros.txt").stream().map(Macro::parse).toList();
+  private static final Map<String, Macro> BY_NAME =
+      ALL.stream()
+          .collect(Collectors.toUnmodifiableMap(macro -> Words.lower(macro.name), macro -> macro));
+
+  public Macro {
+    services = List.copyOf(services);
+  }
+
+  /** In alphabetical order. */
+  public static List<Macro> all() {
+    return ALL;
+  }
+
+  /** By its name in any case. */
+  public static Optional<Macro> find(String name) {
+    return Optional.ofNullable(BY_NAME.get(Words.lower(name)));
+  }
+
+  private static Macro parse(String row) {
+    String[] columns = row.split("\\|", -1);
+    List<Service> services = new ArrayList<>();
+    for (String service : columns[1].split(";", -1)) {
+      List<String> words = Words.split(service);
+      int protocol = Protocols.require(words.getFirst());
+      if (Protocols.isIcmp(protocol)) {
+        services.addAll(IcmpTypes.list(protocol, words.get(1)));
+      } else {
+        services.add(
+            new Service(
+                protocol,
+                words.size() > 3 ? Ports.list(words.get(3)) : List.of(),
+                words.size() > 1 ? Ports.list(words.get(1)) : List.of(),
+                OptionalInt.empty(),
+                OptionalInt.empty()));
+      }
+    }
+    return new Macro(columns[0].strip(), columns[2].strip(), services);
+  }
+}
