@@ -65,4 +65,9 @@ public interface GuestFirewall {
 
   /** Whether the cluster enforces its firewall, and that of this guest of any node is enabled. */
   boolean guards(VmId vmid) throws IOException;
+
+  /** Why an admitted guest is not filtered as its file says, for the log of its start. */
+  default Optional<Message> notice(VmId vmid) {
+    return Optional.empty();
+  }
 }
