@@ -24,6 +24,7 @@ public final class KernelException extends IOException {
   public static final int EROFS = 30;
   public static final int ELOOP = 40;
   public static final int EOPNOTSUPP = 95;
+  public static final int ENOBUFS = 105;
   public static final int ENOTCONN = 107;
   public static final int ESTALE = 116;
   public static final int ENODATA = 61;

@@ -27,6 +27,7 @@ public record NetworkDevice(String name) {
   private static final int SOCK_DGRAM = 2;
   private static final long TUNSETIFF = 0x400454ca;
   private static final long TUNSETPERSIST = 0x400454cb;
+  private static final long SIOCGIFNAME = 0x8910;
   private static final long SIOCGIFFLAGS = 0x8913;
   private static final long SIOCSIFFLAGS = 0x8914;
   private static final long SIOCSIFMTU = 0x8922;
@@ -44,6 +45,16 @@ public record NetworkDevice(String name) {
   private static final int NAME_BYTES = 16;
 
   private static final int REQUEST_BYTES = 40;
+
+  /** The interface with this number of the kernel. */
+  public static NetworkDevice withIndex(int index) throws KernelException {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment request = arena.allocate(REQUEST_BYTES, Long.BYTES);
+      request.set(JAVA_INT, NAME_BYTES, index);
+      call("find interface " + index, SIOCGIFNAME, request);
+      return new NetworkDevice(request.getString(0));
+    }
+  }
 
   /** Creates a tap interface, which is down and stays until it is deleted. */
   public void createTap(boolean multiQueue) throws KernelException {

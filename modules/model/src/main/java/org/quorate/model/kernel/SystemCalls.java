@@ -222,7 +222,7 @@ public final class SystemCalls implements DeviceCalls {
   }
 
   /** The result of poll(2) for POLLIN on one descriptor. */
-  private static int poll(int fd, int waitMs) {
+  static int poll(int fd, int waitMs) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment state = arena.allocate(Linker.Option.captureStateLayout());
       MemorySegment poll = arena.allocate(JAVA_LONG); // struct pollfd: int, short, short

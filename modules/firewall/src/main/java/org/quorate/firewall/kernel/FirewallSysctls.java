@@ -1,0 +1,68 @@
+package org.quorate.firewall.kernel;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.quorate.model.Message;
+import org.quorate.model.io.ErrorText;
+import org.quorate.model.io.ReadLimit;
+
+/** The kernel settings of a ruleset. Not thread-safe. */
+final class FirewallSysctls {
+  private static final Path ROOT = Path.of("/proc/sys");
+  private static final String BRIDGE = "net/bridge/";
+
+  /** The values from before this process changed them, until they are restored. */
+  private final Map<String, String> original = new HashMap<>();
+
+  static boolean hasBridgeNetfilter() {
+    return Files.isDirectory(ROOT.resolve(BRIDGE));
+  }
+
+  /** Sets those without which the rules would drop all packets of guests. */
+  void prepare(Map<String, Long> wanted) throws IOException {
+    for (var setting : wanted.entrySet()) {
+      if (setting.getKey().startsWith(BRIDGE)) {
+        set(setting.getKey(), setting.getValue().toString());
+      }
+    }
+  }
+
+  /** Sets all, restores those that are no longer wanted, and returns the failures. */
+  List<Message> apply(Map<String, Long> wanted) {
+    Map<String, String> values = new TreeMap<>(original);
+    wanted.forEach((name, value) -> values.put(name, value.toString()));
+    List<Message> failures = new ArrayList<>();
+    values.forEach(
+        (name, value) -> {
+          try {
+            set(name, value);
+          } catch (IOException refused) {
+            failures.add(
+                Message.of(
+                    "nftables.sysctl",
+                    "cannot set {name} to {value}: {reason}",
+                    name.replace('/', '.'),
+                    value,
+                    ErrorText.reason(refused)));
+          }
+        });
+    original.keySet().retainAll(wanted.keySet());
+    return failures;
+  }
+
+  private void set(String name, String value) throws IOException {
+    Path file = ROOT.resolve(name);
+    String before = ReadLimit.DEFAULT.readString(file).strip();
+    if (!before.equals(value)) {
+      Files.writeString(file, value, StandardOpenOption.WRITE);
+      original.putIfAbsent(name, before);
+    }
+  }
+}

@@ -1,0 +1,245 @@
+package org.quorate.firewall.kernel;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.quorate.firewall.nft.BridgeTracking;
+import org.quorate.firewall.nft.ObjectName;
+import org.quorate.firewall.nft.Ruleset;
+import org.quorate.firewall.nft.RulesetCompiler;
+import org.quorate.firewall.rules.NodeRules;
+import org.quorate.model.Message;
+import org.quorate.model.io.DurableFile;
+import org.quorate.model.io.ErrorText;
+import org.quorate.model.io.ExplainedIOException;
+import org.quorate.model.kernel.ChangeWatch;
+import org.quorate.model.process.Program;
+
+/** The firewall's tables in the network namespace of this process. Thread-safe. */
+public final class KernelRuleset implements AutoCloseable {
+  /** The rules of 1,000 guests take about 2 s on a slow machine. */
+  private static final Duration LIMIT = Duration.ofSeconds(60);
+
+  /** The events of a longer script would slow it, and overflow their queue. */
+  private static final int WATCHED_SCRIPT_CHARS = 256 << 10;
+
+  /** nft quotes the rule, and repeats an error for everything that depends on it. */
+  private static final int ERROR_CHARS = 400;
+
+  /** nft or the kernel has refused a transaction, which therefore had no effect. */
+  public static final class Rejected extends ExplainedIOException {
+    private static final long serialVersionUID = 1L;
+
+    private Rejected(String errors) {
+      super(Message.of("nftables.rejected", "nft rejected the rules: {reason}", summary(errors)));
+    }
+  }
+
+  private final Path scriptFile;
+  private final TableEvents events = new TableEvents();
+  private final FirewallSysctls sysctls = new FirewallSysctls();
+
+  /** What the kernel had at the last event that was read; null if that is unknown. */
+  private @Nullable Ruleset loaded;
+
+  /** Set by the first conclusive probe. */
+  private volatile @Nullable BridgeTracking tracking;
+
+  /**
+   * @param scriptFile for nft's input. If this process died while it wrote to a pipe, nft could
+   *     commit the first part of a script.
+   */
+  public KernelRuleset(Path scriptFile) {
+    this.scriptFile = scriptFile;
+  }
+
+  /** Compiles for this kernel. */
+  public Ruleset compile(NodeRules rules) throws IOException, InterruptedException {
+    return RulesetCompiler.compile(
+        rules, rules.guests().isEmpty() ? BridgeTracking.NATIVE : tracking());
+  }
+
+  /** The form that this kernel supports. The probe is a transaction that is never committed. */
+  public BridgeTracking tracking() throws IOException, InterruptedException {
+    BridgeTracking known = tracking;
+    if (known == null) {
+      known = probe();
+      tracking = known;
+    }
+    return known;
+  }
+
+  private static BridgeTracking probe() throws IOException, InterruptedException {
+    Program.Result result =
+        nft("--check", "table bridge quorate_probe { chain probe { ct state new accept; }; }");
+    if (result.exitCode() == 0) {
+      return BridgeTracking.NATIVE;
+    }
+    if (result.errors().contains("Protocol error") && FirewallSysctls.hasBridgeNetfilter()) {
+      return BridgeTracking.MARKED;
+    }
+    throw new ExplainedIOException(
+        Message.of(
+            "nftables.no-bridge-tracking",
+            "cannot track connections on bridges: {reason}. Load the kernel module"
+                + " nf_conntrack_bridge or br_netfilter.",
+            summary(result.errors())));
+  }
+
+  /**
+   * Makes the tables equal to the ruleset in one transaction, unless they are.
+   *
+   * @return the settings of connection tracking that the kernel has refused
+   * @throws Rejected if the rules are unchanged; after any other failure, that is unknown
+   */
+  public synchronized List<Message> load(Ruleset next) throws IOException, InterruptedException {
+    sysctls.prepare(next.sysctls());
+    if (next.isEmpty()) {
+      if (tablesExist()) {
+        commit(next.script(), next);
+      }
+      close();
+    } else if (!loadChanges(next)) {
+      loadAll(next);
+    }
+    return sysctls.apply(next.sysctls());
+  }
+
+  /** Deletes the tables. */
+  public void remove() throws IOException, InterruptedException {
+    var unused = load(Ruleset.EMPTY);
+  }
+
+  /** Throws {@link Rejected} if the kernel would refuse the ruleset. Changes nothing. */
+  public synchronized void check(Ruleset rules) throws IOException, InterruptedException {
+    run(rules.script(), "-cf");
+  }
+
+  /** Whether the tables are surely as {@link #load} has left them; false without tables. */
+  public synchronized boolean isIntact() {
+    if (!events.sawExactly(0)) {
+      close();
+    }
+    return loaded != null;
+  }
+
+  /** Whether either table exists, whoever has loaded it. */
+  public boolean tablesExist() throws IOException {
+    return TableQueries.tablesExist();
+  }
+
+  /** Signals the watch when {@link #isIntact} should be asked. Repeat it after each load. */
+  public synchronized void signalChange(ChangeWatch watch) {
+    events.signalNext(watch);
+  }
+
+  /** Returns false if all rules must be loaded. */
+  private boolean loadChanges(Ruleset next) throws IOException, InterruptedException {
+    Ruleset before = loaded;
+    if (before == null || !isIntact()) {
+      return false;
+    }
+    String changes = next.changesFrom(before);
+    try {
+      return changes.isEmpty() || commit(changes, next);
+    } catch (Rejected possiblyStale) {
+      return false;
+    }
+  }
+
+  private void loadAll(Ruleset next) throws IOException, InterruptedException {
+    if (!isIntact()) {
+      events.restart();
+    }
+    List<ObjectName> existing = TableQueries.objects();
+    try {
+      commit(next.replacing(existing), next);
+    } catch (Rejected rejected) {
+      if (existing.isEmpty()) {
+        throw rejected;
+      }
+      commit(next.script(), next); // an existing object may have another type or hook
+    }
+  }
+
+  /** Returns whether surely no other program has changed the tables meanwhile. */
+  private boolean commit(String script, Ruleset next) throws IOException, InterruptedException {
+    Ruleset before = loaded;
+    loaded = null;
+    int generation = TableQueries.generation();
+    boolean undisturbed = events.sawExactly(0);
+    if (script.length() > WATCHED_SCRIPT_CHARS) {
+      events.close();
+    }
+    try {
+      run(script, "-f");
+    } catch (Rejected rejected) {
+      loaded = undisturbed && sawOnly(0, generation) ? before : null;
+      throw rejected;
+    }
+    loaded = undisturbed && sawOnly(1, generation) ? next : null;
+    return loaded != null;
+  }
+
+  /** Without the events, the transactions on other tables count too. */
+  private boolean sawOnly(int transactions, int generation) throws IOException {
+    if (events.sawExactly(transactions)) {
+      return true;
+    }
+    events.restart();
+    return TableQueries.generation() == generation + transactions;
+  }
+
+  private void run(String script, String options) throws IOException, InterruptedException {
+    Files.createDirectories(scriptFile.toAbsolutePath().getParent());
+    DurableFile.writeUnsynced(scriptFile, script);
+    Program.Result result = nft(options, scriptFile.toString());
+    if (result.exitCode() == 1) {
+      throw new Rejected(result.errors());
+    }
+    if (result.exitCode() != 0) {
+      throw new ExplainedIOException(
+          Message.of(
+              "nftables.failed",
+              "nft ended with exit code {code}: {reason}",
+              result.exitCode(),
+              summary(result.errors())));
+    }
+  }
+
+  private static Program.Result nft(String options, String argument)
+      throws IOException, InterruptedException {
+    try {
+      return Program.run(List.of("nft", options, argument), LIMIT);
+    } catch (Program.NotStarted missing) {
+      throw new ExplainedIOException(
+          Message.of(
+              "nftables.missing",
+              "cannot run nft: {reason}. Install the package nftables.",
+              ErrorText.reason(missing)),
+          missing);
+    }
+  }
+
+  private static String summary(String errors) {
+    String text =
+        errors
+            .lines()
+            .limit(2)
+            .map(String::strip)
+            .collect(Collectors.joining(": "))
+            .replaceFirst("^\\S* ?Error: ", "");
+    return text.substring(0, Math.min(text.length(), ERROR_CHARS));
+  }
+
+  /** Stops watching, and leaves the rules in the kernel. */
+  @Override
+  public synchronized void close() {
+    loaded = null;
+    events.close();
+  }
+}

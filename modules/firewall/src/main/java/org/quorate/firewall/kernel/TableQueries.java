@@ -1,0 +1,91 @@
+package org.quorate.firewall.kernel;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.quorate.firewall.nft.ObjectName;
+import org.quorate.firewall.nft.ObjectName.Kind;
+import org.quorate.firewall.nft.Table;
+import org.quorate.model.kernel.KernelException;
+import org.quorate.model.kernel.NetfilterMessage;
+import org.quorate.model.kernel.NetfilterSocket;
+
+/** Asks the kernel about the firewall's tables. Source: linux/netfilter/nf_tables.h. */
+final class TableQueries {
+  static final int SUBSYSTEM = 10 << 8;
+  private static final int GETTABLE = 1;
+  private static final int GETCHAIN = 4;
+  private static final int GETSET = 10;
+  private static final int GETGEN = 16;
+  private static final int GETOBJ = 19;
+  private static final int NFPROTO_INET = 1;
+  private static final int NFPROTO_BRIDGE = 7;
+
+  /** The same attribute in the messages about a table and about anything in it. */
+  private static final int TABLE_NAME = 1;
+
+  private static final int GEN_ID = 1;
+  private static final int CHAIN_NAME = 3;
+  private static final int SET_NAME = 2;
+  private static final int SET_FLAGS = 3;
+  private static final int OBJ_NAME = 2;
+  private static final int SET_ANONYMOUS = 1;
+  private static final int SET_MAP = 8;
+
+  private TableQueries() {}
+
+  static boolean isOurs(NetfilterMessage message) {
+    return (message.family() == NFPROTO_INET || message.family() == NFPROTO_BRIDGE)
+        && message.text(TABLE_NAME).equals(Table.NAME);
+  }
+
+  static boolean tablesExist() throws KernelException {
+    return !dump(GETTABLE).isEmpty();
+  }
+
+  /** Each transaction on any table increments it. */
+  static int generation() throws KernelException {
+    try (NetfilterSocket socket = NetfilterSocket.open()) {
+      return socket
+          .request(new NetfilterMessage(SUBSYSTEM | GETGEN, 0, 0, 0, new byte[0]))
+          .getFirst()
+          .value(GEN_ID)
+          .orElseThrow()
+          .getInt();
+    }
+  }
+
+  static List<ObjectName> objects() throws KernelException {
+    List<ObjectName> names = new ArrayList<>();
+    dump(GETCHAIN).forEach(chain -> names.add(name(chain, Kind.CHAIN, CHAIN_NAME)));
+    dump(GETOBJ).forEach(object -> names.add(name(object, Kind.HELPER, OBJ_NAME)));
+    for (NetfilterMessage set : dump(GETSET)) {
+      int flags = set.value(SET_FLAGS).map(ByteBuffer::getInt).orElse(0);
+      if ((flags & SET_ANONYMOUS) == 0) {
+        names.add(name(set, (flags & SET_MAP) == 0 ? Kind.SET : Kind.MAP, SET_NAME));
+      }
+    }
+    return names;
+  }
+
+  private static ObjectName name(NetfilterMessage message, Kind kind, int attribute) {
+    return new ObjectName(
+        message.family() == NFPROTO_INET ? Table.INET : Table.BRIDGE,
+        kind,
+        message.text(attribute));
+  }
+
+  private static List<NetfilterMessage> dump(int type) throws KernelException {
+    List<NetfilterMessage> ours = new ArrayList<>();
+    try (NetfilterSocket socket = NetfilterSocket.open()) {
+      socket.request(
+          new NetfilterMessage(SUBSYSTEM | type, NetfilterMessage.DUMP, 0, 0, new byte[0]),
+          answer -> {
+            if (isOurs(answer)) {
+              ours.add(answer);
+            }
+          });
+    }
+    return ours;
+  }
+}

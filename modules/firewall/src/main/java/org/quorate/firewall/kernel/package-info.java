@@ -1,0 +1,3 @@
+/** Loads a ruleset into the kernel, and notices when another program changes it. */
+@org.jspecify.annotations.NullMarked
+package org.quorate.firewall.kernel;
