@@ -13,6 +13,9 @@ import java.util.regex.Pattern;
  * seconds since 1970. Immutable.
  */
 public record JoinTokens(List<Token> tokens) {
+  /** Below {@code /etc/pve}. */
+  public static final String PATH = "priv/quorate-join-tokens";
+
   /**
    * Long enough to install a host, and short enough that a token found in old notes has expired.
    */
@@ -74,7 +77,8 @@ public record JoinTokens(List<Token> tokens) {
     return new JoinTokens(more);
   }
 
-  private List<Token> living(Instant now) {
+  /** Those that have not expired. */
+  public List<Token> living(Instant now) {
     return tokens.stream().filter(token -> token.endsAtSecond() > now.getEpochSecond()).toList();
   }
 

@@ -25,7 +25,7 @@ public final class JoinTokenFile {
 
   public JoinTokenFile(Path etcPve, InstantSource clock) {
     this.etcPve = etcPve;
-    this.file = etcPve.resolve("priv/quorate-join-tokens");
+    this.file = etcPve.resolve(JoinTokens.PATH);
     this.clock = clock;
   }
 

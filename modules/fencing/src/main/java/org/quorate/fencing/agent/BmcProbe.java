@@ -18,10 +18,10 @@ import org.quorate.model.io.TcpProbe;
  * session, so even a BMC that is slow to switch answers at once.
  */
 record BmcProbe(String host, int port, boolean ipmi) {
-  private static final int IPMI_PORT = 623;
+  static final int IPMI_PORT = 623;
 
   /** The other agents of BMCs, with their default port. Many PDUs accept only one connection. */
-  private static final Map<String, Integer> TCP_PORTS =
+  static final Map<String, Integer> TCP_PORTS =
       Map.of("fence_redfish", 443, "fence_ilo", 443, "fence_ilo2", 443);
 
   /** Get Channel Authentication Capabilities, outside a session (IPMI 2.0, section 22.13). */

@@ -31,7 +31,7 @@ final class HelperPrograms {
           "fence_ilo5");
 
   /** The agents that switch power through net-snmp's programs. */
-  private static final Set<String> SNMP =
+  static final Set<String> SNMP =
       Set.of(
           "fence_apc_snmp",
           "fence_eaton_snmp",

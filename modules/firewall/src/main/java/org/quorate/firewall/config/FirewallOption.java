@@ -83,7 +83,7 @@ public record FirewallOption(
           level("log_level_forward", "Log level of the forward policy."),
           level("smurf_log_level", "Log level of nosmurfs."),
           level("tcp_flags_log_level", "Log level of tcpflags."),
-          flag("log_nf_conntrack", false, "Log tracked connections."),
+          flag("log_nf_conntrack", false, "No effect: use conntrack(8)."),
           flag(
               "nf_conntrack_allow_invalid",
               false,

@@ -44,8 +44,20 @@ final class HostFilters {
         tracking(options));
   }
 
+  /** Reports the settings that have no effect on this host. */
+  static void check(FileContents cluster, FileContents host, FirewallPath path, Problems problems) {
+    if (host.options().isOn("log_nf_conntrack")) {
+      problems.notice(
+          host.options().origin("log_nf_conntrack").orElseThrow(),
+          Message.of(
+              "firewall-file.conntrack-log",
+              "'log_nf_conntrack' has no effect: 'conntrack -E' shows the tracked connections"));
+    }
+    checkForwarding(cluster, host, path, problems);
+  }
+
   /** Reports the lines of both files that would filter routed packets with {@code nftables: 1}. */
-  static void checkForwarding(
+  private static void checkForwarding(
       FileContents cluster, FileContents host, FirewallPath path, Problems problems) {
     if (host.options().isOn("nftables")) {
       return;

@@ -58,7 +58,7 @@ public final class IpSetEdits {
       throw Refused.missing(
           Message.of(
               "firewall-file.no-entry",
-              "no such address '{cidr}' in IPSet '{name}'",
+              "no such address '{cidr}' in IPSet '{name}': it does not exist",
               Quoted.of(cidr),
               set));
     }

@@ -171,10 +171,19 @@ final class Names {
 
   static Message missing(NameKind kind, String name) {
     return switch (kind) {
-      case ALIAS -> Message.of("firewall-file.no-alias", "no such alias '{name}'", Quoted.of(name));
-      case IPSET -> Message.of("firewall-file.no-set", "no such IPSet '{name}'", Quoted.of(name));
+      case ALIAS ->
+          Message.of(
+              "firewall-file.no-alias",
+              "no such alias '{name}': it does not exist",
+              Quoted.of(name));
+      case IPSET ->
+          Message.of(
+              "firewall-file.no-set", "no such IPSet '{name}': it does not exist", Quoted.of(name));
       case GROUP ->
-          Message.of("firewall-file.no-group", "no such security group '{name}'", Quoted.of(name));
+          Message.of(
+              "firewall-file.no-group",
+              "no such security group '{name}': it does not exist",
+              Quoted.of(name));
     };
   }
 }

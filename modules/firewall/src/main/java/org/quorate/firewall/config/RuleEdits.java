@@ -79,7 +79,10 @@ public final class RuleEdits {
     List<Line> lines = lines(file, list);
     if (position < 0 || position >= lines.size()) {
       throw Refused.missing(
-          Message.of("firewall-file.no-rule", "no rule at position {position}", position));
+          Message.of(
+              "firewall-file.no-rule",
+              "no rule at position {position}: it does not exist",
+              position));
     }
     return lines.get(position);
   }

@@ -152,7 +152,7 @@ public final class RuleResolver {
     FileContents contents =
         FileContents.read(file, cluster.names().seenFrom(file, problems), groups, problems);
     if (file.path().kind() == FileKind.HOST) {
-      HostFilters.checkForwarding(cluster, contents, file.path(), problems);
+      HostFilters.check(cluster, contents, file.path(), problems);
     }
     return contents;
   }

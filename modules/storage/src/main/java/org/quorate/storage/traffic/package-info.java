@@ -1,0 +1,3 @@
+/** The network connections that storages need. */
+@org.jspecify.annotations.NullMarked
+package org.quorate.storage.traffic;
