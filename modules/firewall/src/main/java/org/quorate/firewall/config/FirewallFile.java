@@ -8,7 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
+
 import org.quorate.firewall.rules.Origin;
 import org.quorate.model.config.FileText;
 
@@ -18,7 +18,7 @@ import org.quorate.model.config.FileText;
  * Immutable.
  */
 public final class FirewallFile {
-  private static final Pattern ENABLE = Pattern.compile("(?i)\\benable\\b");
+  
 
   private final FirewallPath path;
   private final FileText text;
@@ -58,21 +58,7 @@ public final class FirewallFile {
     if (value != null) {
       return !value.equals("0");
     }
-    return path.kind() == FileKind.HOST || sections.stream().anyMatch(FirewallFile::mayHideSwitch);
-  }
-
-  private static boolean mayHideSwitch(Section section) {
-    return switch (section.type()) {
-      case PREAMBLE -> !section.entries().isEmpty();
-      case OPTIONS ->
-          section.entries().stream()
-              .anyMatch(
-                  line -> Setting.parse(line).isEmpty() && ENABLE.matcher(line.content()).find());
-      case ALIASES, IPSET, RULES, GROUP, MISPLACED, UNKNOWN ->
-          section.entries().stream()
-              .flatMap(line -> Setting.parse(line).stream())
-              .anyMatch(setting -> setting.name().equals("enable"));
-    };
+    return path.kind() == FileKind.HOST || sections.stream().anyMatch(StrayLines::mayHideSwitch);
   }
 
   /** The known options that are set. Valid values have their canonical spelling. */
