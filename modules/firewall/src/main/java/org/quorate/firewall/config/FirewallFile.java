@@ -8,7 +8,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-
 import org.quorate.firewall.rules.Origin;
 import org.quorate.model.config.FileText;
 
@@ -18,7 +17,6 @@ import org.quorate.model.config.FileText;
  * Immutable.
  */
 public final class FirewallFile {
-  
 
   private final FirewallPath path;
   private final FileText text;

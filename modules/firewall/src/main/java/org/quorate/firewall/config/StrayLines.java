@@ -8,15 +8,18 @@ import org.quorate.model.Quoted;
 
 /** Judges the lines that are in no section of their kind of file. */
 final class StrayLines {
-  private static final Pattern SWITCH = Pattern.compile("(?i)(\\[.*]\\h*)?enable([\\h:=]+\\w*)");
+  private static final Pattern SWITCH = Pattern.compile("(?i)(\\[.*]\\h*)?enable\\b\\h*+[:=]?\\h*+\\w+");
 
-private StrayLines() {}
+  private StrayLines() {}
 
-/** Whether a line that is no option may be meant as {@code enable}. The file is then invalid. */
-static boolean mayHideSwitch(Section section) {
-if (section.type() == Section.Type.PREAMBLE) { return !section.entries().isEmpty(); }
-return Stream.concat(Stream.of(section.header()), section.entries().stream()).anyMatch(line -> SWITCH.matcher(line.content()).matches());
-}
+  /** Whether a line that is no option may be meant as {@code enable}. The file is then invalid. */
+  static boolean mayHideSwitch(Section section) {
+    if (section.type() == Section.Type.PREAMBLE) {
+      return !section.entries().isEmpty();
+    }
+    return Stream.concat(Stream.of(section.header()), section.entries().stream())
+        .anyMatch(line -> SWITCH.matcher(line.content()).matches());
+  }
 
   static void check(FirewallFile file, Problems problems) {
     for (Section section : file.sections()) {
@@ -37,7 +40,8 @@ return Stream.concat(Stream.of(section.header()), section.entries().stream()).an
   private static void check(FileKind kind, Section section, Problems problems) {
     String header = section.header().content();
     boolean hides =
-        header.indexOf(']') != header.length() - 1 || mayHideSwitch(section)
+        header.indexOf(']') != header.length() - 1
+            || mayHideSwitch(section)
             || section.entries().stream()
                 .anyMatch(
                     line ->

@@ -3,6 +3,7 @@ package org.quorate.health.traffic;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.quorate.firewall.rules.Direction.IN;
 import static org.quorate.firewall.rules.Direction.OUT;
+
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -49,7 +50,8 @@ import org.quorate.model.tree.Tree;
 /** What the configuration opens, and what it leaves to the rules. Nothing is sent. */
 class ClusterTrafficTest {
   private static final NodeName SELF = new NodeName("node1");
-  private static final String COROSYNC = """
+  private static final String COROSYNC =
+      """
       totem {
         version: 2
         cluster_name: test
@@ -92,22 +94,41 @@ class ClusterTrafficTest {
   private final AtomicLong seconds = new AtomicLong();
   private volatile Function<String, List<String>> dns = _ -> List.of();
   private Optional<String> published = Optional.of("5413 10.2.0.2");
-  private List<ClusterNode> nodes = List.of(new ClusterNode(new NodeName("node2"), 2, true, true, "10.1.0.2"));
+  private List<ClusterNode> nodes =
+      List.of(new ClusterNode(new NodeName("node2"), 2, true, true, "10.1.0.2"));
 
   private final class Surroundings implements ClusterView, HostNetwork {
-    @Override public ClusterInfo info() { return new ClusterInfo(SELF, 1, true, true, true, false, "test", 1, 1, nodes); }
-
-    @Override public Optional<byte[]> published(NodeName node, String key) {
-      return published.filter(_ -> key.equals(NodeAddresses.KEY)).map(text -> text.getBytes(StandardCharsets.UTF_8));
+    @Override
+    public ClusterInfo info() {
+      return new ClusterInfo(SELF, 1, true, true, true, false, "test", 1, 1, nodes);
     }
 
-    @Override public List<LogEntry> log(int max) { return List.of(); }
+    @Override
+    public Optional<byte[]> published(NodeName node, String key) {
+      return published
+          .filter(_ -> key.equals(NodeAddresses.KEY))
+          .map(text -> text.getBytes(StandardCharsets.UTF_8));
+    }
 
-    @Override public List<InterfaceAddress> addresses() { return List.of(new InterfaceAddress("10.0.0.1", 24), new InterfaceAddress("10.1.0.1", 24)); }
+    @Override
+    public List<LogEntry> log(int max) {
+      return List.of();
+    }
 
-    @Override public List<String> named(NodeName host) { return List.of(); }
+    @Override
+    public List<InterfaceAddress> addresses() {
+      return List.of(new InterfaceAddress("10.0.0.1", 24), new InterfaceAddress("10.1.0.1", 24));
+    }
 
-    @Override public boolean reaches(LinkAddress from, String address) { return false; }
+    @Override
+    public List<String> named(NodeName host) {
+      return List.of();
+    }
+
+    @Override
+    public boolean reaches(LinkAddress from, String address) {
+      return false;
+    }
   }
 
   @BeforeEach
@@ -117,11 +138,22 @@ class ClusterTrafficTest {
   }
 
   @AfterEach
-  void close() { tree.close(); }
+  void close() {
+    tree.close();
+  }
 
   private void restart() {
-    traffic = new ClusterTraffic(tree, new Surroundings(), root.resolve("state.json"),
-        new TrafficHost(root, new Surroundings(), name -> dns.apply(name), () -> Instant.ofEpochSecond(seconds.get()), () -> TimeUnit.SECONDS.toNanos(seconds.get())));
+    traffic =
+        new ClusterTraffic(
+            tree,
+            new Surroundings(),
+            root.resolve("state.json"),
+            new TrafficHost(
+                root,
+                new Surroundings(),
+                name -> dns.apply(name),
+                () -> Instant.ofEpochSecond(seconds.get()),
+                () -> TimeUnit.SECONDS.toNanos(seconds.get())));
   }
 
   /** {@code >} begins an indented line, and {@code ;;} any other. */
@@ -137,37 +169,48 @@ class ClusterTrafficTest {
     int port = Integer.parseInt(words[3]);
     return traffic.of(SELF).stream()
         .filter(entry -> entry.direction().name().equals(words[0]))
-        .filter(entry -> entry.peers().included().stream().anyMatch(range -> range.contains(Address.parse(words[2]).orElseThrow())))
+        .filter(
+            entry ->
+                entry.peers().included().stream()
+                    .anyMatch(range -> range.contains(Address.parse(words[2]).orElseThrow())))
         .map(RequiredTraffic::service)
         .filter(service -> service.protocol() == Protocols.number(words[1]).orElseThrow())
-        .anyMatch(service -> service.icmpType().orElse(-1) == port || service.destinationPorts().stream().anyMatch(range -> range.first() <= port && port <= range.last()));
+        .anyMatch(
+            service ->
+                service.icmpType().orElse(-1) == port
+                    || service.destinationPorts().stream()
+                        .anyMatch(range -> range.first() <= port && port <= range.last()));
   }
 
   @ParameterizedTest
-  @CsvSource(delimiter = '|', textBlock = """
-      storage.cfg | nfs: nas > server 10.5.0.1 > export /x | OUT udp 10.5.0.1 20048 | IN tcp 10.5.0.1 111
-      storage.cfg | nfs: nas > server 10.5.0.1 > export /x > options vers=4.2 | OUT tcp 10.5.0.1 2049 | OUT tcp 10.5.0.1 22
-      storage.cfg | nfs: nas > server 10.5.0.1 > export /x > options vers=3 | IN udp 10.5.0.1 111 | IN tcp 10.5.0.1 22
-      storage.cfg | cifs: nas > server fd05::1 > share x > disable | OUT tcp fd05::1 445 | OUT tcp fd05::2 445
-      storage.cfg | iscsi: san > portal [fd05::1]:3261 > target iqn.x | OUT tcp fd05::1 3261 | OUT tcp fd05::2 3261
-      storage.cfg | pbs: backup > server 10.5.0.1 > datastore x | OUT tcp 10.5.0.1 8007 | IN tcp 10.5.0.1 8007
-      storage.cfg | rbd: ext > monhost 10.5.0.1;10.5.0.2:6790 | OUT tcp 10.5.0.2 6790 | OUT tcp 10.5.0.1 6790
-      storage.cfg | cephfs: ext > monhost 10.5.0.1 | OUT tcp 10.6.0.9 6803 | IN tcp 10.5.0.1 6803
-      ceph.conf | [global] > cluster network = 10.6.0.1/24, 10.7.0.0/24 | IN tcp 10.7.0.9 7500 | IN tcp 10.7.0.9 22
-      ceph.conf | [global] > mon_host = [v2:10.5.0.1:3300/0,v1:10.5.0.1:6789/0] [v2:[fd05::1]:3301] | IN tcp fd05::1 3301 | IN tcp 10.5.0.2 3300
-      ha/fence.cfg | device bmc fence_ipmilan ipaddr=10.3.0.1 | OUT udp 10.3.0.1 623 | OUT tcp 10.3.0.1 443
-      ha/fence.cfg | device bmc fence_redfish port_as_ip=1;;connect bmc node=node1 plug=10.3.0.1 ipport=8443 | OUT tcp 10.3.0.1 8443 | OUT tcp 10.3.0.1 443
-      ha/fence.cfg | device pdu fence_apc_snmp ip=10.3.0.1 | OUT udp 10.3.0.1 161 | IN udp 10.3.0.1 161
-      ha/fence.cfg | device pdu fence_apc ip=10.3.0.1 | OUT tcp 10.3.0.1 23 | OUT tcp 10.3.0.2 23
-      ha/quorate-probes.cfg | probe: vm:100 > check https://[fd04::1]/up | OUT tcp fd04::1 443 | OUT tcp fd04::1 80
-      ha/quorate-order.cfg | start-order: db > resources vm:101 > after vm:100 > ready tcp:10.4.0.1:5432 | OUT tcp 10.4.0.1 5432 | IN tcp 10.4.0.1 5432
-      quorate.cfg | impairments: uplink-probes=vmbr0@fd04::1 | OUT icmpv6 fd04::1 135 | OUT icmpv6 fd04::1 128
-      datacenter.cfg | migration: secure,network=10.9.0.0/24 | IN tcp 10.9.0.7 60000 | IN tcp 10.9.0.7 22
-      datacenter.cfg | replication: secure,network=10.9.0.0/24 | OUT tcp 10.9.0.7 60100 | IN tcp 10.9.0.7 8006
-      ../resolv.conf | nameserver 10.3.0.53;;#nameserver 10.3.0.54 | OUT udp 10.3.0.53 53 | OUT udp 10.3.0.54 53
-      ../network/interfaces.d/lan | iface vmbr0 inet dhcp | OUT udp 255.255.255.255 67 | IN udp fe80::1 546
-      """)
-  void aSettingOpensOnlyItsTraffic(String file, String text, String open, String closed) throws IOException {
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          storage.cfg | nfs: nas > server 10.5.0.1 > export /x | OUT udp 10.5.0.1 20048 | IN tcp 10.5.0.1 111
+          storage.cfg | nfs: nas > server 10.5.0.1 > export /x > options vers=4.2 | OUT tcp 10.5.0.1 2049 | OUT tcp 10.5.0.1 22
+          storage.cfg | nfs: nas > server 10.5.0.1 > export /x > options vers=3 | IN udp 10.5.0.1 111 | IN tcp 10.5.0.1 22
+          storage.cfg | cifs: nas > server fd05::1 > share x > disable | OUT tcp fd05::1 445 | OUT tcp fd05::2 445
+          storage.cfg | iscsi: san > portal [fd05::1]:3261 > target iqn.x | OUT tcp fd05::1 3261 | OUT tcp fd05::2 3261
+          storage.cfg | pbs: backup > server 10.5.0.1 > datastore x | OUT tcp 10.5.0.1 8007 | IN tcp 10.5.0.1 8007
+          storage.cfg | rbd: ext > monhost 10.5.0.1;10.5.0.2:6790 | OUT tcp 10.5.0.2 6790 | OUT tcp 10.5.0.1 6790
+          storage.cfg | cephfs: ext > monhost 10.5.0.1 | OUT tcp 10.6.0.9 6803 | IN tcp 10.5.0.1 6803
+          ceph.conf | [global] > cluster network = 10.6.0.1/24, 10.7.0.0/24 | IN tcp 10.7.0.9 7500 | IN tcp 10.7.0.9 22
+          ceph.conf | [global] > mon_host = [v2:10.5.0.1:3300/0,v1:10.5.0.1:6789/0] [v2:[fd05::1]:3301] | IN tcp fd05::1 3301 | IN tcp 10.5.0.2 3300
+          ha/fence.cfg | device bmc fence_ipmilan ipaddr=10.3.0.1 | OUT udp 10.3.0.1 623 | OUT tcp 10.3.0.1 443
+          ha/fence.cfg | device bmc fence_redfish port_as_ip=1;;connect bmc node=node1 plug=10.3.0.1 ipport=8443 | OUT tcp 10.3.0.1 8443 | OUT tcp 10.3.0.1 443
+          ha/fence.cfg | device pdu fence_apc_snmp ip=10.3.0.1 | OUT udp 10.3.0.1 161 | IN udp 10.3.0.1 161
+          ha/fence.cfg | device pdu fence_apc ip=10.3.0.1 | OUT tcp 10.3.0.1 23 | OUT tcp 10.3.0.2 23
+          ha/quorate-probes.cfg | probe: vm:100 > check https://[fd04::1]/up | OUT tcp fd04::1 443 | OUT tcp fd04::1 80
+          ha/quorate-order.cfg | start-order: db > resources vm:101 > after vm:100 > ready tcp:10.4.0.1:5432 | OUT tcp 10.4.0.1 5432 | IN tcp 10.4.0.1 5432
+          quorate.cfg | impairments: uplink-probes=vmbr0@fd04::1 | OUT icmpv6 fd04::1 135 | OUT icmpv6 fd04::1 128
+          datacenter.cfg | migration: secure,network=10.9.0.0/24 | IN tcp 10.9.0.7 60000 | IN tcp 10.9.0.7 22
+          datacenter.cfg | replication: secure,network=10.9.0.0/24 | OUT tcp 10.9.0.7 60100 | IN tcp 10.9.0.7 8006
+          ../resolv.conf | nameserver 10.3.0.53;;#nameserver 10.3.0.54 | OUT udp 10.3.0.53 53 | OUT udp 10.3.0.54 53
+          ../network/interfaces.d/lan | iface vmbr0 inet dhcp | OUT udp 255.255.255.255 67 | IN udp fe80::1 546
+          """)
+  void aSettingOpensOnlyItsTraffic(String file, String text, String open, String closed)
+      throws IOException {
     assertThat(traffic.of(SELF)).isEmpty();
     write(file, text);
     assertThat(passes(open)).isTrue();
@@ -178,11 +221,34 @@ class ClusterTrafficTest {
   @ValueSource(strings = {"corosync.conf", "../corosync/corosync.conf"})
   void theNodesReachEachOther(String file) throws IOException {
     write(file, COROSYNC);
-    assertThat(List.of("IN udp 10.0.0.99 5405", "OUT udp 10.2.0.2 5407", "IN sctp fd00::2 6000", "IN tcp 10.1.0.2 8006", "OUT tcp 10.2.0.2 60100", "IN tcp fd00::2 22",
-        "IN udp 10.2.0.2 5413", "IN icmp 10.0.0.2 8", "OUT tcp 10.8.0.1 5403", "OUT icmp 10.8.0.2 8", "OUT tcp 10.0.0.99 8006")).allMatch(this::passes);
-    assertThat(List.of("IN udp 10.1.0.99 5405", "IN tcp 10.0.0.99 8006", "IN tcp 10.0.0.99 22", "IN tcp 10.0.0.2 80", "IN tcp 10.8.0.1 5403")).noneMatch(this::passes);
-    assertThat(traffic.of(SELF)).filteredOn(entry -> entry.purpose().equals("Corosync")).allMatch(RequiredTraffic::untracked)
-        .filteredOn(entry -> !entry.service().sourcePorts().isEmpty()).extracting(RequiredTraffic::direction).containsExactly(IN, OUT);
+    assertThat(
+            List.of(
+                "IN udp 10.0.0.99 5405",
+                "OUT udp 10.2.0.2 5407",
+                "IN sctp fd00::2 6000",
+                "IN tcp 10.1.0.2 8006",
+                "OUT tcp 10.2.0.2 60100",
+                "IN tcp fd00::2 22",
+                "IN udp 10.2.0.2 5413",
+                "IN icmp 10.0.0.2 8",
+                "OUT tcp 10.8.0.1 5403",
+                "OUT icmp 10.8.0.2 8",
+                "OUT tcp 10.0.0.99 8006"))
+        .allMatch(this::passes);
+    assertThat(
+            List.of(
+                "IN udp 10.1.0.99 5405",
+                "IN tcp 10.0.0.99 8006",
+                "IN tcp 10.0.0.99 22",
+                "IN tcp 10.0.0.2 80",
+                "IN tcp 10.8.0.1 5403"))
+        .noneMatch(this::passes);
+    assertThat(traffic.of(SELF))
+        .filteredOn(entry -> entry.purpose().equals("Corosync"))
+        .allMatch(RequiredTraffic::untracked)
+        .filteredOn(entry -> !entry.service().sourcePorts().isEmpty())
+        .extracting(RequiredTraffic::direction)
+        .containsExactly(IN, OUT);
   }
 
   @Test
@@ -196,7 +262,9 @@ class ClusterTrafficTest {
 
   @Test
   void discoveredPortalsAndACephClientsNetworkCount() throws IOException {
-    write("storage.cfg", "iscsi: san > portal 10.5.0.1 > target iqn.x;;;;rbd: ext > monhost 10.6.0.1");
+    write(
+        "storage.cfg",
+        "iscsi: san > portal 10.5.0.1 > target iqn.x;;;;rbd: ext > monhost 10.6.0.1");
     write("../iscsi/nodes/iqn.x/10.5.1.1,3262,1/default", "");
     write("priv/ceph/ext.conf", "[global] > public_network = 10.6.0.0/24");
     assertThat(List.of("OUT tcp 10.5.1.1 3262", "OUT tcp 10.6.0.9 6800")).allMatch(this::passes);
@@ -267,23 +335,30 @@ class ClusterTrafficTest {
   @Test
   void aTimeoutIsNotRepeatedForEachSource() {
     Reading known = Reading.of(ClusterNeeds.nodes(5413));
-    Readings readings = new Readings(Map.of("second", known), () -> TimeUnit.SECONDS.toNanos(seconds.get()));
-    readings.read("first", () -> {
-      seconds.addAndGet(10);
-      throw new IOException("timed out");
-    });
+    Readings readings =
+        new Readings(Map.of("second", known), () -> TimeUnit.SECONDS.toNanos(seconds.get()));
+    readings.read(
+        "first",
+        () -> {
+          seconds.addAndGet(10);
+          throw new IOException("timed out");
+        });
     assertThat(readings.read("second", () -> Reading.NOTHING).needs()).isEqualTo(known.needs());
   }
 
   @Test
   void aProbePassesTheGuestsFilter() throws IOException {
     Policy drop = new Policy(Action.DROP, LogLevel.NOLOG, Optional.empty());
-    List<GuestFilter> guests = List.of(new GuestFilter(new VmId(100), List.of(), List.of(), drop, drop, true, true, false, false));
+    List<GuestFilter> guests =
+        List.of(
+            new GuestFilter(
+                new VmId(100), List.of(), List.of(), drop, drop, true, true, false, false));
     assertThat(ProbeRules.addedTo(guests, traffic.of(SELF))).isEqualTo(guests);
     write("ha/quorate-probes.cfg", "probe: vm:100 > check tcp:10.4.0.1:80");
     Rule rule = ProbeRules.addedTo(guests, traffic.of(SELF)).getFirst().rules().getFirst();
     assertThat(rule.action()).isEqualTo(Action.ACCEPT);
-    assertThat(rule.source().orElseThrow().included()).hasToString("[10.0.0.1, 10.1.0.1, 10.1.0.2, 10.2.0.2]");
+    assertThat(rule.source().orElseThrow().included())
+        .hasToString("[10.0.0.1, 10.1.0.1, 10.1.0.2, 10.2.0.2]");
     assertThat(rule.destination().orElseThrow().included()).hasToString("[10.4.0.1]");
     assertThat(rule.services().getFirst().destinationPorts()).containsExactly(PortRange.of(80));
   }
