@@ -6,6 +6,7 @@ import ceph from './ceph.json';
 import cluster from './cluster.json';
 import containers from './containers.json';
 import firewallSteps from './firewall-steps.json';
+import firewallFiles from './firewall-files.json';
 import guests from './guests.json';
 import ha from './ha.json';
 import health from './health.json';
@@ -21,6 +22,7 @@ export default {
   ...cluster,
   ...containers,
   ...firewallSteps,
+  ...firewallFiles,
   ...guests,
   ...ha,
   ...health,

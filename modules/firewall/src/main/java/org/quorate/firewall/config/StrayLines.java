@@ -8,7 +8,8 @@ import org.quorate.model.Quoted;
 
 /** Judges the lines that are in no section of their kind of file. */
 final class StrayLines {
-  private static final Pattern SWITCH = Pattern.compile("(?i)(\\[.*]\\h*)?enable\\b\\h*+[:=]?\\h*+\\w+");
+  private static final Pattern SWITCH =
+      Pattern.compile("(?i)(\\[.*]\\h*)?enable\\b\\h*+[:=]?\\h*+\\w+");
 
   private StrayLines() {}
 

@@ -1,6 +1,7 @@
 package org.quorate.firewall.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import org.junit.jupiter.api.Test;
@@ -14,7 +15,15 @@ class FileReferenceTest {
     NameTable.rows("macros.txt").forEach(row -> assertThat(page).contains("| " + row + " |"));
     for (FileKind kind : FileKind.values()) {
       for (FirewallOption option : FirewallOption.of(kind)) {
-        assertThat(page.replace("`", "").lines()).as(option.name()).anyMatch(line -> line.contains(option.name()) && line.contains("| " + (option.defaultValue().isEmpty() ? "none" : option.defaultValue()) + " |"));
+        assertThat(page.replace("`", "").lines())
+            .as(option.name())
+            .anyMatch(
+                line ->
+                    line.contains(option.name())
+                        && line.contains(
+                            "| "
+                                + (option.defaultValue().isEmpty() ? "none" : option.defaultValue())
+                                + " |"));
       }
     }
   }
