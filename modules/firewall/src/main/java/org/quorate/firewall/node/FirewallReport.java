@@ -1,0 +1,41 @@
+package org.quorate.firewall.node;
+
+import java.util.Comparator;
+import java.util.List;
+import org.quorate.firewall.rules.AddressRange;
+import org.quorate.firewall.rules.AddressSet;
+
+/**
+ * What a node publishes. Proxmox VE and releases up to 0.3.0 publish none.
+ *
+ * @param upgraded whether the node has run a release up to 0.3.0
+ * @param network the network of the node's address; empty while the firewall is off
+ * @param omitted the number of less serious problems that the status leaves out
+ */
+public record FirewallReport(
+    FirewallStatus status, boolean upgraded, List<String> network, int omitted) {
+  /** The status key. */
+  public static final String KEY = "quorate-firewall";
+
+  /** With {@link #TEXT_MAX}, this keeps a report within a status value. */
+  static final int PROBLEMS_MAX = 50;
+
+  private static final int TEXT_MAX = 400;
+
+  static FirewallReport of(FirewallStatus status, boolean upgraded, AddressSet network) {
+    List<FirewallProblem> worst =
+        status.problems().stream()
+            .sorted(Comparator.comparing(FirewallProblem::kind))
+            .limit(PROBLEMS_MAX)
+            .map(
+                one ->
+                    new FirewallProblem(
+                        one.kind(), one.subject(), one.line(), one.text().shortened(TEXT_MAX)))
+            .toList();
+    return new FirewallReport(
+        new FirewallStatus(status.state(), status.hostFiltered(), status.guests(), worst),
+        upgraded,
+        network.included().stream().map(AddressRange::toString).toList(),
+        status.problems().size() - worst.size());
+  }
+}

@@ -1,0 +1,3 @@
+/** The rules in effect on a node, and the last valid version of each firewall file. */
+@org.jspecify.annotations.NullMarked
+package org.quorate.firewall.node;
