@@ -11,6 +11,7 @@ import guests from './guests.json';
 import ha from './ha.json';
 import health from './health.json';
 import host from './host.json';
+import nftables from './nftables.json';
 import storage from './storage.json';
 import update from './update.json';
 
@@ -27,6 +28,7 @@ export default {
   ...ha,
   ...health,
   ...host,
+  ...nftables,
   ...storage,
   ...update,
 };
