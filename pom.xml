@@ -31,8 +31,8 @@
     <module>modules/firewall</module>
     <module>modules/guest</module>
     <module>modules/access</module>
-    <module>modules/cluster</module>
     <module>modules/host</module>
+    <module>modules/cluster</module>
     <module>modules/metrics</module>
     <module>modules/notifications</module>
     <module>modules/health</module>
