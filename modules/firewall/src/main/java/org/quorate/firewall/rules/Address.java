@@ -3,9 +3,13 @@ package org.quorate.firewall.rules;
 import java.math.BigInteger;
 import java.net.InetAddress;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** An IP address as an unsigned number. */
 public record Address(Family family, BigInteger value) {
+  private static final Pattern LITERAL =
+      Pattern.compile("[0-9]{1,3}(\\.[0-9]{1,3}){3}|[0-9a-fA-F]{0,4}:[0-9a-fA-F:.]{1,44}");
+
   public Address {
     if (value.signum() < 0 || value.bitLength() > family.bits()) {
       throw new IllegalArgumentException("not an address: " + value);
@@ -19,7 +23,7 @@ public record Address(Family family, BigInteger value) {
 
   /** Empty unless the text is a complete literal without a zone. Never resolves a name. */
   public static Optional<Address> parse(String text) {
-    if (!text.matches("[0-9]{1,3}(\\.[0-9]{1,3}){3}|[0-9a-fA-F]{0,4}:[0-9a-fA-F:.]{1,44}")) {
+    if (!LITERAL.matcher(text).matches()) {
       return Optional.empty();
     }
     try {

@@ -2,9 +2,12 @@ package org.quorate.firewall.rules;
 
 import java.math.BigInteger;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** Addresses of one family, both ends included. */
 public record AddressRange(Address first, Address last) {
+  private static final Pattern PREFIX = Pattern.compile("[0-9]{1,3}");
+
   public AddressRange {
     if (first.family() != last.family() || first.value().compareTo(last.value()) > 0) {
       throw new IllegalArgumentException("not a range: " + first + "-" + last);
@@ -26,7 +29,7 @@ public record AddressRange(Address first, Address last) {
 
   /** Reads an address, {@code ADDRESS/PREFIX} or {@code FIRST-LAST}. */
   public static Optional<AddressRange> parse(String text) {
-    String[] parts = text.split("[-/]", 2);
+    String[] parts = text.split(text.contains("/") ? "/" : "-", 2);
     Optional<Address> first = Address.parse(parts[0]);
     if (first.isEmpty() || parts.length == 1) {
       return first.map(AddressRange::of);
@@ -34,7 +37,7 @@ public record AddressRange(Address first, Address last) {
     Address from = first.get();
     if (text.charAt(parts[0].length()) == '/') {
       return Optional.of(parts[1])
-          .filter(prefix -> prefix.matches("[0-9]{1,3}"))
+          .filter(PREFIX.asMatchPredicate())
           .map(Integer::parseInt)
           .filter(prefix -> prefix <= from.family().bits())
           .map(prefix -> network(from, prefix));

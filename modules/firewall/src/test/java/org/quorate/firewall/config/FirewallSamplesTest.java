@@ -17,7 +17,7 @@ import org.quorate.firewall.rules.Service;
 import org.quorate.testing.SharedData;
 
 /** The sample files and the specification beside the checkout. */
-class SharedFilesTest {
+class FirewallSamplesTest {
   @Test
   void everyFileAndTheSpecificationsExampleLoad() throws IOException {
     String example =
