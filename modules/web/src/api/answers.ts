@@ -8,6 +8,73 @@ export type AclRow = {
   propagate: 0 | 1;
 };
 
+export type AcmeAccountDetails = {
+  status?: string;
+  contact: string[];
+  createdAt?: string;
+};
+
+export type AcmeAccountName = {
+  name: string;
+};
+
+export type AcmeAccountRow = {
+  account: AcmeAccountDetails;
+  directory: string;
+  location: string;
+  tos?: string;
+};
+
+export type AcmeChallengeType = {
+  id: string;
+  name: string;
+  type: string;
+  schema: AcmeSchema;
+};
+
+export type AcmeDirectory = {
+  name: string;
+  url: string;
+};
+
+export type AcmeField = {
+  description: string;
+  type: string;
+};
+
+export type AcmeMetadata = {
+  termsOfService?: string;
+  website?: string;
+  caaIdentities: string[];
+  externalAccountRequired: 0 | 1;
+};
+
+export type AcmePluginRow = {
+  plugin: string;
+  type: string;
+  api?: string;
+  data?: string;
+  nodes?: string;
+  disable?: 0 | 1;
+  'validation-delay'?: number;
+  digest: string;
+};
+
+export type AcmeSchema = {
+  fields: { [key: string]: AcmeField };
+};
+
+export type AcmeStatus = {
+  state: 'unconfigured' | 'not-ordered' | 'custom' | 'managed';
+  account: string;
+  domains: string[];
+  notafter?: number;
+  'next-renewal'?: number;
+  failures: number;
+  error?: string;
+  'error-coded'?: CodedMessage;
+};
+
 export type AddedFactor = {
   id?: string;
   recovery?: string[];
@@ -2279,6 +2346,14 @@ export type Answers = {
   'GET /access/users/{userid}/token/{tokenid}': TokenSettings;
   'POST /access/users/{userid}/token/{tokenid}': CreatedToken;
   'PUT /access/users/{userid}/token/{tokenid}': ChangedToken;
+  'GET /cluster/acme/account': AcmeAccountName[];
+  'GET /cluster/acme/account/{name}': AcmeAccountRow;
+  'GET /cluster/acme/challenge-schema': AcmeChallengeType[];
+  'GET /cluster/acme/directories': AcmeDirectory[];
+  'GET /cluster/acme/meta': AcmeMetadata;
+  'GET /cluster/acme/plugins': AcmePluginRow[];
+  'GET /cluster/acme/plugins/{id}': AcmePluginRow;
+  'GET /cluster/acme/tos': string;
   'GET /cluster/backup': BackupJobRow[];
   'GET /cluster/backup-info/not-backed-up': UncoveredGuest[];
   'GET /cluster/backup/{id}': BackupJobRow;
@@ -2470,6 +2545,7 @@ export type Answers = {
   'POST /nodes/{node}/qemu/{vmid}/termproxy': ConsoleOffer;
   'POST /nodes/{node}/qemu/{vmid}/vncproxy': ConsoleOffer;
   'GET /nodes/{node}/query-url-metadata': UrlMetadata;
+  'GET /nodes/{node}/quorate/acme': AcmeStatus;
   'POST /nodes/{node}/quorate/certificate': string[];
   'GET /nodes/{node}/quorate/clock': ClockReport;
   'GET /nodes/{node}/quorate/clusterfs': ClusterFsReport;

@@ -31,18 +31,19 @@ final class ClusterFsStandIn implements Closeable {
        "deviceGuarded":false,"discarded":[{"time":1700000000,"changes":3,"directory":"/kept"}],
        "nodes":[{"name":"node1","nodeid":1,"member":true,"online":true,"ip":"127.0.0.1"},
                 {"name":"node2","nodeid":2,"member":true,"online":true,"ip":"127.0.0.2"},
-                {"name":"node3","nodeid":3,"member":false,"online":false,"ip":"127.0.0.3"}]}""";
+                {"name":"node3","nodeid":3,"member":false,"online":false,"ip":"127.0.0.3"}]}\
+      """;
 
   private static final String CHANGE =
       """
       {"number":1,"path":"storage.cfg","time":1700000000,"node":"node1","user":"root@pam",
        "program":"quorate-api","kind":"created","directory":false,"other":"","first":1,"last":2,
-       "synced":false,"size":3}""";
+       "synced":false,"size":3}\
+      """;
 
   /** The answers that never change, by operation. */
   private static final Map<String, String> FIXED =
       Map.of(
-          "info", INFO,
           "watch", "{}",
           "author", "{}",
           "log", "{}",
@@ -50,22 +51,34 @@ final class ClusterFsStandIn implements Closeable {
           "history-get", "{\"entry\":" + CHANGE + ",\"size\":3,\"data\":\"I2EK\"}",
           "durability",
               """
-              {"writable":true,"majority":true,"epoch":2,"because":"","foreign":[]}""",
+              {"writable":true,"majority":true,"epoch":2,"because":"","foreign":[]}\
+              """,
           "log-get",
               """
               {"entries":[{"uid":1,"time":1700000000,"pri":6,"tag":"quorate-api","pid":7,
-                           "node":"node1","user":"root@pam","msg":"an entry"}]}""",
+                           "node":"node1","user":"root@pam","msg":"an entry"}]}\
+              """,
           "stats",
               """
               {"seconds":3600,"transactions":9,"rowBytes":900,"diskBytes":9000,"p50Micros":1200,
                "p99Micros":8000,"space":{"level":"ok","freeBytes":5000000,"totalBytes":9000000,
-               "reserveBytes":2000,"growthBytes":1000,"noReserve":"","warning":""}}""");
+               "reserveBytes":2000,"growthBytes":1000,"noReserve":"","warning":""}}\
+              """);
 
   private final Map<String, String> published = new ConcurrentHashMap<>();
+  private final ObjectNode info = object(INFO);
   private final Path etcPve;
   private final ServerSocketChannel server;
 
   ClusterFsStandIn(Path socket, Path etcPve) throws IOException {
+    this(socket, etcPve, true);
+  }
+
+  /** Without the other nodes, the daemon contacts nobody even if its HTTPS is open. */
+  ClusterFsStandIn(Path socket, Path etcPve, boolean withOthers) throws IOException {
+    if (!withOthers) {
+      info.withArray("nodes").removeIf(node -> node.path("nodeid").asInt() > 1);
+    }
     this.etcPve = etcPve;
     server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
     server.bind(UnixDomainSocketAddress.of(socket));
@@ -91,7 +104,7 @@ final class ClusterFsStandIn implements Closeable {
         JsonNode request = object(line);
         out.write(answer(request) + "\n");
         if (request.path("op").asString().equals("watch")) {
-          out.write(object(INFO).put("event", "info") + "\n");
+          out.write(info.deepCopy().put("event", "info") + "\n");
         }
         out.flush();
       }
@@ -105,6 +118,7 @@ final class ClusterFsStandIn implements Closeable {
     String key = request.path("key").asString("");
     ObjectNode answer = object(FIXED.getOrDefault(operation, "{}")).put("ok", true);
     switch (operation) {
+      case "info" -> answer.setAll(info);
       case "status-set" -> published.put(key, request.path("value").asString());
       case "status-get" -> {
         String node = request.path("node").asString();

@@ -59,7 +59,7 @@ final class SampleNode implements Closeable {
 
   /** The answer: {@code status}, {@code data} and what stands beside them. */
   JsonNode call(String verb, String path, Map<String, String> parameters) throws IOException {
-    try (SocketChannel channel = connect()) {
+    try (SocketChannel channel = connect(directory)) {
       send(
           channel,
           LocalFrame.Kind.CALL,
@@ -70,7 +70,12 @@ final class SampleNode implements Closeable {
 
   /** Runs a command as a script does: without a terminal. */
   Run run(List<String> command) throws IOException {
-    try (SocketChannel channel = connect()) {
+    return run(directory, command);
+  }
+
+  /** As {@link #run(List)}, for the daemon of any {@link Product} directory. */
+  static Run run(Path directory, List<String> command) throws IOException {
+    try (SocketChannel channel = connect(directory)) {
       send(
           channel,
           LocalFrame.Kind.COMMAND,
@@ -92,7 +97,7 @@ final class SampleNode implements Closeable {
     }
   }
 
-  private SocketChannel connect() throws IOException {
+  private static SocketChannel connect(Path directory) throws IOException {
     return SocketChannel.open(UnixDomainSocketAddress.of(directory.resolve("api.sock")));
   }
 

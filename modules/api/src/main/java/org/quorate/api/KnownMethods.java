@@ -18,15 +18,11 @@ public final class KnownMethods {
   private static final Map<String, Message> ELSEWHERE =
       Map.ofEntries(
           Map.entry(
-              "acme",
-              Message.of(
-                  "unsupported.acme",
-                  "Quorate does not support ACME; the cluster CA signs the node certificates")),
-          Map.entry(
               "backup-server",
               Message.of(
                   "unsupported.backup-server",
-                  "Quorate does not support Proxmox Backup Server; it writes full backups to storages")),
+                  "Quorate does not support Proxmox Backup Server; it writes full backups to"
+                      + " storages")),
           Map.entry(
               "firewall",
               Message.of(
@@ -36,12 +32,14 @@ public final class KnownMethods {
               "other-clusters",
               Message.of(
                   "unsupported.remote-vm-migration",
-                  "Quorate migrates VMs only within a cluster; use backup and restore between clusters")),
+                  "Quorate migrates VMs only within a cluster; use backup and restore between"
+                      + " clusters")),
           Map.entry(
               "lxc-other-clusters",
               Message.of(
                   "unsupported.remote-container-migration",
-                  "Quorate migrates containers only within a cluster; use backup and restore between clusters")),
+                  "Quorate migrates containers only within a cluster; use backup and restore"
+                      + " between clusters")),
           Map.entry(
               "lxc-screens",
               Message.of(
@@ -51,7 +49,8 @@ public final class KnownMethods {
               "pictures",
               Message.of(
                   "unsupported.graph-images",
-                  "Quorate does not render graph images; use 'rrddata' for the metrics, or the web console for charts")),
+                  "Quorate does not render graph images; use 'rrddata' for the metrics, or the web"
+                      + " console for charts")),
           Map.entry(
               "screens",
               Message.of(
@@ -72,7 +71,8 @@ public final class KnownMethods {
               "templates",
               Message.of(
                   "unsupported.oci-registry",
-                  "Quorate does not pull from OCI registries; export the image as an archive and upload it")));
+                  "Quorate does not pull from OCI registries; export the image as an archive and"
+                      + " upload it")));
 
   private static final List<Known> ALL = read();
 

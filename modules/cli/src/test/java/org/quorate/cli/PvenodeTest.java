@@ -77,9 +77,47 @@ class PvenodeTest {
   }
 
   @Test
-  void acmeIsRefusedWithTheRemedy() {
-    Terminal terminal = new Terminal(TABLE, (verb, path, parameters) -> null);
-    assertThat(terminal.run("pvenode", "acme", "cert", "order", "--force")).isEqualTo(255);
-    assertThat(terminal.complained()).contains("no ACME client", "pvenode cert set");
+  void theAcmeAccountIsCalledDefaultUnlessItIsNamed() {
+    calls("acme account info", "GET /cluster/acme/account/default {}");
+    calls("acme account deactivate old", "DELETE /cluster/acme/account/old {}");
+    assertThat(run(List.of(Map.of("name", "default")), "acme account list").shown())
+        .isEqualTo("default\n");
+  }
+
+  @Test
+  void aRegistrationAsksForConsentAndTheKey() {
+    Parameters parameters =
+        Parameters.builder()
+            .optional("name", Type.STRING, "")
+            .required("contact", Type.LIST, "")
+            .optional("directory", Type.STRING, "")
+            .optional("eab-kid", Type.STRING, "")
+            .build();
+    Method register =
+        new Method(
+            Verb.POST,
+            "/cluster/acme/account",
+            "Does it.",
+            parameters,
+            Permission.rootOnly(),
+            call -> null);
+    Terminal terminal =
+        new Terminal(
+            List.of(register),
+            (verb, path, given) -> verb == Verb.GET ? Map.of("termsOfService", "T") : null);
+    assertThat(terminal.run("pvenode acme account register own a@b.test".split(" "))).isNotZero();
+    assertThat(terminal.called).as("no CA is chosen by default").isEmpty();
+
+    String[] command =
+        "pvenode acme account register a@b.test --directory D --eab-kid K".split(" ");
+    assertThat(terminal.run(command)).isNotZero();
+    assertThat(terminal.complained()).contains("no directory was chosen", "were not accepted");
+    terminal.typed = "y";
+    assertThat(terminal.run(command)).isZero();
+    assertThat(terminal.called)
+        .filteredOn(call -> call.startsWith("POST"))
+        .containsExactly(
+            "POST /cluster/acme/account {contact=a@b.test, directory=D, eab-hmac-key=y, eab-kid=K,"
+                + " tos_url=T}");
   }
 }

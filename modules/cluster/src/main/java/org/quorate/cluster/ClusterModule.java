@@ -63,6 +63,7 @@ public final class ClusterModule {
 
   private final NodeName self;
   private final Path etcPve;
+  private final NodeCertificates certificates;
   private final ClusterFsClient clusterFs;
   private final Services services = new Systemctl();
   private final ClusterState state;
@@ -93,6 +94,7 @@ public final class ClusterModule {
       Consumer<String> errors) {
     this.self = self;
     this.etcPve = etcPve;
+    certificates = new NodeCertificates(new ClusterKeys(etcPve), self);
     this.clusterFs = clusterFs;
     state = new ClusterState(clusterFs);
     SharedConfiguration configuration = new SharedConfiguration(FILES, clusterFs);
@@ -195,7 +197,7 @@ public final class ClusterModule {
   }
 
   public NodeCertificates certificates() {
-    return new NodeCertificates(new ClusterKeys(etcPve), self);
+    return certificates;
   }
 
   public MemberConfiguration memberConfiguration() {

@@ -33,6 +33,8 @@ public enum ObjectKind {
   REPLICATION_JOB,
   METRIC_SERVER,
   CPU_MODEL,
+  ACME_ACCOUNT,
+  ACME_PLUGIN,
   INTERFACE,
   TASK;
 
@@ -61,7 +63,8 @@ public enum ObjectKind {
       case HA_RESOURCE ->
           Message.of(
               "missing.ha-resource",
-              "no such resource '{name}': the guest is not under HA management, so the resource does not exist",
+              "no such resource '{name}': the guest is not under HA management, so the resource"
+                  + " does not exist",
               quoted);
       case HA_RULE ->
           Message.of("missing.ha-rule", "no such ha rule '{name}': it does not exist", quoted);
@@ -84,10 +87,15 @@ public enum ObjectKind {
       case CPU_MODEL ->
           Message.of(
               "missing.cpu-model", "no such custom CPU model '{name}': it does not exist", quoted);
+      case ACME_ACCOUNT ->
+          Message.of("missing.acme-account", "ACME account '{name}' does not exist", quoted);
+      case ACME_PLUGIN ->
+          Message.of("missing.acme-plugin", "ACME plugin '{name}' does not exist", quoted);
       case INTERFACE ->
           Message.of(
               "missing.interface",
-              "interface does not exist: the stanza of '{name}' in /etc/network/interfaces does not exist",
+              "interface does not exist: the stanza of '{name}' in /etc/network/interfaces does not"
+                  + " exist",
               quoted);
       case TASK -> Message.of("missing.task", "no such task '{name}': it does not exist", quoted);
     };

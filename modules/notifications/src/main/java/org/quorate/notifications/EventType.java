@@ -12,6 +12,7 @@ public enum EventType {
   FAILOVER("HA restarted, relocated or evacuated a guest whose node did not fail"),
   HEALTH("A health check found a problem, or the problem is resolved"),
   ROLLING_UPDATE("A rolling update or reboot finished or failed"),
+  CERTIFICATE("The renewal of an ACME certificate failed"),
   TEST("A test of a target");
 
   private final String description;

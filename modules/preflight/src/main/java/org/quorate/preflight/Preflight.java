@@ -16,7 +16,6 @@ import org.quorate.guest.forecast.GuestFile;
 import org.quorate.guest.qemu.DebianRelease;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
-import org.quorate.model.config.GuestConfig;
 import org.quorate.model.config.LineNotice;
 import org.quorate.model.config.SectionConfig;
 import org.quorate.model.replication.ReplicationJob;
@@ -126,18 +125,7 @@ public final class Preflight {
             new UnenforcedFirewall(site.root())
                 .ofHost(node)
                 .ifPresent(gap -> draft.reasons.add(Reason.change(Topic.FIREWALL, gap.text()))));
-    draft.check(
-        Topic.ACME,
-        () -> {
-          var options = GuestConfig.parse(site.text("nodes/" + node + "/config")).settings();
-          if (options.keySet().stream().anyMatch(key -> key.startsWith("acme"))) {
-            draft.reasons.add(
-                Reason.change(
-                    Topic.ACME,
-                    "its ACME certificate is not renewed: use an ACME client such as certbot, and"
-                        + " upload the certificate as a custom one"));
-          }
-        });
+    draft.check(Topic.ACME, () -> new AcmeCheck(site).check(node, draft));
     return draft.item(Item.Kind.NODE, node, "");
   }
 

@@ -31,7 +31,6 @@ import org.quorate.api.qemu.PublishedMachines;
 import org.quorate.api.reserve.ReserveQuotas;
 import org.quorate.api.tasks.OperationMethods;
 import org.quorate.api.tasks.TaskMethods;
-import org.quorate.api.unsupported.AcmeMethods;
 import org.quorate.api.unsupported.FirewallMethods;
 import org.quorate.api.unsupported.SdnMethods;
 import org.quorate.api.unsupported.SubscriptionMethods;
@@ -97,6 +96,7 @@ public final class ApiDaemon implements AutoCloseable {
     Guests guests = guest.guests();
     HostWiring host = new HostWiring(node, guests);
     ClusterWiring cluster = new ClusterWiring(node, configs, access.users());
+    AcmeWiring acme = new AcmeWiring(node, cluster.module().certificates());
     metrics = new MetricsWiring(node, guests, cluster.resources(), host.status());
     PublishedMachines machines = new PublishedMachines(node.cluster());
     HaWiring ha =
@@ -157,6 +157,7 @@ public final class ApiDaemon implements AutoCloseable {
     methods.add(new OperationMethods(node.journal(), node.scheduler(), node.tasks()));
     methods.addAll(storage.methods(guests));
     methods.addAll(cluster.methods());
+    methods.addAll(acme.methods());
     methods.add(new RenameWiring(node, guests).methods(cluster.module(), host.commands()));
     methods.addAll(metrics.methods());
     methods.addAll(cluster.restoreMethods(guests, this::dispatch));
@@ -166,7 +167,6 @@ public final class ApiDaemon implements AutoCloseable {
     UnsupportedSettings unsupported = new UnsupportedSettings(node.tree());
     methods.addAll(
         List.of(
-            new AcmeMethods(unsupported),
             new FirewallMethods(unsupported),
             new SdnMethods(unsupported),
             new SubscriptionMethods()));
@@ -207,6 +207,7 @@ public final class ApiDaemon implements AutoCloseable {
     bulk.schedule(update::isEmptied);
     node.journal().start(node.scheduler());
     access.schedule();
+    acme.schedule(health.module().queue());
     metrics.schedule();
     replication.schedule();
     ha.scheduleRearming(node.scheduler(), node.members()::isFirst);

@@ -73,6 +73,7 @@ final class HealthWiring {
             node.settings().etcPve().resolveSibling("vzdump.conf"),
             storages.config(),
             node.name()));
+    notices.addAll(AcmeWiring.hookNotices(node));
     return notices;
   }
 

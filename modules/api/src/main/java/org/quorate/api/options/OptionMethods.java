@@ -13,6 +13,7 @@ import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.disclosure.OptionView;
+import org.quorate.cluster.acme.config.AcmeOptions;
 import org.quorate.cluster.options.OptionStore;
 import org.quorate.model.Message;
 import org.quorate.model.json.OptionValue;
@@ -149,7 +150,11 @@ public final class OptionMethods implements MethodSet {
                 "mac",
                 "bind-interface",
                 "broadcast-address")
-            .kept("acme(domain[0-9])?", "ACME settings; stored but not used");
+            .family(
+                AcmeOptions.KEYS,
+                "ACME settings: acme is account=NAME[,domains=DOMAIN;...], and acmedomainN is"
+                    + " DOMAIN[,plugin=ID][,alias=DOMAIN]",
+                AcmeOptions::problem);
   }
 
   @Override
@@ -161,8 +166,8 @@ public final class OptionMethods implements MethodSet {
             "Get the datacenter options that differ from their defaults.",
             Parameters.none(),
             Permission.partial(
-                "the options console, keyboard, language and tag-style, or all options if the caller"
-                    + " has Sys.Audit on /"),
+                "the options console, keyboard, language and tag-style, or all options if the"
+                    + " caller has Sys.Audit on /"),
             Answering.with(OPTIONS, this::datacenter)),
         new Method(
             Verb.PUT,

@@ -4,8 +4,10 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.ApiException;
@@ -40,6 +42,7 @@ final class OptionParameters {
   private final Map<String, Option> known = new LinkedHashMap<>();
   private final Parameters.Builder parameters = Parameters.builder();
   private @Nullable Pattern families;
+  private BiFunction<String, String, Optional<Message>> familyCheck = (_, _) -> Optional.empty();
 
   OptionParameters(OptionView view, OptionStore store) {
     this.view = view;
@@ -70,8 +73,14 @@ final class OptionParameters {
     return this;
   }
 
-  /** Options that are stored for other software and not validated. */
-  OptionParameters kept(String names, String description) {
+  /**
+   * The options whose names match a pattern.
+   *
+   * @param check from a name and a value to what is wrong with it
+   */
+  OptionParameters family(
+      String names, String description, BiFunction<String, String, Optional<Message>> check) {
+    familyCheck = check;
     families = Pattern.compile(names);
     parameters.pattern(names, Type.text(4096), description);
     return this;
@@ -149,7 +158,16 @@ final class OptionParameters {
               "the value must be one line of text; use 'delete' to remove an option"));
     }
     Option option = known.get(name);
-    if (option == null || option.parts().isEmpty()) {
+    if (option == null) {
+      familyCheck
+          .apply(name, value)
+          .ifPresent(
+              why -> {
+                throw ApiException.parameter(name, why);
+              });
+      return;
+    }
+    if (option.parts().isEmpty()) {
       return;
     }
     Set<String> others;

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.quorate.access.AccessNotices;
 import org.quorate.access.ldap.SyncJobs;
+import org.quorate.cluster.acme.config.PluginFile;
 import org.quorate.cluster.config.CorosyncNotices;
 import org.quorate.cluster.options.OptionNotices;
 import org.quorate.cluster.options.OptionStore;
@@ -122,6 +123,7 @@ final class NoticeSources {
     add("vzdump.cron", IN_GROUP);
     add(ReplicationJob.FILE, (_, file) -> ReplicationJob.notices(file.text()));
     add(MetricServers.FILE, (_, file) -> MetricNotices.of(file.text()));
+    add(PluginFile.PATH, (_, file) -> new PluginFile(SectionConfig.parse(file.text())).notices());
     add(Mirrors.FILE, (_, file) -> Mirrors.notices(file.text()));
     add(CustomCpuModels.FILE, (path, file) -> CpuModels.parse(file.text()).notices(path));
     for (MappingKind kind : MappingKind.values()) {
@@ -214,7 +216,8 @@ final class NoticeSources {
                 0,
                 Message.of(
                     "notice.not-a-node",
-                    "this is not a node's name, so the guests in it are ignored: move it out of /etc/pve")));
+                    "this is not a node's name, so the guests in it are ignored: move it out of"
+                        + " /etc/pve")));
       }
     }
     List<String> paths = new ArrayList<>();
@@ -274,8 +277,7 @@ final class NoticeSources {
     if (path.startsWith("sdn/")) {
       return Message.of(
           "notice.unread.sdn", "Quorate has no SDN. Define the bridges in /etc/network/interfaces");
-    } else if (path.startsWith("priv/acme/")) {
-      return Message.of("notice.unread.acme", "Quorate has no ACME client");
+
     } else if (path.equals("vzdump.conf")) {
       return Message.of(
           "notice.unread.vzdump",

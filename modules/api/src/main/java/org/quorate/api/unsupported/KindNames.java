@@ -4,8 +4,6 @@ import org.quorate.model.Message;
 
 /** The kinds of objects that Proxmox VE has and Quorate lacks, as messages name them. */
 final class KindNames {
-  static final Message ACME_ACCOUNT = Message.of("unsupported.kind.acme-account", "ACME account");
-  static final Message ACME_PLUGIN = Message.of("unsupported.kind.acme-plugin", "ACME plugin");
   static final Message SECURITY_GROUP =
       Message.of("unsupported.kind.security-group", "security group");
   static final Message FIREWALL_RULE =

@@ -211,11 +211,12 @@ class EveryFileTest {
         mapping("usb", "stick", "id=046d:c542"),
         mapping("dir", "media", "path=/srv/media"),
         mapping("directory", "data", "path=/srv/data"),
+        row("priv/acme/plugins.cfg", Syntax.SECTIONS, "dns: own\n\tapi nsupdate", "\ndns: bare"),
         row(
             "nodes/n1/config",
             Syntax.OPTIONS,
             "startall-onboot-delay: 5",
-            "acmedomain0: n1.example.org",
+            "acmedomain0: n1..example.org",
             "ballooning-target: most"),
         row(
             "nodes/n1/qemu-server/100.conf",
@@ -331,7 +332,6 @@ class EveryFileTest {
       strings = {
         "sdn/vnets.cfg",
         "sdn/zones.cfg",
-        "priv/acme/plugins.cfg",
         "vzdump.conf",
         "storage.conf",
         "virtual-guest/profiles.cfg",

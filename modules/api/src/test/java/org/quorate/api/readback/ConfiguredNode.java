@@ -22,6 +22,8 @@ import org.quorate.api.TasksAtOnce;
 import org.quorate.api.Verb;
 import org.quorate.api.access.AccessApi;
 import org.quorate.api.access.TestAccess;
+import org.quorate.api.acme.AcmeAccountMethods;
+import org.quorate.api.acme.AcmePluginMethods;
 import org.quorate.api.backup.BackupJobMethods;
 import org.quorate.api.console.ConsoleTickets;
 import org.quorate.api.guests.GuestRegistrations;
@@ -47,6 +49,10 @@ import org.quorate.api.pools.PoolMethods;
 import org.quorate.api.qemu.QemuMethods;
 import org.quorate.api.replication.ReplicationMethods;
 import org.quorate.api.storage.StorageMethods;
+import org.quorate.cluster.acme.AcmeAccounts;
+import org.quorate.cluster.acme.challenge.DnsHooks;
+import org.quorate.cluster.acme.client.CaNetwork;
+import org.quorate.cluster.acme.config.PluginEditor;
 import org.quorate.cluster.options.OptionStore;
 import org.quorate.cluster.status.ClusterResources;
 import org.quorate.cluster.status.GuestConfigs;
@@ -207,6 +213,14 @@ public final class ConfiguredNode implements AutoCloseable {
     sets.add(new ClusterMethods(cluster, resources, configs, access.store()::file));
     sets.add(new BackupJobMethods(new SectionFile(tree, LOCK, "jobs.cfg"), InstantSource.system()));
     sets.add(new MetricMethods(new MetricServers(tree, LOCK)));
+    sets.add(
+        new AcmePluginMethods(new PluginEditor(tree, LOCK, _ -> {}), DnsHooks.below(directory)));
+    sets.add(
+        new AcmeAccountMethods(
+            new AcmeAccounts(
+                tree,
+                LOCK,
+                new CaNetwork(tree, directory.resolve("no-authorities"), CaNetwork.LIMIT))));
     sets.add(new OptionMethods(new OptionStore(tree, LOCK)));
     sets.add(new CpuModelMethods(new SectionFile(tree, LOCK, CustomCpuModels.FILE)));
     sets.add(

@@ -76,7 +76,9 @@ class ErrorWordsTest {
       /cluster/ha/quorate/order/.*              | 500 start order rule 'nope' does not exist
       /cluster/ha/quorate/sites/.*              | 500 site 'nope' does not exist
       /cluster/ha/quorate/fence/\\{device}      | 500 fence device 'nope' does not exist
-      .*/(acme|firewall|sdn)(/.*)?              | # see EmptyAnswersTest
+      /cluster/acme/account/.*                  | 500 ACME account 'nope' does not exist
+      /cluster/acme/plugins/.*                  | 500 ACME plugin 'nope' does not exist
+      .*/(firewall|sdn)(/.*)?                   | # see EmptyAnswersTest
       /cluster/(ha/quorate|config|quorate|template-mirrors)/.* | # needs a running cluster
       .*/(ceph|disks|hardware|services)/.*      | # asks the host's programs
       PUT /nodes/.*/network/.*                  | # creates it

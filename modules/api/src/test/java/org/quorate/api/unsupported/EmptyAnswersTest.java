@@ -28,11 +28,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** The features that Quorate lacks give an empty answer exactly as long as it is true. */
 class EmptyAnswersTest {
-  private static final Set<String> AREAS = Set.of("acme", "firewall", "sdn", "subscription");
-
-  /** These ask an ACME server, so no empty answer is true. */
-  private static final Set<String> NOT_IMPLEMENTED =
-      Set.of("/cluster/acme/meta", "/cluster/acme/tos");
+  private static final Set<String> AREAS = Set.of("firewall", "sdn", "subscription");
 
   @TempDir private Path etcPve;
   private Tree tree;
@@ -47,7 +43,6 @@ class EmptyAnswersTest {
     table =
         new MethodTable(
             List.of(
-                new AcmeMethods(settings),
                 new FirewallMethods(settings),
                 new SdnMethods(settings),
                 new SubscriptionMethods()));
@@ -64,7 +59,7 @@ class EmptyAnswersTest {
         KnownMethods.all().stream()
             .filter(one -> one.verb() == Verb.GET && AREAS.contains(one.area()))
             .toList();
-    assertThat(reads).hasSizeGreaterThan(90);
+    assertThat(reads).hasSizeGreaterThan(30);
     for (KnownMethods.Known known : reads) {
       String path =
           known
@@ -74,9 +69,7 @@ class EmptyAnswersTest {
               .replace("lxc/{vmid}", "lxc/200")
               .replaceAll("\\{[^}]*}", "nope");
       String answer = get(path);
-      if (NOT_IMPLEMENTED.contains(path)) {
-        assertThat(answer).as(path).startsWith("501 ");
-      } else if (path.contains("/nope")) {
+      if (path.contains("/nope")) {
         assertThat(answer).as(path).matches("500 .* 'nope' does not exist");
       } else if (path.endsWith("/subscription")) {
         assertThat(answer).contains("\"status\":\"notfound\"");
@@ -104,15 +97,11 @@ class EmptyAnswersTest {
           sdn/vnets.cfg;       vnet: web;                 /cluster/sdn/vnets/web;                /cluster/sdn/zones
           sdn/other.cfg;       map: a;                    /cluster/sdn/route-maps;               /cluster/sdn/controllers
           sdn/.running-config; {"a":{"type":"simple"}};   /nodes/node1/sdn/zones;                /cluster/sdn/zones
-          priv/acme/default;   {};                        /cluster/acme/account;                 /cluster/acme/plugins
-          priv/acme/plugins.cfg; dns: own;                /cluster/acme/plugins;                 /cluster/acme/account
           """)
   void settingsAreNeverHiddenByAnEmptyAnswer(
       String file, String lines, String affected, String other) throws IOException {
     write(file, "# a comment\n\n" + lines.replace('~', '\n') + "\n");
-    assertThat(get(affected))
-        .startsWith("501 ")
-        .contains("/etc/pve/" + file.replace("/default", ""), "have no effect");
+    assertThat(get(affected)).startsWith("501 ").contains("/etc/pve/" + file, "have no effect");
     assertThat(get(other)).isIn("[]", "{}");
   }
 

@@ -35,6 +35,7 @@ public final class Units {
           "endtime",
           "expire",
           "localtime",
+          "next-renewal",
           "notafter",
           "notbefore",
           "snaptime",

@@ -1,9 +1,6 @@
 package org.quorate.cli.pvecm;
 
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,13 +10,13 @@ import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.local.CommandSession;
 import org.quorate.cli.schema.ApiCommand;
+import org.quorate.cli.schema.InputLine;
 import org.quorate.cli.schema.Options;
 import org.quorate.cli.schema.TaskFollower;
 import org.quorate.cli.schema.Unsupported;
 import org.quorate.cluster.join.JoinInformation;
 import org.quorate.cluster.membership.PeerCertificate;
 import org.quorate.cluster.pki.Fingerprint;
-import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.config.Flag;
 import picocli.CommandLine.Model.CommandSpec;
@@ -32,9 +29,6 @@ import picocli.CommandLine.Model.CommandSpec;
 final class AddCommand {
   /** The host argument that reads the join information from standard input. */
   private static final String PIPED = "-";
-
-  /** Join information has a few hundred characters. */
-  private static final int LINE_MAX = 64 << 10;
 
   private static final String NO_SSH = "nodes join over the API, with a password or a join token";
 
@@ -66,7 +60,7 @@ final class AddCommand {
       Unsupported.warn(session, "use_ssh", NO_SSH);
     }
     String typed = given.getOrDefault("hostname", "");
-    String host = typed.equals(PIPED) ? line(session) : typed;
+    String host = typed.equals(PIPED) ? InputLine.read(session) : typed;
     if (typed.equals(PIPED) || JoinInformation.matches(host)) {
       JoinInformation information = JoinInformation.parse(host);
       host = information.host();
@@ -97,7 +91,8 @@ final class AddCommand {
       throw ApiException.failed(
           Message.of(
               "join.fingerprint-unconfirmed",
-              "cannot confirm the certificate fingerprint of {host} ({fingerprint}) without a terminal: pass it with --fingerprint. Nothing was changed",
+              "cannot confirm the certificate fingerprint of {host} ({fingerprint}) without a"
+                  + " terminal: pass it with --fingerprint. Nothing was changed",
               host,
               shown));
     }
@@ -110,23 +105,10 @@ final class AddCommand {
                 + shown
                 + ".\nAre you sure you want to continue connecting (yes/no)? ");
     session.err().flush();
-    String answer = line(session);
+    String answer = InputLine.read(session);
     if (!Set.of("yes", "y").contains(answer)) {
       throw ApiException.failed(Message.of("join.declined", "not confirmed; nothing was changed"));
     }
     return shown;
-  }
-
-  private static String line(CommandSession session) throws IOException {
-    InputStream in = session.in();
-    ByteArrayOutputStream line = new ByteArrayOutputStream();
-    int b;
-    while ((b = in.read()) >= 0 && b != '\n') {
-      if (line.size() == LINE_MAX) {
-        throw new InvalidInput("the input line is too long");
-      }
-      line.write(b);
-    }
-    return line.toString(StandardCharsets.UTF_8).strip();
   }
 }

@@ -9,7 +9,6 @@ import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.FormatOptions;
 import org.quorate.cli.schema.KeyFile;
 import org.quorate.cli.schema.Program;
-import org.quorate.cli.schema.Unsupported;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** {@code pvenode}: this node's options, certificates, tasks and bulk actions. */
@@ -18,9 +17,6 @@ public final class Pvenode implements Program {
   private static final String CUSTOM = NODE + "/certificates/custom";
   private static final List<String> TASK_COLUMNS =
       List.of("upid", "type", "id", "user", "starttime", "endtime", "status");
-  private static final String NO_ACME =
-      "Quorate has no ACME client. Order the certificate with certbot or acme.sh, and install it"
-          + " in their deploy hook with 'pvenode cert set CHAIN KEY --force'";
 
   @Override
   public CommandSpec spec(CommandSession session, List<String> arguments) {
@@ -46,10 +42,11 @@ public final class Pvenode implements Program {
             .arguments("node")
             .show(NodeText::woken)
             .example("pvenode wakeonlan node2"));
-    Unsupported.commands(pvenode, NO_ACME, "acme");
+
     return pvenode
         .addSubcommand("config", config(session, arguments))
         .addSubcommand("cert", cert(session))
+        .addSubcommand("acme", AcmeCommands.spec(session))
         .addSubcommand("task", task(session));
   }
 

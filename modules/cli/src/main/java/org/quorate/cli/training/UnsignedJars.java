@@ -14,8 +14,9 @@ import java.util.zip.ZipOutputStream;
 
 /**
  * Removes the signatures from JAR files. The JVM would verify them at every start (a third of a
- * second of CPU time for Bouncy Castle), and does not archive classes of signed JARs. Arguments:
- * the files; unsigned ones are not changed.
+ * second of CPU time for Bouncy Castle), and does not archive classes of signed JARs. It also
+ * removes dnsjava's registration as a name resolver, which each daemon would read from disk at its
+ * first lookup. Arguments: the files; those with neither are not changed.
  */
 public final class UnsignedJars {
   private UnsignedJars() {}
@@ -25,7 +26,7 @@ public final class UnsignedJars {
     for (String argument : arguments) {
       Path jar = Path.of(argument);
       try (ZipFile signed = new ZipFile(jar.toFile())) {
-        if (signed.stream().noneMatch(UnsignedJars::isSignature)) {
+        if (signed.stream().noneMatch(UnsignedJars::isUnwanted)) {
           continue;
         }
         Path unsigned = Path.of(argument + ".new");
@@ -35,16 +36,17 @@ public final class UnsignedJars {
     }
   }
 
-  private static boolean isSignature(ZipEntry entry) {
+  private static boolean isUnwanted(ZipEntry entry) {
     return entry
-        .getName()
-        .toUpperCase(Locale.ROOT)
-        .matches("META-INF/(SIG-[^/]*|[^/]*\\.(SF|RSA|DSA|EC))");
+            .getName()
+            .toUpperCase(Locale.ROOT)
+            .matches("META-INF/(SIG-[^/]*|[^/]*\\.(SF|RSA|DSA|EC))")
+        || entry.getName().equals("META-INF/services/java.net.spi.InetAddressResolverProvider");
   }
 
   private static void copy(ZipFile signed, Path unsigned) throws IOException {
     try (ZipOutputStream out = new ZipOutputStream(Files.newOutputStream(unsigned))) {
-      for (ZipEntry entry : signed.stream().filter(one -> !isSignature(one)).toList()) {
+      for (ZipEntry entry : signed.stream().filter(one -> !isUnwanted(one)).toList()) {
         ZipEntry copy = new ZipEntry(entry.getName());
         copy.setTimeLocal(entry.getTimeLocal());
         out.putNextEntry(copy);

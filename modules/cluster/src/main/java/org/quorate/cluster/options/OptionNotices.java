@@ -3,6 +3,9 @@ package org.quorate.cluster.options;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.quorate.cluster.acme.config.AcmeOptions;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.config.FileNotice;
@@ -79,13 +82,24 @@ public final class OptionNotices {
       KnownOptions.of("description location")
           .numbers("ballooning-target startall-onboot-delay")
           .properties("wakeonlan", "mac", "bind-interface", "broadcast-address")
-          .withoutEffect(
-              "acme acmedomain0 acmedomain1 acmedomain2 acmedomain3 acmedomain4 acmedomain5",
-              Message.of(
-                  "option-notice.acme",
-                  "Quorate has no ACME client, so the certificate is not renewed"));
+          .checked(
+              "acme",
+              value ->
+                  AcmeOptions.problem("acme", value)
+                      .map(_ -> invalidAcme("account=NAME,domains=DOMAIN;DOMAIN")))
+          .checked(
+              IntStream.range(0, 10)
+                  .mapToObj(number -> "acmedomain" + number)
+                  .collect(Collectors.joining(" ")),
+              value ->
+                  AcmeOptions.problem("acmedomain0", value)
+                      .map(_ -> invalidAcme("DOMAIN,plugin=ID,alias=DOMAIN")));
 
   private OptionNotices() {}
+
+  private static Message invalidAcme(String syntax) {
+    return Message.of("option-notice.acme-syntax", "has an invalid value: use {syntax}", syntax);
+  }
 
   private static Optional<Message> shutdownPolicy(String value) {
     return value.matches("(shutdown_policy\\s*=\\s*)?(conditional|failover|freeze|migrate),?")
@@ -93,7 +107,8 @@ public final class OptionNotices {
         : Optional.of(
             Message.of(
                 "option-notice.shutdown-policy",
-                "has an invalid value: use shutdown_policy=conditional, failover, freeze or migrate"));
+                "has an invalid value: use shutdown_policy=conditional, failover, freeze or"
+                    + " migrate"));
   }
 
   /** The notices about the text of datacenter.cfg. */

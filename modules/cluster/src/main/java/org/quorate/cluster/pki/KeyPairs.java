@@ -13,6 +13,7 @@ import java.security.interfaces.RSAPrivateCrtKey;
 import java.security.spec.RSAPublicKeySpec;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.process.Program;
@@ -21,16 +22,16 @@ import org.quorate.model.process.Program;
  * Generates RSA keys, the only type that every client and Proxmox VE's tickets accept, and compares
  * keys of any type.
  */
-final class KeyPairs {
-  static final int NODE_BITS = 2048;
-  static final int AUTHORITY_BITS = 3072;
+public final class KeyPairs {
+  public static final int NODE_BITS = 2048;
+  public static final int AUTHORITY_BITS = 3072;
 
   private static final Duration OPENSSL_LIMIT = Duration.ofSeconds(60);
 
   private KeyPairs() {}
 
   /** A new key, made by OpenSSL where it is installed: it needs a tenth of the JVM's time. */
-  static KeyPair rsa(int bits) {
+  public static KeyPair rsa(int bits) {
     try {
       return openSsl(bits);
     } catch (IOException | InvalidInput unavailable) {
@@ -56,16 +57,21 @@ final class KeyPairs {
     if (made.exitCode() != 0) {
       throw new IOException(made.errors());
     }
-    if (Pem.privateKey(made.output(), "OpenSSL's answer") instanceof RSAPrivateCrtKey secret) {
-      try {
-        RSAPublicKeySpec open =
-            new RSAPublicKeySpec(secret.getModulus(), secret.getPublicExponent());
-        return new KeyPair(KeyFactory.getInstance("RSA").generatePublic(open), secret);
-      } catch (GeneralSecurityException e) {
-        throw new IOException(e);
-      }
+    return ofRsa(Pem.privateKey(made.output(), "OpenSSL's answer"))
+        .orElseThrow(() -> new IOException("OpenSSL did not generate an RSA key"));
+  }
+
+  /** The key with its public half; empty unless it is a valid RSA key. */
+  public static Optional<KeyPair> ofRsa(PrivateKey key) {
+    if (!(key instanceof RSAPrivateCrtKey secret)) {
+      return Optional.empty();
     }
-    throw new IOException("OpenSSL did not generate an RSA key");
+    try {
+      RSAPublicKeySpec open = new RSAPublicKeySpec(secret.getModulus(), secret.getPublicExponent());
+      return Optional.of(new KeyPair(KeyFactory.getInstance("RSA").generatePublic(open), secret));
+    } catch (GeneralSecurityException invalid) {
+      return Optional.empty();
+    }
   }
 
   static KeyPair jvm(int bits) {

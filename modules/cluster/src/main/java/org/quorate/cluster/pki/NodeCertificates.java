@@ -15,6 +15,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.io.ReadLimit;
+import org.quorate.model.tree.FileLock;
 
 /** A node's certificate files, including the custom certificate that port 8006 presents. */
 public final class NodeCertificates {
@@ -50,8 +51,8 @@ public final class NodeCertificates {
    * @return the certificate
    * @throws Refused if key and certificate do not match
    */
-  public CertificateRow installCustom(String certificates, Optional<String> key, boolean replace)
-      throws IOException {
+  public synchronized CertificateRow installCustom(
+      String certificates, Optional<String> key, boolean replace) throws IOException {
     if (!replace && Files.exists(customCertificate())) {
       throw Refused.parameter(
           "force",
@@ -77,6 +78,16 @@ public final class NodeCertificates {
     }
     SharedFile.open(customCertificate(), chain.toString(), new ArrayList<>());
     return row(customCertificate(), own.chain().getFirst());
+  }
+
+  /** Runs a change of the custom certificate's files while this instance makes no other. */
+  public synchronized void exclusively(FileLock.Edit change) throws IOException {
+    change.run();
+  }
+
+  /** Throws {@link InvalidInput} unless the PEM texts are a key and its certificate. */
+  public static void requirePair(String key, String certificates) {
+    var unused = CustomCertificate.of(key, certificates, "pveproxy-ssl.pem");
   }
 
   private static CustomCertificate checked(String key, String certificates) {
@@ -111,7 +122,7 @@ public final class NodeCertificates {
   }
 
   /** Removes the custom certificate, so that port 8006 presents the cluster's again. */
-  public void removeCustom() throws IOException {
+  public synchronized void removeCustom() throws IOException {
     Files.deleteIfExists(customCertificate());
     Files.deleteIfExists(ownKey());
   }

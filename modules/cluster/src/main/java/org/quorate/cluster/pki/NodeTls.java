@@ -23,6 +23,7 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.NodeName;
+import org.quorate.model.config.FileDigest;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.io.ReadLimit;
 
@@ -162,7 +163,8 @@ public final class NodeTls {
       out.add(stamp(file));
     }
     for (Path file : keys.customCertificateFiles(node)) {
-      out.add(Files.exists(file) ? stamp(file) : "");
+      // A renewed certificate has the size of the old one.
+      out.add(Files.exists(file) ? FileDigest.of(ReadLimit.DEFAULT.readBytes(file)) : "");
     }
     return out;
   }

@@ -13,8 +13,8 @@ import org.quorate.model.VmId;
 import org.quorate.model.tree.Tree;
 
 /**
- * Finds firewall, SDN and ACME settings. Each method returns the file below /etc/pve that has some,
- * or nothing if there are certainly none. A file that cannot be read is an error.
+ * Finds firewall and SDN settings. Each method returns the file below /etc/pve that has some, or
+ * nothing if there are certainly none. A file that cannot be read is an error.
  */
 public record UnsupportedSettings(Tree tree) {
   /** A section's header in a firewall file: its kind, and the name of an IP set or a group. */
@@ -22,8 +22,6 @@ public record UnsupportedSettings(Tree tree) {
 
   private static final String SDN = "sdn/";
   private static final String APPLIED_SDN = SDN + ".running-config";
-  private static final String ACME = "priv/acme";
-  private static final String ACME_PLUGINS = "plugins.cfg";
 
   /** The SDN files whose content is known. Any other may hold settings of any kind. */
   private static final Set<String> SDN_FILES =
@@ -99,18 +97,6 @@ public record UnsupportedSettings(Tree tree) {
   /** Every object in this JSON document has a type. */
   private Optional<String> appliedSdn() throws IOException {
     return tree.read(APPLIED_SDN).filter(json -> json.contains("\"type\"")).map(_ -> APPLIED_SDN);
-  }
-
-  /** The directory of the ACME accounts, each of which is a file. */
-  public Optional<String> acmeAccounts() throws IOException {
-    return tree.list(ACME).stream().allMatch(ACME_PLUGINS::equals)
-        ? Optional.empty()
-        : Optional.of(ACME);
-  }
-
-  public Optional<String> acmePlugins() throws IOException {
-    String file = ACME + "/" + ACME_PLUGINS;
-    return hasSettings(file) ? Optional.of(file) : Optional.empty();
   }
 
   private boolean hasSettings(String file) throws IOException {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -12,6 +13,8 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import org.quorate.cluster.acme.AcmeNode;
+import org.quorate.cluster.acme.ManagedCertificate;
 import org.quorate.cluster.clock.ClockFinding;
 import org.quorate.cluster.clock.ClockOffset;
 import org.quorate.cluster.pki.CertificateRow;
@@ -181,7 +184,8 @@ public record HostChecks(ClusterFacts cluster, Supplier<SortedMap<NodeName, Cloc
                             installed),
                         Message.of(
                             "remedy.versions.restart",
-                            "Finish the upgrade on that node with 'dpkg --configure -a', or restart quorate-api."))
+                            "Finish the upgrade on that node with 'dpkg --configure -a', or restart"
+                                + " quorate-api."))
                     .causedBy("applied/daemons:" + node));
   }
 
@@ -194,6 +198,9 @@ public record HostChecks(ClusterFacts cluster, Supplier<SortedMap<NodeName, Cloc
     for (NodeName node : cluster.nodes()) {
       NodeCertificates files = new NodeCertificates(keys, node);
       files.customFault().ifPresent(cause -> findings.add(unusable(node, cause)));
+      AcmeNode acme = new AcmeNode(cluster.ha().tree(), node);
+      AcmeFindings.of(acme, cluster.clock().instant()).ifPresent(findings::add);
+      Optional<ManagedCertificate> managed = acme.managed();
       List<CertificateRow> certificates = files.all();
       for (CertificateRow certificate : certificates) {
         Duration left =
@@ -202,9 +209,14 @@ public record HostChecks(ClusterFacts cluster, Supplier<SortedMap<NodeName, Cloc
         shortest = left.compareTo(shortest) < 0 ? left : shortest;
         String file = certificate.filename();
         Duration limit = keys.certificate(node).endsWith(file) ? RENEWAL_OVERDUE : EXPIRES_SOON;
+        boolean renewed =
+            managed.isPresent() && managed.get().fingerprint().equals(certificate.fingerprint());
+        if (renewed) { // A short-lived certificate always expires soon.
+          limit = Collections.min(List.of(limit, managed.get().schedule().window().dividedBy(2)));
+        }
         // The CA's certificate is listed for every node.
         if (fingerprints.add(certificate.fingerprint()) && left.compareTo(limit) < 0) {
-          findings.add(expiry(node, file, left));
+          findings.add(expiry(node, file, left, renewed));
         }
       }
       if (certificates.size() > 1) {
@@ -231,11 +243,12 @@ public record HostChecks(ClusterFacts cluster, Supplier<SortedMap<NodeName, Cloc
                 cause),
             Message.of(
                 "remedy.certificates.unusable",
-                "Upload it again with its key, on the node's Certificates tab or with 'pvenode cert set --force 1'."))
+                "Upload it again with its key, on the node's Certificates tab or with 'pvenode cert"
+                    + " set --force 1'."))
         .about(Finding.NODE, node);
   }
 
-  private static Finding expiry(NodeName node, String file, Duration left) {
+  private static Finding expiry(NodeName node, String file, Duration left, boolean acme) {
     HealthStatus status = left.isNegative() ? HealthStatus.CRITICAL : HealthStatus.WARNING;
     Message when =
         left.isNegative()
@@ -254,11 +267,17 @@ public record HostChecks(ClusterFacts cluster, Supplier<SortedMap<NodeName, Cloc
         file.startsWith("pveproxy")
             ? Message.of(
                 "remedy.certificates.node.custom",
-                "Upload a renewed certificate on the node's Certificates tab, or install it as /etc/pve/nodes/{node}/{file}.",
+                "Upload a renewed certificate on the node's Certificates tab, or install it as"
+                    + " /etc/pve/nodes/{node}/{file}.",
                 node,
                 file)
             : Message.of(
                 "remedy.certificates.node.cluster", "Run 'pvecm updatecerts' on that node.");
+    if (acme) {
+      remedy =
+          Message.of(
+              "remedy.certificates.node.acme", "Run 'pvenode acme cert renew' on that node.");
+    }
     return Finding.of(
             status,
             "certificates/" + node + ":" + file,

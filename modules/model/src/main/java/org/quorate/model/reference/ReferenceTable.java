@@ -196,6 +196,10 @@ public final class ReferenceTable {
           sections(
               "virtual-guest/cpu-models.conf",
               entries("cpu-model", Kind.CPU_MODEL.noun()).defines(Kind.CPU_MODEL)),
+          sections(
+              "priv/acme/plugins.cfg",
+              entries(ANY, Message.of("reference.noun.acme-plugin", "ACME plugin"))
+                  .needs(Kind.NODE, "nodes")),
           sections("sdn/zones.cfg", SDN),
           sections("sdn/controllers.cfg", SDN));
 

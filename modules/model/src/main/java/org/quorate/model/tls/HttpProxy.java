@@ -1,5 +1,6 @@
 package org.quorate.model.tls;
 
+import java.net.URL;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -38,6 +39,16 @@ public record HttpProxy(String host, int port, Optional<Secret> authorization) {
         .map(url -> Secret.of(url.replaceFirst("(?i)^(?:http://)?", "http://")));
   }
 
+  /** The credentials in {@link #authorization}. */
+  public record Login(String user, Secret password) {}
+
+  public Optional<Login> login() {
+    return authorization
+        .map(basic -> Base64.getDecoder().decode(basic.reveal().substring("Basic ".length())))
+        .map(pair -> new String(pair, StandardCharsets.UTF_8).split(":", 2))
+        .map(pair -> new Login(pair[0], Secret.of(pair[1])));
+  }
+
   private static Optional<String> value(String datacenter) {
     return datacenter
         .lines()
@@ -55,7 +66,8 @@ public record HttpProxy(String host, int port, Optional<Secret> authorization) {
       throw new InvalidInput(
           Message.of(
               "value.http-proxy",
-              "http_proxy in datacenter.cfg is not valid. Set it to http://HOST:PORT/ or http://USER:PASSWORD@HOST:PORT/"));
+              "http_proxy in datacenter.cfg is not valid. Set it to http://HOST:PORT/ or"
+                  + " http://USER:PASSWORD@HOST:PORT/"));
     }
     return new HttpProxy(
         url.group(2), port, Optional.ofNullable(url.group(1)).map(HttpProxy::basic));

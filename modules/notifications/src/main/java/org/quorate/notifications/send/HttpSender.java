@@ -255,15 +255,15 @@ final class HttpSender {
     HttpHost host = new HttpHost(proxy.host(), proxy.port());
     builder.setProxy(host);
     proxy
-        .authorization()
+        .login()
         .ifPresent(
-            basic -> {
-              String[] login =
-                  NamedValue.decode(basic.reveal().substring("Basic ".length())).split(":", 2);
-              builder.setDefaultCredentialsProvider(
-                  CredentialsProviderBuilder.create()
-                      .add(new AuthScope(host), login[0], login[1].toCharArray())
-                      .build());
-            });
+            login ->
+                builder.setDefaultCredentialsProvider(
+                    CredentialsProviderBuilder.create()
+                        .add(
+                            new AuthScope(host),
+                            login.user(),
+                            login.password().reveal().toCharArray())
+                        .build()));
   }
 }

@@ -89,6 +89,10 @@ class CanaryLabTest {
     createAccounts();
     new PlantedSecrets(LAB, root, files, canaries).plant(List.of(OtherTenant.USER, "carol@pve"));
     methods = ApiMethod.parse(LAB.run(NODE1, "quorate", "api", "schema"));
+    // These would contact the default ACME directory.
+    methods.removeIf(
+        method ->
+            method.toString().matches("GET /cluster/acme/(meta|tos)|POST /cluster/acme/account"));
     requests = new Requests(new ClusterObjects(root, files, other));
   }
 

@@ -1,0 +1,4 @@
+package org.quorate.cluster.acme;
+
+/** A row of the list of accounts. */
+public record AcmeAccountName(String name) {}

@@ -1,0 +1,183 @@
+package org.quorate.cluster.acme.client;
+
+import java.io.IOException;
+import java.security.KeyPair;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.quorate.cluster.acme.challenge.ChallengeResponse;
+import org.quorate.cluster.acme.config.AcmeDomain;
+import org.quorate.cluster.acme.config.AcmePlugin;
+import org.quorate.cluster.acme.config.OrderPlan;
+import org.quorate.model.Message;
+import org.quorate.model.Progress;
+import org.quorate.model.Quoted;
+import org.quorate.model.io.ExplainedIOException;
+import org.shredzone.acme4j.Authorization;
+import org.shredzone.acme4j.Login;
+import org.shredzone.acme4j.Order;
+import org.shredzone.acme4j.PollableResource;
+import org.shredzone.acme4j.Problem;
+import org.shredzone.acme4j.Status;
+import org.shredzone.acme4j.challenge.Challenge;
+import org.shredzone.acme4j.challenge.Dns01Challenge;
+import org.shredzone.acme4j.challenge.Http01Challenge;
+import org.shredzone.acme4j.exception.AcmeException;
+import org.shredzone.acme4j.exception.AcmeNetworkException;
+
+/**
+ * One order (RFC 8555, section 7.4). The domains are validated one after the other, because some
+ * DNS providers hold only one TXT value.
+ */
+record CaOrder(OrderPlan plan, Supplier<ChallengeResponse> responses, Progress log) {
+  /** For one validation, and for the issuance. */
+  private static final Duration WAIT_LIMIT = Duration.ofMinutes(10);
+
+  private static final long PAUSE_MIN_MS = 500;
+  private static final long PAUSE_MAX_MS = 30_000;
+
+  /** A lost connection must not cost a certificate that the CA has issued. */
+  private static final int READ_ATTEMPTS = 3;
+
+  private static final int QUOTED_MAX = 500;
+
+  /** RFC 5280, ub-common-name. */
+  private static final int COMMON_NAME_MAX = 64;
+
+  private interface Reading {
+    void run() throws AcmeException;
+  }
+
+  /** A text from the CA, fit for a message. */
+  static String quoted(String text) {
+    return Quoted.upTo(QUOTED_MAX, text);
+  }
+
+  List<X509Certificate> run(Login login, KeyPair key)
+      throws AcmeException, IOException, InterruptedException {
+    Order order = login.newOrder().domains(plan.names()).create();
+    log.line("order: " + quoted(order.getLocation().toString()));
+    for (Authorization authorization : order.getAuthorizations()) {
+      validate(authorization);
+    }
+    if (waitWhile(order, Set.of(Status.PENDING)) == Status.READY) {
+      log.line("requesting the certificate");
+      order.execute(
+          key,
+          request ->
+              plan.names().stream()
+                  .filter(name -> name.length() <= COMMON_NAME_MAX)
+                  .findFirst()
+                  .ifPresent(request::setCommonName));
+    }
+    if (waitWhile(order, Set.of(Status.READY, Status.PROCESSING)) != Status.VALID) {
+      throw new ExplainedIOException(
+          Message.of(
+              "acme.not-issued",
+              "the CA did not issue the certificate: {cause}",
+              reason(order.getError(), order.getStatus())));
+    }
+    read(order.getCertificate()::download);
+    return order.getCertificate().getCertificateChain();
+  }
+
+  private void validate(Authorization authorization)
+      throws AcmeException, IOException, InterruptedException {
+    String name =
+        (authorization.isWildcard() ? AcmeDomain.WILDCARD : "")
+            + authorization.getIdentifier().getDomain();
+    if (authorization.getStatus() == Status.VALID) {
+      log.line(quoted(name) + " is already validated");
+      return;
+    }
+    Map.Entry<AcmeDomain, AcmePlugin> domain =
+        plan.domains().entrySet().stream()
+            .filter(entry -> entry.getKey().name().equals(name))
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    new ExplainedIOException(
+                        Message.of(
+                            "acme.foreign-domain",
+                            "the CA asks to validate '{name}', which was not ordered",
+                            quoted(name))));
+    String type = domain.getValue().dns().isPresent() ? Dns01Challenge.TYPE : Http01Challenge.TYPE;
+    Challenge challenge =
+        authorization
+            .findChallenge(type)
+            .orElseThrow(
+                () ->
+                    new ExplainedIOException(
+                        Message.of(
+                            "acme.no-challenge",
+                            "the CA does not offer {type} for '{name}': use a plugin of the other"
+                                + " type",
+                            type,
+                            name)));
+    log.line("validating " + name + " with " + type);
+    try (ChallengeResponse response = responses.get()) {
+      if (challenge instanceof Dns01Challenge dns) {
+        response.publish(domain.getKey(), domain.getValue(), dns.getDigest());
+      } else if (challenge instanceof Http01Challenge http) {
+        response.serve(http.getToken(), http.getAuthorization());
+      }
+      if (challenge.getStatus() == Status.PENDING) {
+        challenge.trigger();
+      }
+      Status status = waitWhile(authorization, Set.of(Status.PENDING, Status.PROCESSING));
+      if (status != Status.VALID) {
+        Message failure =
+            Message.of(
+                "acme.validation-failed",
+                "the CA could not validate '{name}' with {type}: {cause}",
+                name,
+                type,
+                reason(authorization.findChallenge(type).flatMap(Challenge::getError), status));
+        throw new ExplainedIOException(
+            response.obstacle().map(why -> failure.then("; ", why)).orElse(failure));
+      }
+    }
+  }
+
+  private static Message reason(Optional<Problem> problem, Status status) {
+    return problem
+        .map(found -> Message.verbatim(quoted(found.toString())))
+        .orElseGet(
+            () ->
+                Message.of(
+                    "acme.last-status",
+                    "its last status was '{status}'",
+                    status.name().toLowerCase(Locale.ROOT)));
+  }
+
+  /** Returns the first other status, or the last one within the limit. */
+  private static Status waitWhile(PollableResource resource, Set<Status> unfinished)
+      throws AcmeException, InterruptedException {
+    long start = System.nanoTime();
+    for (long pauseMs = PAUSE_MIN_MS; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MAX_MS)) {
+      read(resource::fetch);
+      if (!unfinished.contains(resource.getStatus())
+          || System.nanoTime() - start > WAIT_LIMIT.toNanos()) {
+        return resource.getStatus();
+      }
+      Thread.sleep(pauseMs);
+    }
+  }
+
+  private static void read(Reading reading) throws AcmeException, InterruptedException {
+    for (int attempt = 1; attempt < READ_ATTEMPTS; attempt++) {
+      try {
+        reading.run();
+        return;
+      } catch (AcmeNetworkException lost) {
+        Thread.sleep(Duration.ofSeconds(attempt));
+      }
+    }
+    reading.run();
+  }
+}

@@ -1,0 +1,3 @@
+/** Debian's ACME and DNS servers, on the loopback address. */
+@org.jspecify.annotations.NullMarked
+package org.quorate.testing.acme;
