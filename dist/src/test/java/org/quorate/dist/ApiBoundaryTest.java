@@ -95,6 +95,8 @@ class ApiBoundaryTest {
           // Adapters between modules that must not depend on each other.
           "bulk.HaBulkControl",
           "ha.IdleGuests",
+          "daemon.FilteredGuests",
+          "daemon.FirewallPeers",
           "daemon.LocalGuestStates",
           "daemon.LocalGuests",
           "daemon.NodeState",

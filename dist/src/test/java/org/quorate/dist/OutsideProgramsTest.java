@@ -27,19 +27,19 @@ class OutsideProgramsTest {
    */
   private static final Pattern PROGRAM =
       Pattern.compile(
-          "(?:(?:List\\.of|Stream\\.of|ProcessBuilder|\\brun|\\bprogram)\\(\\s*\"|(?:TOOL|PROGRAM) = \""
-              + "|\"/?(?:usr/)?(?:s?bin|libexec)/)([a-z][\\w.-]*)\"");
+          "(?:(?:List\\.of|Stream\\.of|ProcessBuilder|\\brun|\\bprogram)\\(\\s*\"|(?:TOOL|PROGRAM)"
+              + " = \"|\"/?(?:usr/)?(?:s?bin|libexec)/)([a-z][\\w.-]*)\"");
 
   /** Words that {@link #PROGRAM} finds too: subcommands, options and package names. */
   private static final List<String> OTHER_WORDS =
       List.of(
           """
-    access address auth batch ceph-common claim-tpm clone commit connectiontimeout content
-    convert create discard dst ended exec fsid ha- ha-agent- info init launch launched
-    libiscsi-bin ls lv_name lvm2 manufactured mask mds mgr mon mtu nfs-common node osd
-    quorate-clusterfs rename resize restart ro rsa scsihw show snap socket-id sshd start
-    started stop type unmask zero zfsutils-linux
-    """
+          access address auth batch ceph-common claim-tpm clone commit connectiontimeout content
+          convert create discard dst ended exec fsid ha- ha-agent- info init launch launched
+          libiscsi-bin ls lv_name lvm2 manufactured mask mds mgr mon mtu nfs-common node osd
+          quorate-clusterfs rename resize restart ro rsa scsihw show snap socket-id sshd start
+          started stop type unmask zero zfsutils-linux
+          """
               .split("\\s+"));
 
   private static final Pattern SHELL_COMMAND =
@@ -111,6 +111,7 @@ class OutsideProgramsTest {
     Path main = Documents.ROOT.resolve("dist/src/main");
     List<String> scripts =
         new ArrayList<>(List.of(Files.readString(main.resolve("announce-restart"))));
+    scripts.add(Files.readString(main.resolve("load-firewall")));
     try (Stream<Path> files = Files.walk(main.resolve("package"))) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
         scripts.add(Files.readString(file));

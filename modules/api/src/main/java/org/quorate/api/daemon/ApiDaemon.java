@@ -60,9 +60,12 @@ import org.slf4j.LoggerFactory;
 public final class ApiDaemon implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ApiDaemon.class);
 
-  /** The changes that {@link #onEvent} needs at once: permissions, keys and this node's guests. */
+  /**
+   * The changes that {@link #onEvent} needs at once: permissions, keys, firewall rules and this
+   * node's guests.
+   */
   private static final List<String> URGENT =
-      List.of("*.cfg", "priv/*.json", "*.pem", "*.key", "local/*.conf");
+      List.of("*.cfg", "priv/*.json", "*.pem", "*.key", "*.fw", "local/*.conf");
 
   /** Helidon logs through java.util.logging; a logger without a reference loses its level. */
   private static final java.util.logging.Logger HELIDON =
@@ -76,6 +79,7 @@ public final class ApiDaemon implements AutoCloseable {
   private final NodeContext node;
   private final AccessWiring access;
   private final StorageWiring storage;
+  private final FirewallWiring firewall;
   private final MetricsWiring metrics;
   private final MethodTable table;
   private final Dispatcher dispatcher;
@@ -92,8 +96,10 @@ public final class ApiDaemon implements AutoCloseable {
     // The capabilities, each after those that it uses.
     access = new AccessWiring(node);
     storage = new StorageWiring(node, configs);
+    firewall = new FirewallWiring(node);
     GuestWiring guest = new GuestWiring(node, storage.storages());
     Guests guests = guest.guests();
+    guests.filterWith(firewall.forGuests());
     HostWiring host = new HostWiring(node, guests);
     ClusterWiring cluster = new ClusterWiring(node, configs, access.users());
     AcmeWiring acme = new AcmeWiring(node, cluster.module().certificates());
@@ -185,6 +191,7 @@ public final class ApiDaemon implements AutoCloseable {
             node.name(), table, node.tasks(), node.https(), node.clusterFs()::onBehalf, ceph);
 
     // Background work. It may dispatch requests, so it starts last.
+    firewall.schedule();
     RecoveryListener findings = node.tasks()::found;
     LocalGuests localGuests =
         new LocalGuests(
@@ -227,6 +234,7 @@ public final class ApiDaemon implements AutoCloseable {
                 URGENT,
                 event -> {
                   onEvent(event);
+                  firewall.see(event);
                   cluster.changes().see(event);
                   enrolment.accept(event);
                   updates.accept(event);
@@ -329,6 +337,7 @@ public final class ApiDaemon implements AutoCloseable {
     node.journal().close();
     health.close();
     watch.close();
+    firewall.close();
     metrics.close();
     local.close();
     node.https().close();

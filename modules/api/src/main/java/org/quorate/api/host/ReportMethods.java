@@ -72,6 +72,12 @@ public final class ReportMethods implements MethodSet {
     for (String file : CLUSTER_FILES) {
       file(text, "/etc/pve/" + file, ClusterFileView.content(call, file));
     }
+    for (String file : List.of("firewall/cluster.fw", "local/host.fw")) {
+      file(
+          text,
+          "/etc/pve/" + file,
+          call.isRoot() ? Optional.of(Redaction::freeText) : Optional.empty());
+    }
     for (Diagnostics.Command command : Diagnostics.Command.values()) {
       boolean shown = mayRead(call, command);
       text.add(
@@ -85,6 +91,7 @@ public final class ReportMethods implements MethodSet {
     return switch (command) {
       case DATE, UPTIME, CPU, MEMORY, LINKS, ADDRESSES, ROUTES -> true;
       case VERSIONS, HEALTH, HA, VMS, CONTAINERS, STORAGES, REPLICATION -> call.isRoot();
+      case FIREWALL, FIREWALL_NETWORKS, NFTABLES -> call.isRoot();
       case QUORUM, BLOCK_DEVICES, FILE_SYSTEMS, PCI_DEVICES -> call.may("/", "Sys.Audit");
       case FAILED_UNITS, JOURNAL_ERRORS -> call.may("/nodes/" + call.node(), "Sys.Syslog");
     };

@@ -133,8 +133,7 @@ final class Enforcer {
       try {
         load(plan, true, forced);
       } catch (FirewallKernel.Rejected rejected) {
-        NodePlan rest = rejections.search(plan, before.plan(), this::objection);
-        load(rest, rest.equals(rejections.without(asked, before.plan())), forced);
+        loadAcceptable(asked, before.plan(), forced);
       }
     } catch (IOException | RuntimeException failed) {
       Optional<Message> why = Optional.of(ErrorText.message(failed));
@@ -147,6 +146,20 @@ final class Enforcer {
       loaded = new Loaded(loaded.plan(), loaded.rules(), unchanged, true, stopped, why);
     }
     return loaded;
+  }
+
+  private void loadAcceptable(NodePlan asked, NodePlan before, boolean forced)
+      throws IOException, InterruptedException {
+    NodePlan rest = rejections.search(rejections.without(asked, before), before, this::objection);
+    try {
+      load(rest, rest.equals(rejections.without(asked, before)), forced);
+    } catch (FirewallKernel.Rejected rejected) {
+      if (before.filtersNothing() || kernel.hasTables()) {
+        throw rejected;
+      }
+      loadAcceptable(
+          asked, NodePlan.NONE, forced); // the earlier rules are gone, and no longer load
+    }
   }
 
   private void load(NodePlan plan, boolean complete, boolean forced)

@@ -140,6 +140,9 @@ final class FirewallJobs {
     }
     result.complete(round);
     startHelpers(scheduler);
+    if (round.loaded().verified()) {
+      Optional.ofNullable(guarding).ifPresent(Job::wake); // a load may have replaced its socket
+    }
     boolean published = publish(round);
     if (announce(round.loaded()) || woken || unsettled) {
       saver.changed();
@@ -161,7 +164,7 @@ final class FirewallJobs {
   }
 
   private Duration guard(ChangeWatch watch) throws InterruptedException {
-    if (enforcer.loaded().plan().filtersNothing()) {
+    if (enforcer.loaded().stopped() || enforcer.loaded().plan().filtersNothing()) {
       return ASLEEP;
     }
     kernel.follow(watch);
@@ -186,7 +189,7 @@ final class FirewallJobs {
       return false;
     }
     announced = loaded.rules();
-    Optional.ofNullable(guarding).ifPresent(Job::wake);
+
     listeners.forEach(listener -> listener.accept(loaded.rules()));
     return true;
   }

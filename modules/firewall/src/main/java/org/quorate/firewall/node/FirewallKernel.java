@@ -5,20 +5,21 @@ import java.util.List;
 import org.quorate.firewall.rules.NodeRules;
 import org.quorate.model.Message;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.io.ExplainedIOException;
 import org.quorate.model.kernel.ChangeWatch;
 
 /** The firewall's tables in this node's kernel. Every method ends within a time limit. */
 public interface FirewallKernel extends AutoCloseable {
   /** The rules are at fault, and the kernel is unchanged. */
-  final class Rejected extends IOException {
+  final class Rejected extends ExplainedIOException {
     private static final long serialVersionUID = 1;
 
-    Rejected(String reason) {
+    Rejected(Message reason) {
       super(reason);
     }
 
     Rejected(IOException cause) {
-      super(ErrorText.reason(cause), cause);
+      super(ErrorText.message(cause), cause);
     }
   }
 
@@ -30,6 +31,9 @@ public interface FirewallKernel extends AutoCloseable {
 
   /** Whether the tables are as the last successful {@link #load} left them. */
   boolean isIntact();
+
+  /** Whether a table exists, whoever has loaded it. */
+  boolean hasTables() throws IOException;
 
   /** A file for {@code nft -f} that replaces the tables. */
   String script(NodeRules rules) throws IOException, InterruptedException;

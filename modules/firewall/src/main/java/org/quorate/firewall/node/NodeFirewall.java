@@ -11,6 +11,7 @@ import java.util.function.Predicate;
 import org.quorate.firewall.config.FirewallFile;
 import org.quorate.firewall.config.FirewallPath;
 import org.quorate.firewall.config.RuleResolver;
+import org.quorate.firewall.log.FirewallLog;
 import org.quorate.firewall.node.FirewallStatus.State;
 import org.quorate.firewall.rules.AddressSet;
 import org.quorate.firewall.rules.GuestInterface;
@@ -38,6 +39,7 @@ public final class NodeFirewall implements AutoCloseable {
   private final FirewallCluster cluster;
   private final FirewallKernel kernel;
 
+  private final FirewallLog log;
   private final FirewallFiles files;
   private final Planner planner;
   private final UpgradeGate gate;
@@ -53,8 +55,10 @@ public final class NodeFirewall implements AutoCloseable {
       Tree tree,
       FirewallCluster cluster,
       FirewallKernel kernel,
+      FirewallLog log,
       LongSupplier nanos)
       throws IOException {
+    this.log = log;
     this.settings = settings;
     this.cluster = cluster;
     this.kernel = kernel;
@@ -339,6 +343,10 @@ public final class NodeFirewall implements AutoCloseable {
     Planner.Presence presence =
         node.equals(settings.node()) ? reconciler.presence() : Planner.Presence.NONE;
     return new PlanResolver(node).resolve(planner.plan(node, reading, presence, guests).plan());
+  }
+
+  public FirewallLog log() {
+    return log;
   }
 
   Saver saver() {

@@ -10,6 +10,7 @@ import org.quorate.firewall.config.FirewallFile;
 import org.quorate.firewall.config.FirewallPath;
 import org.quorate.firewall.config.Resolved;
 import org.quorate.firewall.config.RuleResolver;
+import org.quorate.firewall.required.ProbeRules;
 import org.quorate.firewall.rules.AddressSet;
 import org.quorate.firewall.rules.GuestFilter;
 import org.quorate.firewall.rules.HostFilter;
@@ -52,7 +53,11 @@ final class PlanResolver {
     }
     RuleResolver cluster = resolver(plan.cluster());
     return new NodeRules(
-        host, plan.required(), List.copyOf(filters), cluster.blacklist(), cluster.logLimit());
+        host,
+        plan.required(),
+        ProbeRules.addedTo(filters, plan.required()),
+        cluster.blacklist(),
+        cluster.logLimit());
   }
 
   /** Forgets what this plan does not use. */
@@ -80,7 +85,7 @@ final class PlanResolver {
   /** A saved plan may come from a release that accepted more. */
   private static <T> Optional<T> filter(Resolved<T> resolved) throws FirewallKernel.Rejected {
     if (!resolved.valid()) {
-      throw new FirewallKernel.Rejected(resolved.errors().getFirst().located().text());
+      throw new FirewallKernel.Rejected(resolved.errors().getFirst().located());
     }
     return resolved.filter();
   }

@@ -34,17 +34,20 @@ final class RejoinTraffic {
 
   /** Adds nothing for a standalone node, and nothing twice. */
   static List<RequiredTraffic> addedTo(List<RequiredTraffic> known) {
-    Set<PortRange> links = new LinkedHashSet<>();
-    known.stream()
-        .filter(traffic -> traffic.untracked() && traffic.purpose().startsWith("Corosync"))
-        .forEach(traffic -> links.addAll(traffic.service().destinationPorts()));
+    List<Service> links =
+        known.stream()
+            .filter(traffic -> traffic.untracked() && traffic.purpose().startsWith("Corosync"))
+            .map(RequiredTraffic::service)
+            .filter(service -> !service.destinationPorts().isEmpty())
+            .toList();
     if (links.isEmpty()) {
       return known;
     }
-    links.add(LINKS);
     Set<RequiredTraffic> all = new LinkedHashSet<>(known);
-    all.add(anyone(Direction.IN, Service.UDP, List.copyOf(links)));
-    all.add(anyone(Direction.OUT, Service.UDP, List.copyOf(links)));
+    for (Direction direction : List.of(Direction.IN, Direction.OUT)) {
+      all.add(anyone(direction, Service.UDP, List.of(LINKS)));
+      links.forEach(link -> all.add(anyone(direction, link.protocol(), link.destinationPorts())));
+    }
     all.add(anyone(Direction.OUT, Service.TCP, SERVERS));
     return List.copyOf(all);
   }

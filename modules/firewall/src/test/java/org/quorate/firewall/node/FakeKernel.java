@@ -21,6 +21,7 @@ final class FakeKernel implements FirewallKernel {
   final CountDownLatch hanging = new CountDownLatch(1);
   volatile NodeRules rules = NodeRules.NONE;
   volatile boolean broken;
+  volatile int poison = POISON;
   volatile CountDownLatch proceed = new CountDownLatch(0);
   private volatile boolean intact;
 
@@ -44,8 +45,8 @@ final class FakeKernel implements FirewallKernel {
     if (Stream.concat(
             next.host().stream().map(HostFilter::rules),
             next.guests().stream().map(GuestFilter::rules))
-        .anyMatch(list -> open(list).contains(POISON))) {
-      throw new Rejected("not supported");
+        .anyMatch(list -> open(list).contains(poison))) {
+      throw new Rejected(Message.verbatim("not supported"));
     }
   }
 
@@ -63,6 +64,11 @@ final class FakeKernel implements FirewallKernel {
   @Override
   public boolean isIntact() {
     return intact;
+  }
+
+  @Override
+  public boolean hasTables() {
+    return !rules.filtersNothing();
   }
 
   @Override

@@ -175,6 +175,18 @@ class NodeFirewallTest extends ClusterFixture {
   }
 
   @Test
+  void rulesThatNoLongerLoadDoNotBlockARepair() throws Exception {
+    enable();
+    one.kernel.poison = 22;
+    one.kernel.flush();
+    assertThat(one.sync().hostFiltered()).isTrue();
+    assertThat(one.firewall.obstacle(VM)).isPresent();
+    one.kernel.poison = 0;
+    one.pass(Rejections.RETRY);
+    assertThat(one.open(100)).containsExactly(22);
+  }
+
+  @Test
   void removedTablesReturnAndStopWorksWhileTheFilesHang() throws Exception {
     enable();
     one.answers = new CountDownLatch(1);

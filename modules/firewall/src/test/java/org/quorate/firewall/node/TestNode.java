@@ -13,6 +13,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
+import org.quorate.firewall.log.FirewallLog;
 import org.quorate.firewall.rules.AddressRange;
 import org.quorate.firewall.rules.AddressSet;
 import org.quorate.firewall.rules.Direction;
@@ -70,6 +71,7 @@ final class TestNode implements FirewallCluster, AutoCloseable {
             tree,
             this,
             tables,
+            new FirewallLog(root),
             nanos::get);
     storeMetrics();
     scheduler = new Scheduler(InstantSource.system());

@@ -15,6 +15,7 @@ import org.quorate.clusterfs.client.DatabaseSpace;
 import org.quorate.clusterfs.client.status.GuestState;
 import org.quorate.clusterfs.client.status.PublishedStatus;
 import org.quorate.corosync.conf.Votes;
+import org.quorate.firewall.node.FirewallReport;
 import org.quorate.ha.files.DefaultsFile;
 import org.quorate.ha.files.PlacementFiles;
 import org.quorate.ha.loss.NodeInterfaces;
@@ -110,6 +111,16 @@ public record CheckInputs(ClusterFacts cluster) {
       all.add(cluster.view().published(node, WatchdogState.KEY).map(HaStatusInputs::watchdog));
     }
     return ofNodes().map(nodes -> List.of(nodes, all));
+  }
+
+  /** The membership, the configuration, and what the nodes that report say of their firewalls. */
+  public Optional<?> ofFirewall() {
+    List<Object> all = new ArrayList<>(cluster.reporting().reports().keySet());
+    for (NodeName node : cluster.nodes()) {
+      all.add(cluster.view().current(node, FirewallReport.KEY).map(ByteBuffer::wrap));
+      all.add(cluster.hasRun(node));
+    }
+    return cluster.view().settingsVersion().map(version -> List.of(version, cluster.info(), all));
   }
 
   private Map<List<?>, Set<String>> guestsByState(NodeName node) {

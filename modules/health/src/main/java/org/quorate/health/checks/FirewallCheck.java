@@ -2,83 +2,103 @@ package org.quorate.health.checks;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import org.quorate.guest.firewall.UnenforcedFirewall;
+import java.util.Set;
+import org.quorate.clusterfs.client.status.CompressedJson;
+import org.quorate.firewall.config.FirewallFile;
+import org.quorate.firewall.config.FirewallPath;
+import org.quorate.firewall.node.FirewallReport;
+import org.quorate.firewall.node.FirewallStatus;
+import org.quorate.guest.firewall.FilteredPorts;
 import org.quorate.health.CheckOutcome;
 import org.quorate.health.Finding;
-import org.quorate.health.node.NodeReport;
-import org.quorate.model.GuestType;
-import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
-import org.quorate.model.VmId;
-import org.quorate.model.config.GuestConfig;
-import org.quorate.model.io.ErrorText;
-import org.quorate.model.reference.NamedObject;
 import org.quorate.model.tree.StoredGuest;
 
-/** The check {@code firewall}: rules of Proxmox VE's firewall that are enabled and not enforced. */
+/** The check {@code firewall}: whether each node has verified that it enforces the files. */
 public record FirewallCheck(ClusterFacts cluster) {
   public CheckOutcome run() throws IOException {
-    UnenforcedFirewall firewall = new UnenforcedFirewall(cluster.ha().tree().root());
-    // A node that has never published a report runs Proxmox VE, which enforces the rules.
-    List<NodeName> nodes =
-        cluster.nodes().stream()
-            .filter(node -> cluster.view().published(node, NodeReport.KEY).isPresent())
-            .toList();
+    boolean enabled = isEnabled(FirewallPath.CLUSTER);
+    Set<NodeName> reporting = cluster.reporting().reports().keySet();
+    Set<NodeName> members = cluster.members();
     List<Finding> findings = new ArrayList<>();
-    for (StoredGuest guest : cluster.ha().tree().guests().all()) {
-      if (nodes.contains(guest.node())) {
-        guest(firewall, guest).ifPresent(findings::add);
+    List<NodeName> unchecked = new ArrayList<>();
+    List<FirewallStatus> running = new ArrayList<>();
+    for (NodeName node : cluster.nodes()) {
+      Optional<FirewallReport> report = reporting.contains(node) ? report(node) : Optional.empty();
+      if (report.isPresent()) {
+        FirewallStatus status = report.get().status();
+        findings.addAll(FirewallFindings.of(node, report.get(), enabled));
+        switch (status.state()) {
+          case RUNNING -> running.add(status);
+          case DISABLED, UNKNOWN, FAILED -> unchecked.add(node);
+          case WAITING -> findings.addAll(withGuests(node, FirewallFindings.waiting()));
+          case STOPPED -> findings.addAll(withGuests(node, FirewallFindings.stopped(node)));
+        }
+      } else if (!members.contains(node)
+          || cluster.view().published(node, FirewallReport.KEY).isPresent()) {
+        unchecked.add(node);
+      } else if (reporting.contains(node) || cluster.hasRun(node)) {
+        if (enabled) {
+          findings.addAll(withGuests(node, FirewallFindings.outdated(node)));
+        }
+      } else if (!cluster.info().foreign()) { // Proxmox VE enforces the files, and reports nothing
+        unchecked.add(node);
       }
     }
-    for (NodeName node : nodes) {
-      host(firewall, node).ifPresent(findings::add);
+    Set<String> ids = new HashSet<>();
+    findings.removeIf(finding -> !ids.add(finding.id())); // every node reports cluster.fw
+    if (!enabled && running.isEmpty()) {
+      Message off = Message.of("health.firewall.off", "the firewall is not enabled");
+      return findings.isEmpty() ? CheckOutcome.unused(off) : CheckOutcome.of(off, findings);
     }
     return CheckOutcome.of(
-        Message.of("health.firewall.ok", "no guest or host relies on firewall rules"), findings);
+            Message.of(
+                "health.firewall.enforced",
+                "the rules of {hosts} {hosts|host|hosts} and {guests} {guests|guest|guests} are"
+                    + " loaded",
+                running.stream().filter(FirewallStatus::hostFiltered).count(),
+                running.stream().mapToInt(FirewallStatus::guests).sum()),
+            findings)
+        .without(unchecked);
   }
 
-  private static Optional<Finding> guest(UnenforcedFirewall firewall, StoredGuest guest) {
-    GuestType type = guest.type();
-    VmId vmid = guest.id();
-    String id = "firewall/" + vmid;
-    Optional<Finding> finding;
-    try {
-      GuestConfig config = guest.config();
-      finding =
-          config.isTemplate()
-              ? Optional.empty()
-              : firewall
-                  .ofGuest(type, vmid, config.settings())
-                  .map(gap -> Finding.critical(id, gap.problem(), gap.remedy()));
-    } catch (IOException | InvalidInput unreadable) {
-      finding = Optional.of(unknown(id, Message.verbatim(type.label(vmid)), unreadable));
+  private Optional<FirewallReport> report(NodeName node) {
+    return cluster
+        .view()
+        .current(node, FirewallReport.KEY)
+        .flatMap(value -> CompressedJson.read(value, FirewallReport.class));
+  }
+
+  /** Why a node enforces nothing, and the guests that are therefore unfiltered. */
+  private List<Finding> withGuests(NodeName node, Finding cause) throws IOException {
+    List<Finding> findings = new ArrayList<>(List.of(cause));
+    if (isEnabled(FirewallPath.CLUSTER)) {
+      for (StoredGuest guest : cluster.ha().tree().guests().all()) {
+        if (guest.node().equals(node)
+            && hasFilteredDevice(guest)
+            && isEnabled(FirewallPath.guest(guest.id()))) {
+          findings.add(FirewallFindings.unfiltered(guest, cause));
+        }
+      }
     }
-    return finding.map(found -> found.about(Finding.VMID, vmid));
+    return findings;
   }
 
-  private static Optional<Finding> host(UnenforcedFirewall firewall, NodeName node) {
-    String id = "firewall/node:" + node;
-    Optional<Finding> finding;
-    try {
-      finding = firewall.ofHost(node).map(gap -> Finding.warning(id, gap.problem(), gap.remedy()));
-    } catch (IOException unreadable) {
-      finding =
-          Optional.of(unknown(id, NamedObject.Kind.NODE.named(node.value()).label(), unreadable));
-    }
-    return finding.map(found -> found.about(Finding.NODE, node));
+  private static boolean hasFilteredDevice(StoredGuest guest) {
+    return !guest.config().isTemplate()
+        && !FilteredPorts.of(guest.type(), guest.id(), guest.config().settings()).isEmpty();
   }
 
-  private static Finding unknown(String id, Message subject, Exception unreadable) {
-    return Finding.warning(
-        id,
-        Message.of(
-            "finding.firewall.unreadable",
-            "{subject} may have firewall rules, which are not enforced: {reason}",
-            subject,
-            ErrorText.message(unreadable)),
-        Message.of("remedy.firewall.unreadable", "Repair or remove the file."));
+  private boolean isEnabled(FirewallPath path) throws IOException {
+    return cluster
+        .ha()
+        .tree()
+        .read(path.path())
+        .filter(text -> FirewallFile.parse(path, text).enabled())
+        .isPresent();
   }
 }

@@ -258,7 +258,7 @@ public final class HealthModule {
         new HealthCheck("guests", REGULARLY, guests, LASTING, ha::guests),
         new HealthCheck("backups", REGULARLY, nodes, data::backups),
         new HealthCheck("replication", REGULARLY, nodes, data::replication),
-        new HealthCheck("firewall", RARELY, nodes, LASTING, new FirewallCheck(cluster)::run),
+        HealthCheck.exact("firewall", RARELY, inputs::ofFirewall, new FirewallCheck(cluster)::run),
         new HealthCheck(
             "configuration",
             RARELY,

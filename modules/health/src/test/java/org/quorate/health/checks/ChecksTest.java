@@ -19,6 +19,7 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -33,10 +34,14 @@ import org.quorate.ceph.Health;
 import org.quorate.cluster.drift.Drift;
 import org.quorate.cluster.pki.ClusterKeys;
 import org.quorate.clusterfs.client.DatabaseSpace;
+import org.quorate.clusterfs.client.status.CompressedJson;
 import org.quorate.clusterfs.client.status.GuestState;
 import org.quorate.clusterfs.client.status.PublishedStatus;
 import org.quorate.corosync.conf.Votes;
 import org.quorate.fencing.ledger.DeviceCheck;
+import org.quorate.firewall.node.FirewallProblem;
+import org.quorate.firewall.node.FirewallReport;
+import org.quorate.firewall.node.FirewallStatus;
 import org.quorate.guest.backup.job.BackupRecipients;
 import org.quorate.guest.backup.job.BackupReport;
 import org.quorate.ha.HaEvent;
@@ -1434,50 +1439,83 @@ class ChecksTest {
     is("notifications", OK);
   }
 
-  private void datacenterFirewallWithoutHosts() throws IOException {
-    cluster.write("firewall/cluster.fw", "[OPTIONS]\nenable: 1\n[RULES]\nIN SSH(ACCEPT)\n");
+  private void firewall(int id, FirewallStatus.State state, FirewallProblem... problems) {
+    cluster.publish(
+        id,
+        FirewallReport.KEY,
+        CompressedJson.codedBytes(
+            new FirewallReport(
+                new FirewallStatus(state, true, 1, List.of(problems)), false, List.of(), 0)));
+  }
+
+  private void firewalls(FirewallStatus.State state, FirewallProblem... problems) {
     for (int id = 1; id <= 3; id++) {
-      cluster.write("nodes/node" + id + "/host.fw", "[OPTIONS]\nenable: 0\n");
+      firewall(id, state, problems);
     }
   }
 
   @Test
-  void firewallRulesAreNotEnforced() throws Throwable {
-    datacenterFirewallWithoutHosts();
-    cluster.guest("net0: virtio=02:00:00:00:00:01,firewall=1\n");
-    cluster.write("nodes/node3/lxc/200.conf", "net0: name=eth0,firewall=1\n");
-    for (String guest : List.of("VM 100", "CT 200")) {
-      String file = "firewall/" + guest.substring(3) + ".fw";
-      comesAndGoes(
-          "firewall/" + guest.substring(3),
-          CRITICAL,
-          "the firewall of " + guest + " is not enforced",
-          () -> cluster.write(file, "[OPTIONS]\nenable: 1\n"),
-          () -> cluster.write(file, "[OPTIONS]\nenable: 0\n"));
-    }
+  void aNodeDoesNotEnforceTheFirewall() throws Throwable {
+    cluster.write("firewall/cluster.fw", "[OPTIONS]\nenable: 1\n");
+    Executable running = () -> firewalls(FirewallStatus.State.RUNNING);
+    running.execute();
+    assertThat(outcome("firewall").text()).contains("3 hosts and 3 guests");
+    comesAndGoes(
+        "firewall/waiting",
+        WARNING,
+        "not enforced yet",
+        () -> firewalls(FirewallStatus.State.WAITING),
+        running);
+    comesAndGoes(
+        "firewall/stopped:node2",
+        WARNING,
+        "stopped on node node2",
+        () -> firewall(2, FirewallStatus.State.STOPPED),
+        running);
     comesAndGoes(
         "firewall/node:node2",
         WARNING,
-        "1 rule and the default policies of firewall/cluster.fw",
-        () -> cluster.write("nodes/node2/host.fw", ""),
-        this::datacenterFirewallWithoutHosts);
-    comesAndGoes(
-        "firewall/100",
-        WARNING,
-        "cannot read firewall/100.fw",
-        () -> cluster.write("firewall/100.fw", "\1\0\0\0\2\3\4\5\6\7\0"),
-        () -> cluster.guest("template: 1\nnet0: virtio=02:00:00:00:00:01,firewall=1\n"));
+        "0.3.0",
+        () -> cluster.unpublish(2, FirewallReport.KEY),
+        running);
+    firewall(2, FirewallStatus.State.DISABLED);
+    assertThat(outcome("firewall").unchecked()).containsExactly(name(2));
+
+    cluster.guest("net0: virtio=02:00:00:00:00:01,bridge=vmbr0,firewall=1\n");
+    cluster.write("firewall/100.fw", "[OPTIONS]\nenable: 1\n");
+    firewalls(FirewallStatus.State.WAITING);
+    is("firewall", CRITICAL);
+    assertThat(outcome("firewall").findings())
+        .hasSize(2)
+        .allMatch(finding -> finding.remedy().text().contains("pve-firewall enforce"));
   }
 
   @Test
-  void aProxmoxVeNodeEnforcesTheFirewallOfItsGuests() throws Exception {
-    datacenterFirewallWithoutHosts();
-    cluster.guest("net0: virtio=02:00:00:00:00:01,firewall=1\n");
-    cluster.write("firewall/100.fw", "[OPTIONS]\nenable: 1\n");
-    is("firewall", CRITICAL);
-    cluster.host(2).reports = false;
-    cluster.unpublish(2, NodeReport.KEY);
+  void aProblemOfAFirewallFileIsReportedOnceWithItsLine() throws Throwable {
+    cluster.write("firewall/cluster.fw", "[OPTIONS]\nenable: 1\n");
+    firewalls(FirewallStatus.State.RUNNING);
+    for (FirewallProblem.Kind kind : FirewallProblem.Kind.values()) {
+      String id = kind.name().toLowerCase(Locale.ROOT).replace('_', '-');
+      comesAndGoes(
+          "firewall/" + id + ":firewall/cluster.fw:7",
+          List.of("not-loaded", "never-valid").contains(id) ? CRITICAL : WARNING,
+          "/etc/pve/firewall/cluster.fw, line 7: why",
+          () ->
+              firewalls(
+                  FirewallStatus.State.RUNNING,
+                  new FirewallProblem(kind, "firewall/cluster.fw", 7, Message.verbatim("why"))),
+          () -> firewalls(FirewallStatus.State.RUNNING));
+    }
+  }
+
+  @Test
+  void theFirewallOfANodeThatHasStoppedReportingIsUnknown() throws Exception {
+    cluster.write("firewall/cluster.fw", "[OPTIONS]\nenable: 1\n");
+    firewalls(FirewallStatus.State.RUNNING);
     is("firewall", OK);
+    cluster.host(2).reports = false;
+    cluster.pass(Duration.ofMinutes(2));
+    assertThat(outcome("firewall").unchecked()).containsExactly(name(2));
   }
 
   @Test

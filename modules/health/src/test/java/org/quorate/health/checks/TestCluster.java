@@ -140,7 +140,14 @@ final class TestCluster implements ClusterView, AutoCloseable {
     corosync("");
     write(
         "storage.cfg",
-        "dir: local\n\tpath /var/lib/vz\n\tcontent images\n\nnfs: nas\n\tserver nas\n\texport /vm\n\tpath /mnt/pve/nas\n\tcontent images,backup\n");
+        "dir: local\n"
+            + "\tpath /var/lib/vz\n"
+            + "\tcontent images\n\n"
+            + "nfs: nas\n"
+            + "\tserver nas\n"
+            + "\texport /vm\n"
+            + "\tpath /mnt/pve/nas\n"
+            + "\tcontent images,backup\n");
     guest("scsi0: nas:100/vm-100-disk-0.raw\n");
     write("ha/resources.cfg", "vm: 100\n\tstate started\n");
     FileLock lock = (_, edit) -> edit.call();
@@ -248,6 +255,10 @@ final class TestCluster implements ClusterView, AutoCloseable {
         id,
         ImpairmentJson.KEY,
         ImpairmentJson.text(ImpairmentReport.of(List.of(impairments), working)));
+  }
+
+  void publish(int id, String key, byte[] value) {
+    values.put(name(id) + " " + key, value);
   }
 
   void unpublish(int id, String key) {

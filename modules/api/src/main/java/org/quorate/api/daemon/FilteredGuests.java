@@ -1,0 +1,63 @@
+package org.quorate.api.daemon;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import org.quorate.firewall.node.NodeFirewall;
+import org.quorate.firewall.rules.Address;
+import org.quorate.firewall.rules.GuestInterface;
+import org.quorate.guest.firewall.GuestFirewall;
+import org.quorate.model.Message;
+import org.quorate.model.Refused;
+import org.quorate.model.VmId;
+import org.quorate.model.io.ErrorText;
+import org.quorate.model.io.ExplainedIOException;
+
+/** The node's firewall as the guests see it. */
+record FilteredGuests(NodeFirewall firewall) implements GuestFirewall {
+  static GuestInterface device(Port port) {
+    return new GuestInterface(
+        port.index(),
+        port.name(),
+        port.mac(),
+        port.addresses().stream().flatMap(address -> Address.parse(address).stream()).toList());
+  }
+
+  @Override
+  public void admit(VmId vmid, List<Port> ports) throws IOException, InterruptedException {
+    try {
+      firewall.admit(vmid, ports.stream().map(FilteredGuests::device).toList());
+    } catch (Refused refused) {
+      throw new ExplainedIOException(refused.message(), refused);
+    }
+  }
+
+  @Override
+  public void release(VmId vmid, String port) {
+    firewall.release(vmid, port::equals);
+  }
+
+  @Override
+  public void release(VmId vmid) {
+    firewall.release(vmid, _ -> true);
+  }
+
+  @Override
+  public Optional<Message> obstacle(VmId vmid) throws IOException {
+    return firewall.obstacle(vmid);
+  }
+
+  @Override
+  public boolean guards(VmId vmid) throws IOException {
+    return firewall.guards(vmid);
+  }
+
+  @Override
+  public Optional<Message> notice(VmId vmid) {
+    try {
+      return firewall.notice(vmid);
+    } catch (IOException | Refused unknown) {
+      return Optional.of(ErrorText.message(unknown).about("firewall"));
+    }
+  }
+}

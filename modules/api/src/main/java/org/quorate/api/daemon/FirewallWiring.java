@@ -1,0 +1,82 @@
+package org.quorate.api.daemon;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.quorate.cluster.status.StartQuorum;
+import org.quorate.clusterfs.client.ClusterEvent;
+import org.quorate.clusterfs.client.ClusterFsClient;
+import org.quorate.firewall.log.FirewallLog;
+import org.quorate.firewall.node.FirewallSettings;
+import org.quorate.firewall.node.NftKernel;
+import org.quorate.firewall.node.NoKernel;
+import org.quorate.firewall.node.NodeFirewall;
+import org.quorate.guest.firewall.GuestFirewall;
+import org.quorate.model.tree.Quorum;
+import org.quorate.model.tree.Tree;
+
+/** The firewall of this node and of its guests. */
+final class FirewallWiring implements AutoCloseable {
+  /** The question is asked again a second later. */
+  private static final Duration QUORUM_LIMIT = Duration.ofSeconds(3);
+
+  private final NodeContext node;
+  private final NodeFirewall firewall;
+
+  FirewallWiring(NodeContext node) throws IOException {
+    this.node = node;
+    ApiSettings api = node.settings();
+    Quorum quorum =
+        new StartQuorum(
+            new ClusterFsClient(api.clusterFsSocket(), QUORUM_LIMIT), node.cluster(), api.etcPve());
+    FirewallLog log = new FirewallLog(managesHost() ? Path.of("/var/log") : api.state());
+    firewall =
+        new NodeFirewall(
+            new FirewallSettings(
+                node.name(),
+                api.state(),
+                node.runDirectory(),
+                Path.of("/sys/class/net"),
+                FirewallSettings.WAIT_LIMIT),
+            node.tree().withOwnQueue(),
+            new FirewallPeers(
+                node.name(),
+                node.cluster(),
+                quorum,
+                RequiredTrafficWiring.source(node),
+                node.clusterFs()::statusSet),
+            managesHost() ? new NftKernel(node.runDirectory(), log) : new NoKernel(),
+            log,
+            System::nanoTime);
+  }
+
+  /** False in tests and in the AOT training, whose files say nothing about this machine. */
+  private boolean managesHost() {
+    return node.settings().etcPve().equals(Tree.ETC_PVE);
+  }
+
+  NodeFirewall firewall() {
+    return firewall;
+  }
+
+  GuestFirewall forGuests() {
+    return new FilteredGuests(firewall);
+  }
+
+  void schedule() {
+    firewall.schedule(node.scheduler());
+  }
+
+  void see(ClusterEvent event) {
+    switch (event) {
+      case ClusterEvent.Changed changed -> firewall.changed(changed.path());
+      case ClusterEvent.Connected _ -> firewall.changed("");
+      case ClusterEvent.Info _, ClusterEvent.Lost _ -> firewall.membershipChanged();
+    }
+  }
+
+  @Override
+  public void close() {
+    firewall.close();
+  }
+}

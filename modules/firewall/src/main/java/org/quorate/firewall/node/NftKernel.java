@@ -1,0 +1,122 @@
+package org.quorate.firewall.node;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.quorate.firewall.kernel.KernelRuleset;
+import org.quorate.firewall.log.FirewallLog;
+import org.quorate.firewall.nft.Ruleset;
+import org.quorate.firewall.rules.NodeRules;
+import org.quorate.model.Message;
+import org.quorate.model.io.ErrorText;
+import org.quorate.model.io.ExplainedIOException;
+import org.quorate.model.kernel.ChangeWatch;
+
+/** The nftables of this process's network namespace, and the reader of their log. */
+public final class NftKernel implements FirewallKernel {
+  /** Another program's transaction during a load leaves its result uncertain. */
+  private static final int LOADS_MAX = 3;
+
+  private final KernelRuleset tables;
+  private final FirewallLog log;
+
+  /** Of the last load. */
+  private volatile List<Message> warnings = List.of();
+
+  /**
+   * @param run normally {@code /run/quorate}
+   */
+  public NftKernel(Path run, FirewallLog log) {
+    tables = new KernelRuleset(run.resolve("firewall/transaction.nft"));
+    this.log = log;
+  }
+
+  @Override
+  public void load(NodeRules rules) throws IOException, InterruptedException {
+    List<Message> found = new ArrayList<>();
+    boolean logs = false;
+    try {
+      if (rules.filtersNothing()) {
+        tables.remove();
+      } else {
+        Ruleset ruleset = compile(rules);
+        found.addAll(loadVerified(ruleset));
+        logs = ruleset.logs();
+      }
+    } catch (KernelRuleset.Rejected rejected) {
+      throw new Rejected(rejected);
+    }
+    try {
+      log.follow(logs);
+    } catch (IOException unlogged) {
+      found.add(ErrorText.message(unlogged));
+    }
+    warnings = List.copyOf(found);
+  }
+
+  @Override
+  public void check(NodeRules rules) throws IOException, InterruptedException {
+    try {
+      tables.check(compile(rules));
+    } catch (KernelRuleset.Rejected rejected) {
+      throw new Rejected(rejected);
+    }
+  }
+
+  @Override
+  public boolean isIntact() {
+    return tables.isIntact();
+  }
+
+  @Override
+  public boolean hasTables() throws IOException {
+    return tables.tablesExist();
+  }
+
+  @Override
+  public String script(NodeRules rules) throws IOException, InterruptedException {
+    return compile(rules).script();
+  }
+
+  private Ruleset compile(NodeRules rules) throws IOException, InterruptedException {
+    try {
+      return tables.compile(rules);
+    } catch (ExplainedIOException failed) {
+      // Such a kernel can still filter the host.
+      throw failed.message().code().equals("nftables.no-bridge-tracking")
+          ? new Rejected(failed)
+          : failed;
+    }
+  }
+
+  private List<Message> loadVerified(Ruleset ruleset) throws IOException, InterruptedException {
+    for (int attempt = 0; attempt < LOADS_MAX; attempt++) {
+      List<Message> refused = tables.load(ruleset);
+      if (tables.isIntact()) {
+        return refused;
+      }
+    }
+    throw new ExplainedIOException(
+        Message.of(
+            "firewall.node.contended",
+            "another program keeps changing the ruleset: find it with 'nft monitor'"));
+  }
+
+  @Override
+  public List<Message> warnings() {
+    return Stream.concat(warnings.stream(), log.problem().stream()).distinct().toList();
+  }
+
+  @Override
+  public void follow(ChangeWatch watch) {
+    tables.signalChange(watch);
+  }
+
+  @Override
+  public void close() {
+    tables.close();
+    log.close();
+  }
+}
