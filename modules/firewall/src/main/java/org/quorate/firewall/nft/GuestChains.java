@@ -27,6 +27,11 @@ import org.quorate.firewall.rules.Rule;
 final class GuestChains {
   private static final String ICMPV6 = "meta protocol ip6 icmpv6 type ";
 
+  // A frame's EtherType, and that behind its first VLAN tag.
+  private static final String TYPE = "@ll,96,16 ";
+  private static final String INNER_TYPE = "@ll,128,16 ";
+  private static final String VLAN_TYPES = "{ 0x8100, 0x88a8 } ";
+
   /** The options that select a shared chain. */
   private record Options(
       boolean in, boolean otherProtocols, boolean dhcp, boolean ndp, boolean router) {}
@@ -142,18 +147,24 @@ final class GuestChains {
     return rules;
   }
 
-  /** Steps 2 to 4. The kernel has removed the first VLAN tag, so any other is the protocol. */
+  /**
+   * Steps 2 to 4. They read the frame's own header, because newer kernels report the protocol
+   * behind a second tag or PPPoE as {@code meta protocol}.
+   */
   private List<String> link(Options options) {
-    List<String> other = new ArrayList<>(List.of("meta protocol arp accept"));
-    if (!options.in()) {
-      other.add("meta protocol 0x8035 accept"); // RARP, by which QEMU announces a migrated guest
-    }
+    List<String> other = new ArrayList<>();
+    String tagged = TYPE + VLAN_TYPES + INNER_TYPE;
+    other.add(tagged + "{ 0x0800, 0x86dd } meta protocol { ip, ip6 } return");
+    other.add(tagged + "{ 0x0800, 0x86dd, 0x8100, 0x88a8 } drop");
     if (options.otherProtocols()) {
-      other.add("meta protocol != 0x8100 meta protocol != 0x88a8 accept");
+      other.add("accept");
+    } else {
+      // ARP, and RARP, by which QEMU announces a migrated guest.
+      String accepted = options.in() ? "0x0806 accept" : "{ 0x0806, 0x8035 } accept";
+      other.addAll(List.of(TYPE + accepted, tagged + accepted, "drop"));
     }
-    other.add("drop");
     List<String> rules = new ArrayList<>();
-    rules.add("meta protocol != ip meta protocol != ip6 " + builder.jump("not_ip", other));
+    rules.add(TYPE + "!= 0x0800 " + TYPE + "!= 0x86dd " + builder.jump("other_types", other));
     if (options.dhcp()) {
       rules.add(
           "meta protocol ip udp sport "
