@@ -113,6 +113,9 @@ public final class Suite {
   /** nftables in network namespaces of the test, and ACME against Pebble; needs root. */
   public static final String FIREWALL = "firewall";
 
+  /** The firewall under Debian's kernel; the tests boot a virtual machine. */
+  public static final String FIREWALL_KERNEL = "firewall-kernel";
+
   /** The firewall on the nodes of a lab. */
   public static final String FIREWALL_LAB = "firewall-lab";
 

@@ -1,5 +1,7 @@
 package org.quorate.firewall.simulate;
 
+import java.util.Set;
+import org.quorate.firewall.rules.Address;
 import org.quorate.firewall.rules.NodeRules;
 import org.quorate.model.VmId;
 
@@ -15,8 +17,13 @@ public sealed interface Endpoint {
    * A node itself.
    *
    * @param device on which the packet arrives or leaves; {@code lo} if a node talks to itself
+   * @param broadcasts the broadcast addresses of its networks, as far as they are known
    */
-  record Host(NodeRules rules, String device) implements Endpoint {}
+  record Host(NodeRules rules, String device, Set<Address> broadcasts) implements Endpoint {
+    public Host(NodeRules rules, String device) {
+      this(rules, device, Set.of());
+    }
+  }
 
   /**
    * A guest's interface, which is unfiltered unless the rules of its node have it.

@@ -19,6 +19,8 @@ record GuestSteps(
     AddressSet blacklist,
     Direction direction,
     Frame frame) {
+  private static final int RARP = 0x8035;
+
   static StepResult evaluate(Endpoint.Guest guest, Direction direction, Frame frame) {
     for (GuestFilter filter : guest.rules().guests()) {
       for (GuestFilter.Port port : filter.ports()) {
@@ -41,6 +43,7 @@ record GuestSteps(
     }
     return switch (frame.payload()) {
       case Payload.Arp arp -> arp(arp);
+      case Payload.Other(int type) when type == RARP && outgoing() -> accept(Step.ARP);
       case Payload.Other _ ->
           policy().action() == Action.ACCEPT ? StepResult.of(policy()) : drop(Step.NOT_IP);
       case Packet packet -> ip(packet);

@@ -24,7 +24,11 @@ record HostSteps(
     HostSteps steps =
         new HostSteps(host, host.rules().host().get(), direction, packet, frame.group());
     StepResult result = direction == Direction.FORWARD ? steps.routed() : steps.local();
-    boolean silent = frame.group() || (packet.protocol() == Service.TCP && !packet.opensTcp());
+    boolean silent =
+        frame.group()
+            || (packet.protocol() == Service.TCP
+                && packet.header() instanceof Packet.Ports ports
+                && (ports.tcpFlags() & Packet.SYN) == 0);
     return silent ? result.unanswered() : result;
   }
 
@@ -77,8 +81,8 @@ record HostSteps(
 
   private boolean isTcpReplyTo(Service service) {
     return packet.protocol() == Service.TCP
-        && !packet.opensTcp()
-        && packet.header() instanceof Packet.Ports(int from, int to, _)
+        && packet.header() instanceof Packet.Ports(int from, int to, int flags)
+        && (flags & (Packet.SYN | Packet.ACK)) != Packet.SYN
         && Matching.matches(
             service,
             Packet.withPorts(packet.destination(), packet.source(), Service.TCP, to, from));
@@ -104,7 +108,8 @@ record HostSteps(
     if (direction != Direction.IN) {
       return Optional.empty();
     }
-    if (filter.protections().smurfs().isPresent() && Matching.isGroup(packet.source())) {
+    if (filter.protections().smurfs().isPresent()
+        && (Matching.isGroup(packet.source()) || host.broadcasts().contains(packet.source()))) {
       return Optional.of(drop(Step.SMURFS));
     }
     return filter.protections().tcpFlags().isPresent() && KnownTraffic.hasIllegalTcpFlags(packet)

@@ -80,7 +80,7 @@ final class KnownTraffic {
     return flags == 0
         || flags == (Packet.FIN | Packet.PSH | Packet.URG)
         || ((flags & Packet.SYN) != 0 && (flags & (Packet.FIN | Packet.RST)) != 0)
-        || (packet.opensTcp() && ports.source() == 0);
+        || ((flags & (Packet.SYN | Packet.ACK)) == Packet.SYN && ports.source() == 0);
   }
 
   private static boolean isOneOf(int number, int... candidates) {

@@ -76,9 +76,4 @@ public record Packet(Address source, Address destination, int protocol, Header h
   public Family family() {
     return source.family();
   }
-
-  /** Whether it has SYN and none of ACK, RST and FIN. */
-  boolean opensTcp() {
-    return header instanceof Ports ports && (ports.tcpFlags & (SYN | ACK | RST | FIN)) == SYN;
-  }
 }
