@@ -81,6 +81,9 @@ jobs:
           - { suite: package.lab, debian: "12" }
           - { suite: update, debian: "12" }
           - { suite: hosts, debian: "12" }
+          # The releases differ in nftables and in the kernel.
+          - { suite: firewall.host, debian: "12" }
+          - { suite: firewall.kernel, debian: "12" }
     steps:
       - uses: actions/checkout@v4
         with:

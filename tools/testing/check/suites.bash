@@ -65,6 +65,25 @@ suite_verdicts() {
   stage "guards against the real programs of Debian 12 and 13" bin/test-verdicts # the tests tagged verdicts, and some others
 }
 
+suite_firewall_host() {
+  prepare lab firewall # without br_netfilter, the differential test boots the lab's kernel
+  if [ "$soak" = no ]; then
+    tagged firewall
+  else
+    stage "generated rules and packets" test_classes "$(tagged_sources firewall | grep /differential/)" -Dsuite=firewall
+  fi
+}
+
+suite_firewall_kernel() {
+  prepare lab firewall
+  stage "generated rules and packets in bin/in-machine" tagged_tests firewall-kernel
+}
+
+suite_firewall_lab() {
+  prepare lab containers firewall
+  tagged firewall-lab
+}
+
 suite_access() {
   prepare lab containers
   tagged access

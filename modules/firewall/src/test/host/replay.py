@@ -94,7 +94,7 @@ class Replay:
     def frame(self, tap, receiver, digits):
         frame = bytes.fromhex(digits)
         os.write(self.taps[tap], frame)
-        self._judge(without_ethernet(frame), receiver, 0)
+        self._judge(without_ethernet(frame), receiver, self.taps, 0)
 
     def packet(self, device, next_hop, receiver, digits):
         """Sends from the host."""
@@ -106,7 +106,7 @@ class Replay:
             if error.errno != errno.EPERM:
                 raise
             wait_s = 0
-        self._judge(packet, receiver, wait_s)
+        self._judge(packet, receiver, [LOOPBACK], wait_s)
 
     def _watch(self, descriptor, station, read):
         self.readers[descriptor] = station, read
@@ -116,7 +116,7 @@ class Replay:
         frame, address = self.loopback.recvfrom(2048)
         return without_ethernet(frame) if address[2] == socket.PACKET_OUTGOING else b""
 
-    def _judge(self, sent, receiver, wait_s):
+    def _judge(self, sent, receiver, ways_back, wait_s):
         token = sent[-TOKEN_BYTES:]
         arrived = rejected = False
         while events := self.ready.poll(0 if arrived else wait_s):
@@ -125,7 +125,7 @@ class Replay:
                 packet = read()
                 if packet.endswith(token) and len(packet) <= len(sent):
                     arrived |= station == receiver
-                elif station != HOST:
+                elif station in ways_back:
                     rejected |= is_rejection(packet, token)
         print("ACCEPT" if arrived else "REJECT" if rejected else "DROP", file=self.results)
 

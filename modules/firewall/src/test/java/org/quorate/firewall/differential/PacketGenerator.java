@@ -97,7 +97,7 @@ record PacketGenerator(Dice dice, NodeRules rules, Route route, Family family) {
   }
 
   private Service anyService() {
-    if (dice.percent(10)) {
+    if (dice.percent(20)) {
       List<PortRange> dhcp =
           List.of(
               (family == Family.IPV4) == dice.percent(85)
