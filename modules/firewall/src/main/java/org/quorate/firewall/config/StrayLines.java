@@ -1,25 +1,24 @@
 package org.quorate.firewall.config;
 
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.quorate.firewall.rules.AddressRange;
 import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 
 /** Judges the lines that are in no section of their kind of file. */
 final class StrayLines {
-  private static final Pattern SWITCH =
-      Pattern.compile("(?i)(\\[.*]\\h*)?enable\\b\\h*+[:=]?\\h*+\\w+");
+  private static final Pattern SWITCH = Pattern.compile("(?i)enable\\b\\h*+[:=]?\\h*+\\w+");
 
   private StrayLines() {}
 
-  /** Whether a line that is no option may be meant as {@code enable}. The file is then invalid. */
+  /** Whether a damaged or misplaced line may be {@code enable}. The file is then invalid. */
   static boolean mayHideSwitch(Section section) {
     if (section.type() == Section.Type.PREAMBLE) {
       return !section.entries().isEmpty();
     }
-    return Stream.concat(Stream.of(section.header()), section.entries().stream())
-        .anyMatch(line -> SWITCH.matcher(line.content()).matches());
+    String header = section.header().content();
+    return header.indexOf(']') != header.length() - 1
+        || section.entries().stream().anyMatch(line -> SWITCH.matcher(line.content()).matches());
   }
 
   static void check(FirewallFile file, Problems problems) {
@@ -41,8 +40,7 @@ final class StrayLines {
   private static void check(FileKind kind, Section section, Problems problems) {
     String header = section.header().content();
     boolean hides =
-        header.indexOf(']') != header.length() - 1
-            || mayHideSwitch(section)
+        mayHideSwitch(section)
             || section.entries().stream()
                 .anyMatch(
                     line ->
