@@ -55,7 +55,7 @@ final class GuestChains {
     marked = tracking == BridgeTracking.MARKED;
   }
 
-  void build() {
+  void build(TableBuilder inet) {
     node.guests().forEach(guest -> guest.rules().forEach(matches::expect));
     List<String> ports = new ArrayList<>();
     List<String> senders = new ArrayList<>();
@@ -80,6 +80,9 @@ final class GuestChains {
     builder.add(Kind.MAP, "senders", "type ifname : verdict", senders);
     builder.add(Kind.MAP, "receivers", "type ifname : verdict", receivers);
     hooks();
+    // What the host receives on the port itself has bypassed the bridge's hooks.
+    inet.add(Kind.SET, "ports", "type ifname", ports);
+    inet.hook("unbridged", "prerouting", Priority.BEFORE_TRACKING, List.of("iifname @ports drop"));
   }
 
   private void hooks() {
@@ -94,10 +97,10 @@ final class GuestChains {
         "from_guests", "prerouting", marked ? Priority.LAST : Priority.AFTER_TRACKING, sender);
     builder.hook(
         "to_guests", "postrouting", 0, List.of("oifname vmap @receivers", "oifname @ports drop"));
-    // Frames to the reserved addresses of IEEE 802.1D reach the host without passing prerouting.
+    // Frames to the reserved addresses of IEEE 802.1D skip prerouting, but their source is learned.
     List<String> reserved = new ArrayList<>(List.of("@ll,0,40 != 0x0180c20000 accept"));
     reserved.addAll(macFilter);
-    reserved.addAll(sender);
+
     builder.hook("link_local", "input", 0, reserved);
   }
 

@@ -36,7 +36,7 @@ public final class RulesetCompiler {
       host.tracking().sysctls().forEach((name, value) -> sysctls.put(sysctl(name), value));
     }
     if (!node.guests().isEmpty()) {
-      new GuestChains(node, tracking, bridge, guestVerdicts).build();
+      new GuestChains(node, tracking, bridge, guestVerdicts).build(inet);
       if (tracking == BridgeTracking.NATIVE) {
         TrackingChains.build(node, bridge);
       } else {
