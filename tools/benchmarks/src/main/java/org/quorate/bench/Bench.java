@@ -17,6 +17,7 @@ import picocli.CommandLine.Command;
       CephCommand.class,
       ApiCommand.class,
       IdleCommand.class,
+      FirewallCommand.class,
       MicroCommand.class,
       MigrateCommand.class,
       EvacuateCommand.class,
@@ -38,6 +39,7 @@ import picocli.CommandLine.Command;
       "  ./bench storage                        disk operations compared with plain QEMU, 1 minute",
       "  ./bench size                           16 nodes with 5,000 guests, about 10 minutes",
       "  ./bench idle                           an idle node with 100 guests, about 4 minutes",
+      "  ./bench firewall                       rules and traffic of 1,000 guests, about 2 minutes",
       "  ./bench micro                          microbenchmarks of the state machines (JMH)"
     })
 public final class Bench extends BenchCommand {
