@@ -5,4 +5,4 @@ _quorate_load_completion() {
   # shellcheck disable=SC1090
   source <(quorate completion "${1##*/}" 2>/dev/null) && return 124 # bash: try again with what was loaded
 }
-complete -o default -F _quorate_load_completion ha-manager pct pveam pveceph pvecm pvenode pvereport pvesh pvesm pvesr pveum pveversion qm qmrestore quorate vzdump
+complete -o default -F _quorate_load_completion ha-manager pct pve-firewall pveam pveceph pvecm pvenode pvereport pvesh pvesm pvesr pveum pveversion qm qmrestore quorate vzdump

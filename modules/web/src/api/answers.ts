@@ -367,6 +367,12 @@ export type ClusterChange = {
   quorate: 0 | 1;
 };
 
+export type ClusterFirewallStatus = {
+  enable: 0 | 1;
+  'awaits-enforcement': 0 | 1;
+  nodes: NodeFirewallStatus[];
+};
+
 export type ClusterFsReport = {
   node: string;
   cluster: string;
@@ -428,6 +434,10 @@ export type CommonCpuModel = {
   next: string;
   lacking: { [key: string]: string[] };
   silent: string[];
+};
+
+export type CompiledFirewall = {
+  ruleset: string;
 };
 
 export type ComponentRow = {
@@ -721,6 +731,123 @@ export type FindingGuest = {
   name: string;
 };
 
+export type FirewallAlias = {
+  name: string;
+  cidr: string;
+  comment?: string;
+  ipversion?: number;
+  digest: string;
+};
+
+export type FirewallDevice = {
+  name: string;
+  firewall: 0 | 1;
+};
+
+export type FirewallEnforcement = {
+  changed: 0 | 1;
+};
+
+export type FirewallExemption = {
+  purpose: string;
+  direction: 'in' | 'out' | 'forward';
+  peers: string[];
+  service: string;
+};
+
+export type FirewallFinding = {
+  file?: string;
+  line?: number;
+  text: string;
+  'text-coded'?: CodedMessage;
+};
+
+export type FirewallGroup = {
+  group: string;
+  comment?: string;
+  digest: string;
+};
+
+export type FirewallIpSet = {
+  name: string;
+  comment?: string;
+  digest: string;
+};
+
+export type FirewallIpSetEntry = {
+  cidr: string;
+  nomatch?: 0 | 1;
+  comment?: string;
+  digest: string;
+};
+
+export type FirewallMacro = {
+  macro: string;
+  descr: string;
+};
+
+export type FirewallNetworks = {
+  node: string;
+  detected: string[];
+  'local-network': string[];
+  management: string[];
+  required: FirewallExemption[];
+};
+
+export type FirewallReference = {
+  type: 'alias' | 'ipset';
+  name: string;
+  ref: string;
+  scope: 'dc' | 'guest';
+  comment?: string;
+};
+
+export type FirewallRule = {
+  pos: number;
+  type: string;
+  action: string;
+  enable: 0 | 1;
+  macro?: string;
+  iface?: string;
+  source?: string;
+  dest?: string;
+  proto?: string;
+  dport?: string;
+  sport?: string;
+  'icmp-type'?: string;
+  log?: string;
+  comment?: string;
+  ipversion?: number;
+  digest: string;
+  unparsed?: string;
+  line?: number;
+  errors?: { [key: string]: string | CodedMessage };
+};
+
+export type FirewallSimulation = {
+  action: 'ACCEPT' | 'DROP' | 'REJECT';
+  source: string;
+  dest: string;
+  protocol: string;
+  sport?: number;
+  dport?: number;
+  steps: FirewallSimulationStep[];
+  notes: string[];
+  'notes-coded'?: CodedMessage[];
+};
+
+export type FirewallSimulationStep = {
+  endpoint: string;
+  node: string;
+  direction: 'in' | 'out' | 'forward';
+  action: 'ACCEPT' | 'DROP' | 'REJECT';
+  reason: string;
+  'reason-coded'?: CodedMessage;
+  file?: string;
+  line?: number;
+  text?: string;
+};
+
 export type ForecastCause = {
   cause: 'no-quorum' | 'local-resource' | 'not-managed' | 'disarmed' | 'error' | 'placement';
   resource?: string;
@@ -821,6 +948,16 @@ export type GuestEntry = {
   'outcome-coded'?: CodedMessage;
   remedy: string;
   'remedy-coded'?: CodedMessage;
+};
+
+export type GuestFirewallStatus = {
+  node: string;
+  state: 'disabled' | 'running' | 'stopped' | 'waiting' | 'failed' | 'unknown';
+  'cluster-enable': 0 | 1;
+  enable: 0 | 1;
+  filtered: 0 | 1;
+  devices: FirewallDevice[];
+  problems: FirewallFinding[];
 };
 
 export type GuestNicCounters = {
@@ -1544,6 +1681,15 @@ export type NodeEntry = {
   worn: string[];
 };
 
+export type NodeFirewallStatus = {
+  node: string;
+  enable: 0 | 1;
+  state: 'disabled' | 'running' | 'stopped' | 'waiting' | 'failed' | 'unknown';
+  'host-filtered': 0 | 1;
+  guests: number;
+  problems: FirewallFinding[];
+};
+
 export type NodeOperations = {
   operations: UnfinishedOperation[];
   jobs: ScheduledJobRow[];
@@ -1922,6 +2068,28 @@ export type ScheduledJobRow = {
 export type ScheduledTime = {
   timestamp: number;
   utc: string;
+};
+
+export type SingleFirewallRule = {
+  pos: string;
+  type: string;
+  action: string;
+  enable: 0 | 1;
+  macro?: string;
+  iface?: string;
+  source?: string;
+  dest?: string;
+  proto?: string;
+  dport?: string;
+  sport?: string;
+  'icmp-type'?: string;
+  log?: string;
+  comment?: string;
+  ipversion?: number;
+  digest: string;
+  unparsed?: string;
+  line?: number;
+  errors?: { [key: string]: string | CodedMessage };
 };
 
 export type SkippedReplica = {
@@ -2366,6 +2534,21 @@ export type Answers = {
   'GET /cluster/config/nodes': CorosyncNodeRow[];
   'GET /cluster/config/qdevice': { [key: string]: string };
   'POST /cluster/config/qdevice': string | QDeviceStep;
+  'GET /cluster/firewall/aliases': FirewallAlias[];
+  'GET /cluster/firewall/aliases/{name}': FirewallAlias;
+  'POST /cluster/firewall/enforce': FirewallEnforcement;
+  'GET /cluster/firewall/groups': FirewallGroup[];
+  'GET /cluster/firewall/groups/{group}': FirewallRule[];
+  'GET /cluster/firewall/groups/{group}/{pos}': SingleFirewallRule;
+  'GET /cluster/firewall/ipset': FirewallIpSet[];
+  'GET /cluster/firewall/ipset/{name}': FirewallIpSetEntry[];
+  'GET /cluster/firewall/ipset/{name}/{cidr}': FirewallIpSetEntry;
+  'GET /cluster/firewall/macros': FirewallMacro[];
+  'GET /cluster/firewall/options': { [key: string]: OptionValue };
+  'GET /cluster/firewall/refs': FirewallReference[];
+  'GET /cluster/firewall/rules': FirewallRule[];
+  'GET /cluster/firewall/rules/{pos}': SingleFirewallRule;
+  'GET /cluster/firewall/status': ClusterFirewallStatus;
   'GET /cluster/ha/groups': HaGroupRow[];
   'GET /cluster/ha/groups/{group}': HaGroupRow;
   'GET /cluster/ha/ledger': LedgerRow[];
@@ -2478,6 +2661,14 @@ export type Answers = {
   'GET /nodes/{node}/disks/smart': SmartData;
   'GET /nodes/{node}/disks/zfs': ZfsPoolUsage[];
   'GET /nodes/{node}/dns': DnsSettings;
+  'GET /nodes/{node}/firewall/compile': CompiledFirewall;
+  'GET /nodes/{node}/firewall/localnet': FirewallNetworks;
+  'GET /nodes/{node}/firewall/log': TaskLogLine[];
+  'GET /nodes/{node}/firewall/options': { [key: string]: OptionValue };
+  'GET /nodes/{node}/firewall/rules': FirewallRule[];
+  'GET /nodes/{node}/firewall/rules/{pos}': SingleFirewallRule;
+  'GET /nodes/{node}/firewall/simulate': FirewallSimulation;
+  'GET /nodes/{node}/firewall/status': NodeFirewallStatus;
   'GET /nodes/{node}/hardware/pci': (HostPciDevice | HostPciAddress)[];
   'GET /nodes/{node}/hardware/pci/{pci-id-or-mapping}/mdev': MediatedType[];
   'GET /nodes/{node}/hardware/usb': HostUsbDevice[];
@@ -2486,6 +2677,17 @@ export type Answers = {
   'GET /nodes/{node}/lxc': ContainerRow[];
   'GET /nodes/{node}/lxc/{vmid}/config': { [key: string]: OptionValue };
   'GET /nodes/{node}/lxc/{vmid}/feature': FeatureSupport;
+  'GET /nodes/{node}/lxc/{vmid}/firewall/aliases': FirewallAlias[];
+  'GET /nodes/{node}/lxc/{vmid}/firewall/aliases/{name}': FirewallAlias;
+  'GET /nodes/{node}/lxc/{vmid}/firewall/ipset': FirewallIpSet[];
+  'GET /nodes/{node}/lxc/{vmid}/firewall/ipset/{name}': FirewallIpSetEntry[];
+  'GET /nodes/{node}/lxc/{vmid}/firewall/ipset/{name}/{cidr}': FirewallIpSetEntry;
+  'GET /nodes/{node}/lxc/{vmid}/firewall/log': TaskLogLine[];
+  'GET /nodes/{node}/lxc/{vmid}/firewall/options': { [key: string]: OptionValue };
+  'GET /nodes/{node}/lxc/{vmid}/firewall/refs': FirewallReference[];
+  'GET /nodes/{node}/lxc/{vmid}/firewall/rules': FirewallRule[];
+  'GET /nodes/{node}/lxc/{vmid}/firewall/rules/{pos}': SingleFirewallRule;
+  'GET /nodes/{node}/lxc/{vmid}/firewall/status': GuestFirewallStatus;
   'GET /nodes/{node}/lxc/{vmid}/interfaces': ContainerLink[];
   'GET /nodes/{node}/lxc/{vmid}/migrate': MigrationTargets;
   'GET /nodes/{node}/lxc/{vmid}/pending': PendingOption[];
@@ -2529,6 +2731,17 @@ export type Answers = {
   'GET /nodes/{node}/qemu/{vmid}/cloudinit': PendingOption[];
   'GET /nodes/{node}/qemu/{vmid}/config': { [key: string]: OptionValue };
   'GET /nodes/{node}/qemu/{vmid}/feature': FeatureSupport;
+  'GET /nodes/{node}/qemu/{vmid}/firewall/aliases': FirewallAlias[];
+  'GET /nodes/{node}/qemu/{vmid}/firewall/aliases/{name}': FirewallAlias;
+  'GET /nodes/{node}/qemu/{vmid}/firewall/ipset': FirewallIpSet[];
+  'GET /nodes/{node}/qemu/{vmid}/firewall/ipset/{name}': FirewallIpSetEntry[];
+  'GET /nodes/{node}/qemu/{vmid}/firewall/ipset/{name}/{cidr}': FirewallIpSetEntry;
+  'GET /nodes/{node}/qemu/{vmid}/firewall/log': TaskLogLine[];
+  'GET /nodes/{node}/qemu/{vmid}/firewall/options': { [key: string]: OptionValue };
+  'GET /nodes/{node}/qemu/{vmid}/firewall/refs': FirewallReference[];
+  'GET /nodes/{node}/qemu/{vmid}/firewall/rules': FirewallRule[];
+  'GET /nodes/{node}/qemu/{vmid}/firewall/rules/{pos}': SingleFirewallRule;
+  'GET /nodes/{node}/qemu/{vmid}/firewall/status': GuestFirewallStatus;
   'GET /nodes/{node}/qemu/{vmid}/migrate': VmMigrationTargets;
   'GET /nodes/{node}/qemu/{vmid}/pending': PendingOption[];
   'GET /nodes/{node}/qemu/{vmid}/quorate/command': string[] | CheckedQemuCommand;

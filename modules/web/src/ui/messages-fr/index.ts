@@ -7,6 +7,7 @@ import cluster from './cluster.json';
 import containers from './containers.json';
 import firewallSteps from './firewall-steps.json';
 import firewallFiles from './firewall-files.json';
+import firewallApi from './firewall-api.json';
 import guests from './guests.json';
 import ha from './ha.json';
 import health from './health.json';
@@ -24,6 +25,7 @@ export default {
   ...containers,
   ...firewallSteps,
   ...firewallFiles,
+  ...firewallApi,
   ...guests,
   ...ha,
   ...health,

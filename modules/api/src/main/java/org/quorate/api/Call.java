@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.quorate.access.users.Privileges;
+import org.quorate.firewall.lockout.ClientConnection;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.UserId;
@@ -110,6 +111,11 @@ public final class Call {
   /** The address the request came from, for logs. */
   public String client() {
     return caller.address();
+  }
+
+  /** See {@link Caller#connection}. */
+  public Optional<ClientConnection> connection() {
+    return caller.connection();
   }
 
   /** A variable of the path, percent-decoded once. */

@@ -24,11 +24,6 @@ public final class KnownMethods {
                   "Quorate does not support Proxmox Backup Server; it writes full backups to"
                       + " storages")),
           Map.entry(
-              "firewall",
-              Message.of(
-                  "unsupported.firewall",
-                  "Quorate has no firewall; use the host's, such as nftables")),
-          Map.entry(
               "other-clusters",
               Message.of(
                   "unsupported.remote-vm-migration",

@@ -7,14 +7,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.model.Message;
 
 /** A method's path, cut into literal segments and {@code {variables}}. */
 record PathTemplate(List<String> segments) {
-  /** A volume name contains slashes, which many clients do not encode. */
-  private static final String REST = "{volume}";
+  /** Volume names and networks contain slashes, which many clients do not encode. */
+  private static final Set<String> REST = Set.of("{volume}", "{cidr}");
 
   private static final Pattern VARIABLE = Pattern.compile("\\{[^}]*}");
 
@@ -35,7 +36,7 @@ record PathTemplate(List<String> segments) {
   Optional<Map<String, String>> match(List<String> asked) {
     List<String> path = asked;
     int last = segments.size() - 1;
-    if (last >= 0 && path.size() > segments.size() && segments.get(last).equals(REST)) {
+    if (last >= 0 && path.size() > segments.size() && REST.contains(segments.get(last))) {
       path = new ArrayList<>(asked.subList(0, last));
       path.add(String.join("/", asked.subList(last, asked.size())));
     }

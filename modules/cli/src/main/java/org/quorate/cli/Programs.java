@@ -12,6 +12,7 @@ import org.quorate.api.local.CommandLines;
 import org.quorate.api.local.CommandSession;
 import org.quorate.cli.backup.Qmrestore;
 import org.quorate.cli.backup.Vzdump;
+import org.quorate.cli.firewall.PveFirewall;
 import org.quorate.cli.hamanager.HaManager;
 import org.quorate.cli.pct.Pct;
 import org.quorate.cli.pveam.Pveam;
@@ -45,6 +46,7 @@ public final class Programs implements CommandLines {
 
   private static final Map<String, Program> PROGRAMS =
       Map.ofEntries(
+          Map.entry("pve-firewall", new PveFirewall()),
           Map.entry("pveam", new Pveam()),
           Map.entry("pct", new Pct()),
           Map.entry("pveceph", new Pveceph()),

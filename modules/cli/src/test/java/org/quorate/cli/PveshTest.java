@@ -211,7 +211,7 @@ node2                            3.00 GiB
     assertThat(shown("quorate", "api", "coverage")).contains("│ version ", "│ firewall ");
     assertThat(shown("quorate", "api", "coverage", "--missing"))
         .contains("GET /pools\n")
-        .doesNotContain("GET /version", "firewall");
+        .doesNotContain("GET /version", "sdn");
     assertThat(shown("quorate", "api", "coverage", "--output-format", "json"))
         .startsWith("{\"areas\":[{\"name\":\"access\"");
   }

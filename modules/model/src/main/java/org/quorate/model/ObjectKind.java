@@ -36,6 +36,11 @@ public enum ObjectKind {
   ACME_ACCOUNT,
   ACME_PLUGIN,
   INTERFACE,
+  FIREWALL_RULE,
+  FIREWALL_ALIAS,
+  IP_SET,
+  IP_SET_ENTRY,
+  SECURITY_GROUP,
   TASK;
 
   /** The text that reports that no object of this kind has the name. */
@@ -96,6 +101,21 @@ public enum ObjectKind {
               "missing.interface",
               "interface does not exist: the stanza of '{name}' in /etc/network/interfaces does not"
                   + " exist",
+              quoted);
+      case FIREWALL_RULE ->
+          Message.of(
+              "missing.firewall-rule", "no rule at position {name}: it does not exist", quoted);
+      case FIREWALL_ALIAS ->
+          Message.of("missing.firewall-alias", "no such alias '{name}': it does not exist", quoted);
+      case IP_SET ->
+          Message.of("missing.ip-set", "no such IPSet '{name}': it does not exist", quoted);
+      case IP_SET_ENTRY ->
+          Message.of(
+              "missing.ip-set-entry", "no such IP/Network '{name}': it does not exist", quoted);
+      case SECURITY_GROUP ->
+          Message.of(
+              "missing.security-group",
+              "no such security group '{name}': it does not exist",
               quoted);
       case TASK -> Message.of("missing.task", "no such task '{name}': it does not exist", quoted);
     };

@@ -8,6 +8,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
+import org.quorate.api.Caller;
 import org.quorate.api.ErrorBody;
 import org.quorate.api.JsonParameters;
 import org.quorate.api.Method;
@@ -114,13 +115,15 @@ public final class BatchMethods implements MethodSet {
     }
     Map<String, String> parameters =
         map.get("args") instanceof Map<?, ?> args ? JsonParameters.of(args) : Map.of();
+    MethodTable.Found found =
+        table
+            .get()
+            .find(
+                Verb.valueOf(String.valueOf(map.get("method"))),
+                path.startsWith("/") ? path : below + path);
     return table
         .get()
-        .answer(
-            Verb.valueOf(String.valueOf(map.get("method"))),
-            path.startsWith("/") ? path : below + path,
-            parameters,
-            call.tasks());
+        .answer(found, Caller.LOCAL_ROOT.over(call.connection()), parameters, call.tasks());
   }
 
   private static @Nullable Object data(@Nullable Object answer) {

@@ -31,7 +31,6 @@ import org.quorate.api.qemu.PublishedMachines;
 import org.quorate.api.reserve.ReserveQuotas;
 import org.quorate.api.tasks.OperationMethods;
 import org.quorate.api.tasks.TaskMethods;
-import org.quorate.api.unsupported.FirewallMethods;
 import org.quorate.api.unsupported.SdnMethods;
 import org.quorate.api.unsupported.SubscriptionMethods;
 import org.quorate.api.update.RemoteNodes;
@@ -171,13 +170,11 @@ public final class ApiDaemon implements AutoCloseable {
     methods.add(
         new NoticeMethods(ha.files(), health.module()::nodeNotices, () -> audit.all().lasting()));
     UnsupportedSettings unsupported = new UnsupportedSettings(node.tree());
-    methods.addAll(
-        List.of(
-            new FirewallMethods(unsupported),
-            new SdnMethods(unsupported),
-            new SubscriptionMethods()));
+    methods.addAll(List.of(new SdnMethods(unsupported), new SubscriptionMethods()));
+
     methods.addAll(health.methods(cluster.clocks()));
     methods.addAll(update.methods());
+    methods.add(firewall.methods());
     methods.addAll(ha.methods(storage.cephSafety()::withoutNode, this::dispatch));
     methods.addAll(guest.methods(ha.requests(), configs, consoles));
     methods.addAll(backup.methods(cluster.resources(), configs, this::dispatch));

@@ -3,14 +3,21 @@ package org.quorate.api.daemon;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.quorate.api.MethodSet;
+import org.quorate.api.firewall.FirewallMethods;
+import org.quorate.api.firewall.RemoteFirewalls;
 import org.quorate.cluster.status.StartQuorum;
 import org.quorate.clusterfs.client.ClusterEvent;
 import org.quorate.clusterfs.client.ClusterFsClient;
+import org.quorate.firewall.edit.FirewallStore;
+import org.quorate.firewall.lockout.HostAddress;
+import org.quorate.firewall.lockout.LockoutGuard;
 import org.quorate.firewall.log.FirewallLog;
 import org.quorate.firewall.node.FirewallSettings;
 import org.quorate.firewall.node.NftKernel;
 import org.quorate.firewall.node.NoKernel;
 import org.quorate.firewall.node.NodeFirewall;
+import org.quorate.firewall.overview.FirewallOverview;
 import org.quorate.guest.firewall.GuestFirewall;
 import org.quorate.model.tree.Quorum;
 import org.quorate.model.tree.Tree;
@@ -61,6 +68,16 @@ final class FirewallWiring implements AutoCloseable {
 
   GuestFirewall forGuests() {
     return new FilteredGuests(firewall);
+  }
+
+  MethodSet methods() {
+    return new FirewallMethods(
+        new FirewallOverview(
+            node.name(),
+            firewall,
+            new FirewallStore(node.tree(), node.lock()),
+            new RemoteFirewalls(node.cluster(), node.https())),
+        new LockoutGuard(node.name(), firewall, HostAddress::ofThisHost));
   }
 
   void schedule() {

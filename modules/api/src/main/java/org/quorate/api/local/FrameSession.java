@@ -11,11 +11,13 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.ApiException;
+import org.quorate.api.Caller;
 import org.quorate.api.Method;
+import org.quorate.firewall.lockout.ClientConnection;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.local.LocalFrame.Kind;
@@ -27,7 +29,9 @@ final class FrameSession implements CommandSession {
 
   /** What every session of this daemon shares. */
   record Setting(
-      NodeName node, List<Method> methods, Function<Consumer<String>, LocalCalls> calls) {}
+      NodeName node,
+      List<Method> methods,
+      BiFunction<Caller, Consumer<String>, LocalCalls> calls) {}
 
   private final Setting setting;
   private final List<String> argv;
@@ -142,7 +146,9 @@ final class FrameSession implements CommandSession {
 
   @Override
   public LocalCalls calls() {
-    return setting.calls().apply(warning -> err().println("warning: " + warning));
+    Caller caller =
+        Caller.LOCAL_ROOT.over(ClientConnection.ofSsh(env.getOrDefault("SSH_CONNECTION", "")));
+    return setting.calls().apply(caller, warning -> err().println("warning: " + warning));
   }
 
   @Override

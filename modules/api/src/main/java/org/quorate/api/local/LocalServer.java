@@ -13,8 +13,8 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipal;
 import java.util.concurrent.Semaphore;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import jdk.net.ExtendedSocketOptions;
 import org.quorate.api.CachedAnswer;
 import org.quorate.api.Caller;
@@ -80,8 +80,8 @@ public final class LocalServer implements AutoCloseable {
     ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
     server.bind(UnixDomainSocketAddress.of(path));
     Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-------"));
-    Function<Consumer<String>, LocalCalls> calls =
-        warnings ->
+    BiFunction<Caller, Consumer<String>, LocalCalls> calls =
+        (caller, warnings) ->
             (verb, method, parameters) -> {
               Object data =
                   dispatcher.answer(
@@ -89,7 +89,7 @@ public final class LocalServer implements AutoCloseable {
                           verb,
                           method,
                           parameters,
-                          Caller.LOCAL_ROOT,
+                          caller,
                           null,
                           warning -> warnings.accept(warning.text())));
               return switch (data) {

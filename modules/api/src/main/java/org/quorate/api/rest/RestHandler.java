@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.ApiException;
@@ -26,6 +27,7 @@ import org.quorate.api.Request;
 import org.quorate.api.Upload;
 import org.quorate.api.Verb;
 import org.quorate.api.WarningHeader;
+import org.quorate.firewall.lockout.ClientConnection;
 import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.io.ErrorText;
@@ -138,7 +140,10 @@ final class RestHandler implements Handler {
     boolean upload = verb == Verb.POST && isForm(headers);
     boolean open = dispatcher.isOpen(verb, path);
     requireLimits(request, verb, open, upload);
-    Caller caller = identification.caller(verb, open, evidence(headers, request.remotePeer()));
+    Caller caller =
+        identification
+            .caller(verb, open, evidence(headers, request.remotePeer()))
+            .over(connection(request));
     return inProgress.run(
         caller.user(),
         () -> upload ? upload(request, path, caller) : call(request, verb, path, caller, warnings));
@@ -153,6 +158,13 @@ final class RestHandler implements Handler {
             request.headers().first(HeaderNames.CONTENT_TYPE).orElse(null),
             body(request, verb));
     return dispatcher.answer(new Request(verb, path, parameters, caller, null, warnings));
+  }
+
+  private static Optional<ClientConnection> connection(ServerRequest request) {
+    return request.remotePeer().address() instanceof InetSocketAddress client
+            && request.localPeer().address() instanceof InetSocketAddress server
+        ? Optional.of(new ClientConnection(client, server))
+        : Optional.empty();
   }
 
   private static boolean isForm(ServerRequestHeaders headers) {

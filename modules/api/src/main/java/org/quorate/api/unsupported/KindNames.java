@@ -4,12 +4,6 @@ import org.quorate.model.Message;
 
 /** The kinds of objects that Proxmox VE has and Quorate lacks, as messages name them. */
 final class KindNames {
-  static final Message SECURITY_GROUP =
-      Message.of("unsupported.kind.security-group", "security group");
-  static final Message FIREWALL_RULE =
-      Message.of("unsupported.kind.firewall-rule", "firewall rule");
-  static final Message ALIAS = Message.of("unsupported.kind.alias", "alias");
-  static final Message IP_SET = Message.of("unsupported.kind.ip-set", "IP set");
   static final Message IPAM_PLUGIN = Message.of("unsupported.kind.ipam-plugin", "IPAM plugin");
   static final Message SDN_ZONE = Message.of("unsupported.kind.sdn-zone", "SDN zone");
   static final Message SDN_CONTROLLER =

@@ -77,7 +77,12 @@ class LocalServerTest {
                             Parameters.builder().required("n", Type.integer(1, 9), "n").build(),
                             Permission.rootOnly(),
                             Target.ANY_NODE,
-                            call -> call.user() + call.string("n")))));
+                            call ->
+                                call.user()
+                                    + call.string("n")
+                                    + call.connection()
+                                        .map(ssh -> " to " + ssh.server())
+                                        .orElse("")))));
     Dispatcher dispatcher =
         new Dispatcher(
             NODE,
@@ -158,7 +163,8 @@ class LocalServerTest {
         });
     send(
         Kind.COMMAND,
-        "{\"argv\":[\"pvecm\",\"status\"],\"cwd\":\"/tmp\",\"columns\":99,\"rows\":9,\"tty\":true,\"env\":{}}");
+        "{\"argv\":[\"pvecm\",\"status\"],\"cwd\":\"/tmp\",\"columns\":99,\"rows\":9,\"tty\":true,\"env\":{\"SSH_CONNECTION\":\"192.0.2.9"
+            + " 40000 192.0.2.1 22\"}}");
     assertThat(receive(Kind.STDOUT)).isEqualTo("[pvecm, status] /tmp 99");
     assertThat(receive(Kind.STDERR)).isEqualTo("Password: ");
     assertThat(receive(Kind.STDIN)).isEqualTo("secret");
@@ -166,7 +172,7 @@ class LocalServerTest {
     assertThat(receive(Kind.STDIN)).isEmpty();
     send(Kind.STDIN, "more");
     send(Kind.STDIN_END, "");
-    assertThat(receive(Kind.STDOUT)).isEqualTo("hush|more|root@pam7");
+    assertThat(receive(Kind.STDOUT)).isEqualTo("hush|more|root@pam7 to /192.0.2.1:22");
     assertThat(receive(Kind.EXIT)).isEqualTo("{\"code\":3}");
     assertThat(LocalFrame.read(in)).isNull();
   }

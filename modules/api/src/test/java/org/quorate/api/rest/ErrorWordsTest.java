@@ -78,7 +78,8 @@ class ErrorWordsTest {
       /cluster/ha/quorate/fence/\\{device}      | 500 fence device 'nope' does not exist
       /cluster/acme/account/.*                  | 500 ACME account 'nope' does not exist
       /cluster/acme/plugins/.*                  | 500 ACME plugin 'nope' does not exist
-      .*/(firewall|sdn)(/.*)?                   | # see EmptyAnswersTest
+      .*/sdn(/.*)?                              | # see EmptyAnswersTest
+      .*/firewall/.*                            | # see FileMethodsTest
       /cluster/(ha/quorate|config|quorate|template-mirrors)/.* | # needs a running cluster
       .*/(ceph|disks|hardware|services)/.*      | # asks the host's programs
       PUT /nodes/.*/network/.*                  | # creates it

@@ -33,6 +33,7 @@ import org.quorate.api.cluster.CertificateMethods;
 import org.quorate.api.console.ConsoleTickets;
 import org.quorate.api.console.TicketMethods;
 import org.quorate.api.disks.DiskMethods;
+import org.quorate.api.firewall.FileMethods;
 import org.quorate.api.hardware.CpuModelMethods;
 import org.quorate.api.hardware.HardwareMethods;
 import org.quorate.api.hardware.MappingMethods;
@@ -61,6 +62,8 @@ import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.clusterfs.client.LogEntry;
+import org.quorate.firewall.edit.ChangeGuard;
+import org.quorate.firewall.edit.FirewallStore;
 import org.quorate.guest.monitor.StatusReader;
 import org.quorate.guest.qemu.InstalledQemu;
 import org.quorate.host.command.HostCommands;
@@ -157,6 +160,8 @@ class EveryMethodTest {
             new CertificateMethods(
                 List::of, new NodeCertificates(new ClusterKeys(etcPve), new NodeName("node1"))),
             new HardwareMethods(devices),
+            new FileMethods(
+                new FirewallStore(tree, (file, edit) -> edit.call()), (_, _) -> ChangeGuard.NONE),
             new CpuModelMethods(
                 new SectionFile(tree, (file, edit) -> edit.call(), CustomCpuModels.FILE)),
             new MappingMethods(

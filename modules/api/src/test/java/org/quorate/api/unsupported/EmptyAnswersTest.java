@@ -28,7 +28,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** The features that Quorate lacks give an empty answer exactly as long as it is true. */
 class EmptyAnswersTest {
-  private static final Set<String> AREAS = Set.of("firewall", "sdn", "subscription");
+  private static final Set<String> AREAS = Set.of("sdn", "subscription");
 
   @TempDir private Path etcPve;
   private Tree tree;
@@ -36,16 +36,9 @@ class EmptyAnswersTest {
 
   @BeforeEach
   void start() throws IOException {
-    write("nodes/node1/qemu-server/100.conf", "memory: 96\n");
-    write("nodes/node1/lxc/200.conf", "memory: 96\n");
     tree = new Tree(etcPve, Tree.LIMIT);
     UnsupportedSettings settings = new UnsupportedSettings(tree);
-    table =
-        new MethodTable(
-            List.of(
-                new FirewallMethods(settings),
-                new SdnMethods(settings),
-                new SubscriptionMethods()));
+    table = new MethodTable(List.of(new SdnMethods(settings), new SubscriptionMethods()));
   }
 
   @AfterEach
@@ -61,13 +54,7 @@ class EmptyAnswersTest {
             .toList();
     assertThat(reads).hasSizeGreaterThan(30);
     for (KnownMethods.Known known : reads) {
-      String path =
-          known
-              .path()
-              .replace("{node}", "node1")
-              .replace("qemu/{vmid}", "qemu/100")
-              .replace("lxc/{vmid}", "lxc/200")
-              .replaceAll("\\{[^}]*}", "nope");
+      String path = known.path().replace("{node}", "node1").replaceAll("\\{[^}]*}", "nope");
       String answer = get(path);
       if (path.contains("/nope")) {
         assertThat(answer).as(path).matches("500 .* 'nope' does not exist");
@@ -84,15 +71,6 @@ class EmptyAnswersTest {
       delimiter = ';',
       textBlock =
           """
-          firewall/cluster.fw; [OPTIONS]~enable: 1;       /cluster/firewall/options;             /cluster/firewall/rules
-          firewall/cluster.fw; [rules]~|IN DROP;          /cluster/firewall/rules;               /cluster/firewall/options
-          firewall/cluster.fw; [RULES]~IN DROP;           /cluster/firewall/rules/0;             /nodes/node1/firewall/rules
-          firewall/cluster.fw; [RULES]~[group web];       /cluster/firewall/groups;              /cluster/firewall/rules
-          firewall/cluster.fw; [IPSET admins] # none yet; /cluster/firewall/ipset;               /cluster/firewall/aliases
-          firewall/cluster.fw; [ALIASES]~gw 192.0.2.1;    /nodes/node1/qemu/100/firewall/refs;   /nodes/node1/qemu/100/firewall/aliases
-          nodes/node1/host.fw; [RULES]~IN DROP;           /nodes/node1/firewall/rules;           /nodes/node2/firewall/rules
-          firewall/100.fw;     [RULES]~IN DROP;           /nodes/node1/qemu/100/firewall/rules;  /nodes/node1/lxc/200/firewall/rules
-          firewall/200.fw;     [OPTIONS]~enable: 1;       /nodes/node1/lxc/200/firewall/options; /nodes/node1/lxc/200/firewall/ipset
           sdn/zones.cfg;       simple: dmz;               /cluster/sdn/zones;                    /cluster/sdn/vnets
           sdn/vnets.cfg;       vnet: web;                 /cluster/sdn/vnets/web;                /cluster/sdn/zones
           sdn/other.cfg;       map: a;                    /cluster/sdn/route-maps;               /cluster/sdn/controllers
@@ -103,12 +81,6 @@ class EmptyAnswersTest {
     write(file, "# a comment\n\n" + lines.replace('~', '\n') + "\n");
     assertThat(get(affected)).startsWith("501 ").contains("/etc/pve/" + file, "have no effect");
     assertThat(get(other)).isIn("[]", "{}");
-  }
-
-  @Test
-  void theFirewallOfAMissingGuestIsNotEmpty() {
-    assertThat(get("/nodes/node1/qemu/200/firewall/rules")).isEqualTo("500 VM 200 does not exist");
-    assertThat(get("/nodes/node1/lxc/100/firewall/options")).isEqualTo("500 CT 100 does not exist");
   }
 
   @Test

@@ -26,7 +26,7 @@ final class CommandText {
     json.append(",\"env\":{");
     json.append("\"UMASK\":");
     quote(json, System.getProperty("quorate.umask", "0022"));
-    for (String name : List.of("LANG", "LC_ALL", "TERM")) {
+    for (String name : List.of("LANG", "LC_ALL", "TERM", "SSH_CONNECTION")) {
       String value = System.getenv(name);
       if (value != null) {
         json.append(',');

@@ -2,23 +2,15 @@ package org.quorate.cluster.unsupported;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import org.quorate.model.GuestType;
-import org.quorate.model.ObjectKind;
-import org.quorate.model.VmId;
 import org.quorate.model.tree.Tree;
 
 /**
- * Finds firewall and SDN settings. Each method returns the file below /etc/pve that has some, or
- * nothing if there are certainly none. A file that cannot be read is an error.
+ * Finds SDN settings. Each method returns the file below /etc/pve that has some, or nothing if
+ * there are certainly none. A file that cannot be read is an error.
  */
 public record UnsupportedSettings(Tree tree) {
-  /** A section's header in a firewall file: its kind, and the name of an IP set or a group. */
-  private static final Pattern HEADER = Pattern.compile("\\[\\s*([A-Za-z]+)\\s*([^\\]]*)].*");
 
   private static final String SDN = "sdn/";
   private static final String APPLIED_SDN = SDN + ".running-config";
@@ -33,39 +25,6 @@ public record UnsupportedSettings(Tree tree) {
           "subnets.cfg",
           "vnets.cfg",
           "zones.cfg");
-
-  /**
-   * The firewall file, if it has entries of one kind.
-   *
-   * @param section {@code options}, {@code rules}, {@code aliases}, {@code ipset} or {@code group}
-   */
-  public Optional<String> firewall(String file, String section) throws IOException {
-    return hasEntries(tree.read(file).orElse(""), section) ? Optional.of(file) : Optional.empty();
-  }
-
-  static boolean hasEntries(String firewall, String section) {
-    boolean inside = false;
-    for (String line : settings(firewall)) {
-      Matcher header = HEADER.matcher(line);
-      if (header.matches()) {
-        inside = header.group(1).toLowerCase(Locale.ROOT).equals(section);
-      }
-      if (inside && !(header.matches() && header.group(2).isBlank())) {
-        return true;
-      }
-    }
-    return false;
-  }
-
-  /** The name of a guest's firewall file; refused if the cluster has no such guest. */
-  public String firewallFile(GuestType type, VmId vmid) throws IOException {
-    for (String node : tree.list("nodes")) {
-      if (tree.exists("nodes/" + node + "/" + type.directory() + "/" + vmid + ".conf")) {
-        return "firewall/" + vmid + ".fw";
-      }
-    }
-    throw (type == GuestType.CONTAINER ? ObjectKind.CONTAINER : ObjectKind.VM).missing(vmid);
-  }
 
   /**
    * The file with SDN objects of one kind.

@@ -123,6 +123,10 @@ public final class RuleResolver {
     return resolverOf(file).reader(file, RuleList.MAIN).family(rule);
   }
 
+  public RuleInspector inspector(FirewallFile file, RuleList list) {
+    return new RuleInspector(resolverOf(file).reader(file, list));
+  }
+
   /** Another version of {@code cluster.fw} is judged by its own definitions. */
   private RuleResolver resolverOf(FirewallFile file) {
     return file.path().kind() != FileKind.CLUSTER || file.equals(clusterFile)

@@ -1,0 +1,3 @@
+/** {@code pve-firewall}. */
+@org.jspecify.annotations.NullMarked
+package org.quorate.cli.firewall;
