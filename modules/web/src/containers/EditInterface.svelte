@@ -73,5 +73,11 @@
     absent={false}
     hint={t('The host sets the addresses and runs the DHCP client, as an application container needs.')}
   />
+  <Input
+    at={at('firewall')}
+    label={t('Firewall')}
+    absent={false}
+    hint={t('Filters this device while the firewalls of the guest and the cluster are enabled.')}
+  />
   <Input at={at('link_down')} label={t('Disconnect')} absent={false} hint={t('As if the cable were unplugged.')} />
 </ConfigDialog>

@@ -18,7 +18,21 @@
   const countIn = (config: Config) => Object.keys(config).filter(isInterface).length;
 
   function text(config: Config, key: string) {
-    const { name, bridge, tag, trunks, ip, gw, ip6, gw6, hwaddr, mtu, rate, link_down: down } = Object.fromEntries(partsAt(config, key));
+    const {
+      name,
+      bridge,
+      tag,
+      trunks,
+      ip,
+      gw,
+      ip6,
+      gw6,
+      hwaddr,
+      mtu,
+      rate,
+      firewall,
+      link_down: down,
+    } = Object.fromEntries(partsAt(config, key));
     const gateway = (address?: string) => address && t('gateway {address}', { address });
     return listed(
       name,
@@ -32,6 +46,7 @@
       hwaddr,
       mtu && `MTU ${mtu}`,
       rate && t('at most {n} MB/s', { n: rate }),
+      isOn(firewall) && t('firewall'),
       isOn(down) && t('disconnected'),
     );
   }

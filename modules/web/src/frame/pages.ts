@@ -54,6 +54,8 @@ export const PAGES: Record<string, Page> = {
     load: () => import('../replication/ReplicationPage.svelte'),
   },
   access: { label: () => t('Access'), allowed: seesAccess, load: () => import('../access/AccessPage.svelte') },
+  firewall: { label: () => t('Firewall'), allowed: audits, load: () => import('../firewall/ClusterFirewall.svelte') },
+  acme: { label: () => 'ACME', allowed: () => mayOn('/', 'Sys.Modify'), load: () => import('../acme/AcmePage.svelte') },
   notifications: {
     label: () => t('Notifications'),
     allowed: () => ['Mapping.Audit', 'Mapping.Modify'].some(privilege => mayOn('/mapping/notifications', privilege)),
@@ -71,7 +73,7 @@ const GROUPS: { label: () => string; icon: Shape; pages: string[] }[] = [
   { label: () => t('Availability'), icon: 'shield', pages: ['ha', 'what-if', 'incidents'] },
   { label: () => t('Storage'), icon: 'storage', pages: ['storage', 'ceph'] },
   { label: () => t('Data protection'), icon: 'archive', pages: ['backup', 'replication'] },
-  { label: () => t('Settings'), icon: 'settings', pages: ['options', 'access', 'notifications', 'update'] },
+  { label: () => t('Settings'), icon: 'settings', pages: ['options', 'access', 'firewall', 'acme', 'notifications', 'update'] },
   { label: () => t('Tasks'), icon: 'menu', pages: ['tasks'] },
 ];
 

@@ -51,6 +51,7 @@ const TABS: GuestTab[] = [
   { id: 'dns', label: () => 'DNS', type: 'lxc', load: () => import('../containers/DnsTab.svelte') },
   { id: 'options', label: () => t('Options'), type: 'lxc', load: () => import('../containers/OptionsTab.svelte') },
 
+  { id: 'firewall', label: () => t('Firewall'), load: () => import('../firewall/GuestFirewall.svelte') },
   { id: 'snapshots', label: () => t('Snapshots'), noTemplates: true, load: () => import('./SnapshotsTab.svelte') },
 
   { id: 'backup', label: () => t('Backup'), privileges: ['VM.Backup'], offline: true, load: () => import('../backup/GuestBackups.svelte') },

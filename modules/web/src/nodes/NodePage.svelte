@@ -45,7 +45,7 @@
   const more = $derived(online ? [...others, ...fencing] : [...fencing, ...others]);
   const usable = $derived(TABS.filter(each => each.allowed?.(`/nodes/${id}`) ?? true));
   const tabs = $derived(usable.map(each => ({ id: each.id, key: each.key, label: each.label() })));
-  const shown = $derived(usable.find(each => each.id === tab));
+  const shown = $derived(usable.find(each => each.id === tab.split('/')[0]));
   const load = $derived(shown?.load as Loader<NodeProperties> | undefined);
 
   const checked = health();
@@ -74,7 +74,7 @@
       {#if more.length}<Menu label={t('More')} about={id} choices={more} />{/if}
     </div>
   </div>
-  <Tabs base="node/{encodeURIComponent(id)}" {tabs} current={tab} label={t('Pages of {node}', { node: id })} />
+  <Tabs base="node/{encodeURIComponent(id)}" {tabs} current={shown?.id ?? tab} label={t('Pages of {node}', { node: id })} />
   {#if online && left && !ha.error}<Evacuation node={id} {left} {resources} />{/if}
   {#if impaired}<NodeNotices entry={impaired} guests={bySid(guestsIn(resources.data))} />{/if}
   {#if !load}

@@ -37,6 +37,7 @@ export const TABS: NodeTab[] = [
   { id: 'guests', label: () => t('Guests'), offline: true, load: () => import('./NodeGuests.svelte') },
   { id: 'shell', label: () => t('Shell'), key: 'c', allowed: needs('Sys.Console'), load: () => import('./Shell.svelte') },
   { id: 'network', label: () => t('Network'), allowed: audits, load: () => import('./Network.svelte') },
+  { id: 'firewall', label: () => t('Firewall'), allowed: audits, load: () => import('../firewall/NodeFirewall.svelte') },
   { id: 'system', label: () => t('System'), allowed: audits, load: () => import('./system/System.svelte') },
   { id: 'certificates', label: () => t('Certificates'), allowed: audits, load: () => import('./system/Certificates.svelte') },
   { id: 'disks', label: () => t('Disks'), allowed: audits, load: () => import('./disks/Disks.svelte') },

@@ -57,6 +57,13 @@ const PAGES: [id: RegExp, link: (finding: Finding) => Link][] = [
           : undefined,
     }),
   ],
+  [
+    /^firewall\//,
+    ({ vmid, node }) => ({
+      label: t('Firewall'),
+      href: vmid ? `#/guest/${vmid}/firewall` : node ? `#/node/${node}/firewall` : '#/firewall',
+    }),
+  ],
   [/^ceph\//, () => ({ label: 'Ceph', href: '#/ceph' })],
   [/^backups\//, () => ({ label: t('Backup'), href: '#/backup' })],
   [

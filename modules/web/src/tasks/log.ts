@@ -8,7 +8,7 @@ export type Line = TaskLogLine;
 const LINES_AT_ONCE = 1000;
 
 /** The API's placeholder for an empty log. */
-const NOTHING = 'no content';
+export const NOTHING = 'no content';
 
 export class TaskLog {
   /** The last line that was read. */

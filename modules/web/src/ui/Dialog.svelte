@@ -1,10 +1,9 @@
 <script lang="ts">
   // A dialog with a title, fields and an action button.
   import { onMount, type Snippet } from 'svelte';
-  import { ApiError } from '../api/request';
   import { reporter, TaskFailure } from '../frame/messages.svelte';
   import Obstacle from '../frame/Obstacle.svelte';
-  import { Form, provideForm } from './form.svelte';
+  import { Form, Overridable, provideForm } from './form.svelte';
   import Icon from './Icon.svelte';
   import { t } from './words';
   import { choicesLoaded } from './choices.svelte';
@@ -44,6 +43,8 @@
   let busy = $state(false);
   /** The latest task that the action has started. */
   let task = $state('');
+  /** Repeats the refused action by force; reset by the next attempt and by any input. */
+  let override = $state.raw<Overridable['override']>();
   const progress = lastLine(() => (busy && !ownProgress ? task : ''));
 
   onMount(() => {
@@ -54,23 +55,27 @@
   /** Whether the dialog is still mounted: its action may outlast the page. */
   const isOpen = () => Boolean(element as HTMLDialogElement | null);
 
-  async function submit(event: SubmitEvent) {
+  function submit(event: SubmitEvent) {
     event.preventDefault();
     // A dialog above another one must not submit that too.
     event.stopPropagation();
-    if (busy || !run) {
+    return perform(run);
+  }
+
+  async function perform(work: Properties['run']) {
+    if (busy || !work) {
       return;
     }
     busy = true;
-    form.trouble = '';
-    form.errors = {};
+    override = undefined;
+    form.clear();
     const [report, failed] = [reporter(), t('{task} failed', { task: title })];
     const unobserve = observeWrites(() => outcome => {
       task = typeof outcome === 'string' && outcome.startsWith('UPID:') ? outcome : task;
     });
     try {
       await choicesLoaded();
-      if (isOpen() && element.open && (await run()) !== false && isOpen()) {
+      if (isOpen() && element.open && (await work()) !== false && isOpen()) {
         element.close();
       }
     } catch (error) {
@@ -78,8 +83,8 @@
         report({ title: failed, href: error instanceof TaskFailure ? error.href : undefined, text: (error as Error).message });
         return;
       }
-      form.errors = error instanceof ApiError ? { ...error.fields } : {};
-      form.trouble = Object.keys(form.errors).length ? form.others.join('; ') : (error as Error).message;
+      override = error instanceof Overridable ? error.override : undefined;
+      form.show(error as Error);
       requestAnimationFrame(() => isOpen() && element.querySelector<HTMLElement>('[aria-invalid="true"]')?.focus());
     } finally {
       unobserve();
@@ -90,7 +95,7 @@
 </script>
 
 <dialog class="dialog" class:is-wide={wide} bind:this={element} aria-labelledby={id} onclose={close}>
-  <form onsubmit={submit} novalidate>
+  <form onsubmit={submit} oninput={() => (override = undefined)} novalidate>
     <header>
       <h2 {id}>{title}</h2>
       <button class="button is-bare" type="button" aria-label={t('Close')} onclick={() => element.close()}><Icon shape="close" /></button>
@@ -100,6 +105,9 @@
     {#if action && !local}<Obstacle />{/if}
     <div class="refused" role="alert">
       {#if form.trouble}<p><Icon shape="warn" tone="bad" /> {form.trouble}</p>{/if}
+      {#if override}<p class="override">
+          <button class="button is-danger" type="button" onclick={() => perform(override)}>{t('Force the change')}</button>
+        </p>{/if}
     </div>
     <footer>
       {@render aside?.()}
@@ -114,6 +122,10 @@
 </dialog>
 
 <style>
+  .refused .override {
+    padding-block-start: 0;
+    border: 0;
+  }
   .last-line {
     flex: none;
     contain: inline-size;

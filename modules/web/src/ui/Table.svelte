@@ -2,6 +2,7 @@
   // A list of things of one kind: sortable, with chosen columns, selection and CSV export.
   // Of a long list, only the rows near the viewport are drawn.
   import { untrack, type Snippet } from 'svelte';
+  import type { HTMLAttributes } from 'svelte/elements';
   import { MediaQuery, SvelteMap, type SvelteSet } from 'svelte/reactivity';
   import type { Choice } from './choice';
   import { csv, sorted, type Column } from './columns';
@@ -26,11 +27,15 @@
     actions?: (row: Row) => Choice[];
     /** The keys of the selected rows. With it, each row has a checkbox. */
     selected?: SvelteSet<string>;
+    /** The order of the rows has a meaning, so they cannot be sorted. */
+    fixedOrder?: boolean;
+    /** With it, a row can be dragged onto another. Its menu must offer the move too. */
+    dropped?: (row: Row, onto: Row) => void;
     /** Told the rows near the viewport and the IDs of the shown columns; may return what to do before the next call. */
     inView?: (rows: Row[], columns: string[]) => (() => void) | undefined;
   }
 
-  const { name, label, rows, key, columns, cells = {}, actions, selected, inView }: Properties = $props();
+  const { name, label, rows, key, columns, cells = {}, actions, selected, fixedOrder, dropped, inView }: Properties = $props();
 
   /** Up to this many rows are all drawn, so that the browser's search finds them. */
   const WHOLE_MAX = 100;
@@ -116,6 +121,17 @@
     !event.composedPath().some(part => part instanceof Element && part.matches('a, button, input, label, select, summary, [popover]')) &&
     !getSelection()?.toString();
 
+  /** The row that is being dragged, as it was when the drag began. */
+  let dragged: Row | undefined;
+
+  const dragging = (row: Row): HTMLAttributes<HTMLElement> => ({
+    draggable: true,
+    ondragstart: () => (dragged = row),
+    ondragend: () => (dragged = undefined),
+    ondragover: event => dragged && key(dragged) !== key(row) && event.preventDefault(),
+    ondrop: () => dragged && dropped?.(dragged, row),
+  });
+
   function sortBy(id: string) {
     view.value = { ...view.value, by: id, descending: view.value.by === id && !view.value.descending };
   }
@@ -169,11 +185,13 @@
               onchange={event => select(rows, event.currentTarget.checked)}
             />
           {/if}
-          {#if column.partial}{column.label}{:else}<button class="sort" onclick={() => sortBy(column.id)}>{column.label}</button>{/if}
+          {#if column.partial || fixedOrder}{column.label}{:else}<button class="sort" onclick={() => sortBy(column.id)}
+              >{column.label}</button
+            >{/if}
         </th>
       {/each}
       <th class="right"
-        >{#if phone.current}<Menu quiet label={t('Sort')} about={label} choices={orders} />&emsp;{/if}<Menu
+        >{#if phone.current && !fixedOrder}<Menu quiet label={t('Sort')} about={label} choices={orders} />&emsp;{/if}<Menu
           quiet
           label={t('Columns')}
           about={label}
@@ -192,12 +210,17 @@
         class:editable={edit}
         onclick={event => isPlainClick(event) && edit?.run?.()}
         aria-rowindex={long ? first + position + 2 : undefined}
+        {...dropped && dragging(row)}
         {@attach tracked && measure}
       >
         {#each shown as column, index (column.id)}
           {@const cell = cells[column.id]}
           {@const text = column.text(row)}
-          <td class:right={column.right} class:nowrap={isDate(text)} data-label={index > 0 && text ? column.label : undefined}
+          <td
+            class:right={column.right}
+            class:breaks={column.breaks}
+            class:nowrap={isDate(text)}
+            data-label={index > 0 && text ? column.label : undefined}
             >{#if selected && index === 0}<input
                 type="checkbox"
                 aria-label={t('Select {name}', { name: text })}
@@ -223,6 +246,9 @@
   }
   .editable {
     cursor: pointer;
+  }
+  .breaks {
+    overflow-wrap: anywhere;
   }
   .act {
     white-space: nowrap;

@@ -11,12 +11,16 @@
   interface Properties {
     name: string;
     title: string;
+    /** A sentence below the heading. */
+    about?: string;
     of: Answer<unknown>;
     rows: Row[] | undefined;
     key: (row: Row) => string;
     columns: Column<Row>[];
     cells?: Record<string, Snippet<[Row]>>;
     actions?: (row: Row) => Choice[];
+    fixedOrder?: boolean;
+    dropped?: (row: Row, onto: Row) => void;
     /** What to say if there are no rows. */
     empty: string;
     buttons?: Choice[];
@@ -26,7 +30,23 @@
     children?: Snippet;
   }
 
-  const { name, title, of, rows = [], key, columns, cells, actions, empty, buttons = [], primary = true, children }: Properties = $props();
+  const {
+    name,
+    title,
+    about,
+    of,
+    rows = [],
+    key,
+    columns,
+    cells,
+    actions,
+    fixedOrder,
+    dropped,
+    empty,
+    buttons = [],
+    primary = true,
+    children,
+  }: Properties = $props();
 </script>
 
 {#snippet end()}
@@ -38,10 +58,11 @@
 {/snippet}
 
 <Section {title} {end}>
+  {#if about}<p class="none dim">{about}</p>{/if}
   {@render children?.()}
   <Awaited {of} rows={2} />
   {#if rows.length}
-    <Table {name} label={title} {rows} {key} {columns} {cells} {actions} />
+    <Table {name} label={title} {rows} {key} {columns} {cells} {actions} {fixedOrder} {dropped} />
   {:else if of.data !== undefined && !of.error}
     <p class="none dim">{empty}</p>
   {/if}

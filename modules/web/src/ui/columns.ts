@@ -9,6 +9,8 @@ export interface Column<Row> {
   order?: (row: Row) => number | string;
   /** For numbers that are compared. */
   right?: boolean;
+  /** Its text may be long and without spaces, so it breaks anywhere. */
+  breaks?: boolean;
   /** Shown only if the user chooses it. */
   optional?: boolean;
   /** Exported even while hidden, because the list shows it in another way. */

@@ -1,5 +1,16 @@
 // A form's errors, by field.
 import { createContext } from 'svelte';
+import { ApiError } from '../api/request';
+
+/** A refusal that the user may override. Its dialog offers that until a field changes. */
+export class Overridable extends Error {
+  constructor(
+    message: string,
+    readonly override: () => Promise<unknown>,
+  ) {
+    super(message);
+  }
+}
 
 export class Form {
   /** The API's errors, by parameter. */
@@ -18,6 +29,16 @@ export class Form {
     return Object.entries(this.errors)
       .filter(([name]) => !this.names.has(name))
       .map(([name, why]) => `${name}: ${why}`);
+  }
+
+  show(error: Error) {
+    this.errors = error instanceof ApiError ? { ...error.fields } : {};
+    this.trouble = Object.keys(this.errors).length ? this.others.join('; ') : error.message;
+  }
+
+  clear() {
+    this.errors = {};
+    this.trouble = '';
   }
 
   /** Clears a field's error when it changes. */

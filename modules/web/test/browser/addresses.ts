@@ -9,7 +9,7 @@ import { withContainers } from '../mock/containers';
 const tabs = (base: string, others: string) => [`#/${base}`, ...others.split(' ').map(tab => `#/${base}/${tab}`)];
 
 export const ADDRESSES = [
-  ...['', 'health', 'what-if?lose=node2', 'incidents', 'incident/node1', 'guests', 'backup', 'replication', 'notifications', 'update', 'storage'].map(page => `#/${page}`),
+  ...['', 'health', 'what-if?lose=node2', 'incidents', 'incident/node1', 'guests', 'backup', 'replication', 'acme', 'notifications', 'update', 'storage'].map(page => `#/${page}`),
   ...tabs('guest/102', 'console hardware cloud-init options snapshots backup replication tasks history permissions'),
   // With pending changes, backups and a replication job; locked; stopped; a template.
   ...['100/hardware', '100/backup', '100/replication', '106', '111', '111/console', '111/hardware', '112'].map(place => `#/guest/${place}`),
@@ -24,6 +24,9 @@ export const ADDRESSES = [
   ...tabs('ceph', 'monitors cephfs flags'),
   ...tabs('access', 'users groups tokens two-factor permissions roles realms pools'),
   ...tabs('options', 'mappings metrics links'),
+  ...tabs('firewall', 'options groups aliases ipsets simulate'),
+  ...tabs('node/node2/firewall', 'options log simulate'),
+  ...tabs('guest/102/firewall', 'options aliases ipsets log simulate'),
   ...tabs('tasks', 'log'),
   '#/task/UPID:node2:000004D2:00000000:6B2CFFCA:qmstart:104:ops@pve:',
 ];

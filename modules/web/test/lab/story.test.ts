@@ -126,6 +126,19 @@ test('three hosts become a cluster, and run a first guest', async context => {
     await askStatus(one);
   });
 
+  await step('a firewall rule reaches another node, and is said to have no effect yet', async () => {
+    await one.go('#/guest/100/firewall');
+    await one.click('Add a rule');
+    await one.fill({ Macro: 'SSH', Source: '192.0.2.0/24' });
+    await one.submit('Add');
+    await two.go('#/guest/100/firewall');
+    await says(two.row('Rules', 'SSH'), /0 IN SSH\(ACCEPT\) 192\.0\.2\.0\/24/);
+    await says(two.main, /The traffic of this guest is not filtered/, /disabled in the options of the cluster/);
+    await two.go('#/guest/100/firewall/simulate');
+    await two.click('Simulate');
+    await says(two.section('Result'), /The connection is accepted/);
+  });
+
   await step('a node has a shell', async () => {
     await one.go('#/node/node2/shell');
     await says(one.main.locator('.head').getByRole('status'), /^connected$/);

@@ -6,6 +6,7 @@ export class Refusal extends Error {
     message: string,
     readonly status = 500,
     readonly errors?: Record<string, string>,
+    readonly code?: string,
   ) {
     super(message);
   }

@@ -1,11 +1,13 @@
 // The answers of each area of the console. The first pattern that matches a request answers it.
 import { access } from './access';
+import { acme } from './acme';
 import type { Answer } from './api';
 import { ceph } from './ceph';
 import { backup } from './backup';
 import { containers } from './containers';
 import { datacenter } from './datacenter';
 import { failover } from './failover';
+import { firewall } from './firewall';
 import { guests } from './guests';
 import { storageAnswers } from './storage';
 import { ha } from './ha';
@@ -19,6 +21,8 @@ import { session } from './session';
 
 const AREAS = [
   access,
+  acme,
+  firewall,
   backup,
   containers,
   guests,

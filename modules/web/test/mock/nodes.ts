@@ -49,7 +49,7 @@ export const nodes: Answers = {
   }),
   'GET /cluster/ha/quorate/node-maintenance/(\\w+)': (cluster, [node]) => ({ guests: leftOn(cluster, node), 'ceph-obstacle': '' }),
   'GET /nodes/\\w+/wakeonlan': cluster => ({ configured: hosts(cluster).wakes ? 1 : 0 }),
-  'GET /nodes/\\w+/config': () => ({ description: 'Rack 4, *unit 12*', wakeonlan: 'mac=BC:24:11:00:00:01,bind-interface=eno1', digest: 'n1' }),
+  'GET /nodes/\\w+/config': () => ({ description: 'Rack 4, *unit 12*', wakeonlan: 'mac=BC:24:11:00:00:01,bind-interface=eno1', acme: 'account=lyon', acmedomain0: 'pve.example.org', digest: 'n1' }),
   'GET /nodes/\\w+/dns': () => ({ search: 'example.org', dns1: '10.0.0.53' }),
   'GET /nodes/\\w+/time': () => ({ time: now(), localtime: now() + 3600, timezone: 'Europe/Paris' }),
   'GET /nodes/\\w+/hosts': () => ({ data: '127.0.0.1 localhost\n10.0.0.2 node2.example.org node2\n', digest: 'h1' }),

@@ -58,8 +58,8 @@ export function serve(cluster: Cluster, port: number): Promise<Server> {
           }
           reply(200, { data: data ?? null, ...(wanted.endsWith('/network') && cluster.prepared ? { changes: cluster.prepared } : {}) });
         } catch (refused) {
-          const { message, status = 500, errors } = refused as Refusal;
-          reply(status, { data: null, message, errors });
+          const { message, status = 500, errors, code } = refused as Refusal;
+          reply(status, { data: null, message, errors, 'message-coded': code && { code, args: {}, text: message } });
         }
         return;
       }

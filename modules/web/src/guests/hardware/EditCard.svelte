@@ -60,5 +60,11 @@
     <Input at="{key}.rate" label={t('Rate limit (MB/s)')} placeholder={t('unlimited')} />
     <Input at="{key}.queues" label={t('Multiqueue')} type="number" placeholder={t('none')} hint={t('VirtIO only.')} />
   </div>
+  <Input
+    at="{key}.firewall"
+    label={t('Firewall')}
+    absent={false}
+    hint={t('Filters this device while the firewalls of the guest and the cluster are enabled.')}
+  />
   <Input at="{key}.link_down" label={t('Disconnect')} absent={false} hint={t('As if the cable were unplugged.')} />
 </ConfigDialog>

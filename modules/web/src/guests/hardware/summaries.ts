@@ -72,7 +72,7 @@ export function cd(config: Config, key: string) {
 }
 
 export function card(config: Config, key: string) {
-  const { model = '', macaddr, bridge, tag, trunks, mtu, rate, queues, link_down } = fields(config, key);
+  const { model = '', macaddr, bridge, tag, trunks, mtu, rate, queues, firewall, link_down } = fields(config, key);
   return listed(
     bridge ?? t('no bridge'),
     tag && t('VLAN {n}', { n: tag }),
@@ -82,6 +82,7 @@ export function card(config: Config, key: string) {
     mtu && `MTU ${mtu}`,
     rate && t('at most {n} MB/s', { n: rate }),
     queues && n(Number(queues), '{n} queue', '{n} queues'),
+    isOn(firewall) && t('firewall'),
     isOn(link_down) && t('disconnected'),
   );
 }

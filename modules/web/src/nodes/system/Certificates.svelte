@@ -1,4 +1,6 @@
 <script lang="ts">
+  import Domains from '../../acme/Domains.svelte';
+  import NodeCertificate from '../../acme/NodeCertificate.svelte';
   import type { CertificateRow } from '../../api/answers';
   import { live, lookAgain } from '../../api/live.svelte';
   import { nodesTime } from '../../api/request';
@@ -31,12 +33,12 @@
 
   const columns: Column<CertificateRow>[] = [
     { id: 'use', label: t('Certificate'), text: each => USES[each.filename] ?? each.filename },
-    { id: 'subject', label: t('Subject'), text: each => each.subject },
+    { id: 'subject', label: t('Subject'), breaks: true, text: each => each.subject },
     { id: 'issuer', label: t('Issuer'), optional: true, text: each => each.issuer },
     { id: 'san', label: t('Alternative names'), text: each => each.san.join(', ') },
     { id: 'notbefore', label: t('Valid since'), optional: true, text: each => day(each.notbefore), order: each => each.notbefore },
     { id: 'notafter', label: t('Expires'), text: each => day(each.notafter), order: each => each.notafter },
-    { id: 'fingerprint', label: t('Fingerprint'), optional: true, text: each => each.fingerprint },
+    { id: 'fingerprint', label: t('Fingerprint'), breaks: true, optional: true, text: each => each.fingerprint },
   ];
 
   const remove = () =>
@@ -46,7 +48,7 @@
         'The certificate and its private key are deleted. The node then presents the certificate of the cluster CA, which your browser may ask you to accept.',
       ),
       action: t('Remove'),
-      run: () => call('DELETE', `${path}/certificates/custom`).then(() => lookAgain(/certificates/)),
+      run: () => call('DELETE', `${path}/certificates/custom`).then(() => lookAgain(/certificates|acme/)),
     });
 
   const actions = (each: CertificateRow): Choice[] => [
@@ -66,8 +68,6 @@
       class="badge is-bad">{t('expired')}</span
     >{/if}
 {/snippet}
-{#snippet subject(each: CertificateRow)}<span class="long">{each.subject}</span>{/snippet}
-{#snippet fingerprint(each: CertificateRow)}<span class="long">{each.fingerprint}</span>{/snippet}
 
 <TableSection
   name="certificates"
@@ -76,14 +76,10 @@
   rows={certificates.data}
   key={each => each.filename}
   {columns}
-  cells={{ notafter, subject, fingerprint }}
+  cells={{ notafter }}
   {actions}
   {buttons}
   empty={t('No certificates.')}
 />
-
-<style>
-  .long {
-    overflow-wrap: anywhere;
-  }
-</style>
+<NodeCertificate {node} />
+{#if mayOn('/', 'Sys.Audit')}<Domains {node} />{/if}

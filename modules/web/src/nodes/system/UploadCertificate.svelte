@@ -16,7 +16,7 @@
 
   async function run() {
     await call('POST', `/nodes/${node}/certificates/custom`, { ...filled(pem), force: flag(replaces) });
-    lookAgain(/certificates/);
+    lookAgain(/certificates|acme/);
   }
 
   const text = $derived(

@@ -1,0 +1,28 @@
+// What the console says about a firewall's effect.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { FirewallFinding, GuestFirewallStatus, NodeFirewallStatus } from '../src/api/answers';
+import { clusterEffect, guestEffect, nodeEffect, type Effect } from '../src/firewall/effect';
+
+const GUEST: GuestFirewallStatus = { node: 'node1', state: 'running', 'cluster-enable': 1, enable: 1, filtered: 1, devices: [{ name: 'net0', firewall: 1 }], problems: [] };
+const NODE: NodeFirewallStatus = { node: 'node1', state: 'running', enable: 1, 'host-filtered': 1, guests: 0, problems: [] };
+
+const said = ({ tone, title, reasons }: Effect) => [tone, title, ...reasons].join(' | ');
+
+test('a guest is green only if all its devices have its current rules', () => {
+  const guest = (changes: Partial<GuestFirewallStatus>) => said(guestEffect({ ...GUEST, ...changes }));
+  assert.equal(guest({}), 'ok | The traffic of net0 is filtered');
+  assert.match(guest({ filtered: 0, 'cluster-enable': 0 }), /^warn .*not filtered .*options of the cluster\.$/);
+  assert.match(guest({ filtered: 0, enable: 0 }), /^off .*not filtered .*options of this guest\.$/);
+  assert.match(guest({ devices: [...GUEST.devices, { name: 'net1', firewall: 0 }] }), /^warn .*net0 is filtered .*off for net1\.$/);
+  assert.match(guest({ problems: [{ file: 'firewall/100.fw', line: 4, text: 'unknown macro' } as FirewallFinding] }), /^warn .*100\.fw, line 4: unknown macro$/);
+  assert.match(guest({ state: 'unknown' }), /^warn \| It is unknown/);
+});
+
+test('a node that does not filter is named', () => {
+  const second = { ...NODE, node: 'node2', 'host-filtered': 0 } as const;
+  const cluster = (state: NodeFirewallStatus['state']) => said(clusterEffect({ enable: 1, 'awaits-enforcement': 0, nodes: [NODE, { ...second, state }] }));
+  assert.match(cluster('running'), /^ok .*On node2, it filters only guests/);
+  (['stopped', 'failed', 'unknown'] as const).forEach(state => assert.match(cluster(state), /^warn .*1 of 2 nodes .*on node2/));
+  assert.match(said(nodeEffect(second, true)), /^off .*not filtered .*options of this node\.$/);
+});
