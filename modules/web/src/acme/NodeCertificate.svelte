@@ -2,7 +2,7 @@
   // The state of a node's ACME certificate. Ordering, renewing and revoking it lead to the task's log.
   import type { AcmeStatus } from '../api/answers';
   import { flag } from '../api/edit';
-  import { live } from '../api/live.svelte';
+  import type { Answer } from '../api/live.svelte';
   import { call, mayOn } from '../api/session.svelte';
   import { confirm } from '../frame/dialogs.svelte';
   import Awaited from '../ui/Awaited.svelte';
@@ -11,7 +11,7 @@
   import { moment } from '../ui/units';
   import { t } from '../ui/words';
 
-  const { node }: { node: string } = $props();
+  const { node, status }: { node: string; status: Answer<AcmeStatus> } = $props();
 
   const STATES: Record<AcmeStatus['state'], string> = {
     unconfigured: t('Not configured. Add a domain to order a certificate.'),
@@ -20,7 +20,6 @@
     managed: t('The certificate is renewed automatically.'),
   };
 
-  const status = live<AcmeStatus>(() => `/nodes/${node}/quorate/acme`, 10);
   const offered = $derived(mayOn(`/nodes/${node}`, 'Sys.Modify') ? status.data?.state : undefined);
 
   const showLog = async (request: Promise<string>) => void (location.hash = `#/task/${await request}`);

@@ -65,7 +65,11 @@
     );
     await guarded(force =>
       stored
-        ? call('PUT', `${path}/${stored.pos}`, { ...(stored.unparsed ? entered : edits(before, entered)), digest: stored.digest, ...force })
+        ? call('PUT', `${path}/${stored.pos}`, {
+            ...edits({ ...before, unparsed: stored.unparsed ?? '' }, { ...entered, unparsed: '' }),
+            digest: stored.digest,
+            ...force,
+          })
         : call('POST', path, filled({ ...entered, pos, digest: rules[0]?.digest ?? '', ...force })),
     );
   }
@@ -76,7 +80,7 @@
 {#snippet iface()}<Field name="iface" label={t('Interface')} known={devices} placeholder={t('any')} bind:value={values.iface} />{/snippet}
 
 <Dialog {title} action={stored ? t('Save') : t('Add')} {run} {close}>
-  {#if stored?.unparsed}<p>{t('Saving replaces this invalid line:')} <code>{stored.unparsed}</code></p>{/if}
+  {#if stored?.unparsed}<p>{t('Saving removes these invalid words:')} <code>{stored.unparsed}</code></p>{/if}
   {#if insertsGroup}
     <Field
       name="action"

@@ -27,7 +27,8 @@
     });
 
   function text(field: Option) {
-    const value = field.type === 'check' ? yesNo(formValue(stored, field) === '1') : (stored[field.name] ?? field.byDefault);
+    const written = stored[field.name] ?? field.byDefault;
+    const value = field.type === 'check' && /^\d+$/.test(written) ? yesNo(Number(written)) : written;
     return field.name in stored ? value : t('{value} (default)', { value });
   }
 </script>

@@ -72,7 +72,8 @@
     ...(group ? [] : [{ label: t('Insert a security group'), run: () => edit(undefined, true) }]),
   ]);
 
-  const endpoint = (address?: string, ports?: string) => [address, ports && t('port {ports}', { ports })].filter(Boolean).join(' ');
+  const endpoint = (address?: string, ports?: string) =>
+    [address, ports && t('port {ports}', { ports })].filter(Boolean).join(' ').replaceAll(',', ', ');
   const columns: Column<Rule>[] = [
     { id: 'name', label: t('Rule'), text: nameOf },
     { id: 'enable', label: t('Enabled'), optional: true, exported: true, text: each => yesNo(each.enable) },

@@ -24,17 +24,21 @@
   const withInterface = (endpoint: string, name: string) => (name.trim() && !isHost(endpoint) ? `${endpoint}/${name.trim()}` : endpoint);
 
   const node = $derived(scope.node ?? onlineIn(resources.data).at(0)?.node ?? 'localhost');
-  const endpoints = $derived([
-    { value: 'outside', label: t('Outside the cluster') },
-    ...nodesIn(resources.data)
+  const hosts = $derived(
+    nodesIn(resources.data)
       .filter(each => mayOn(`/nodes/${each.node}`, 'Sys.Audit'))
       .map(each => ({ value: `host/${each.node}`, label: each.node })),
+  );
+  const endpoints = $derived([
+    { value: 'outside', label: t('Outside the cluster') },
+    ...hosts,
     ...guestsIn(resources.data).map(guest => ({ value: endpointOf(guest), label: label(guest) })),
   ]);
 
   const typed = $state({
     from: 'outside',
     to: '',
+    via: '',
     out: '',
     in: '',
     source: '',
@@ -45,6 +49,7 @@
     icmp: '',
   });
   const to = $derived(typed.to || (scope.guest ? endpointOf(scope.guest) : `host/${node}`));
+  const routable = $derived(hosts.length > 0 && !isHost(typed.from) && !isHost(to));
   const hasPorts = $derived(/^(?:tcp|udp|udplite|sctp|dccp|6|17|33|132|136|)$/i.test(typed.protocol.trim()));
   const question = $derived(
     filled({
@@ -53,6 +58,7 @@
       source: typed.source.trim(),
       dest: typed.dest.trim(),
       protocol: typed.protocol.trim(),
+      ...(routable && { via: typed.via }),
       ...(hasPorts && { sport: typed.sport.trim(), dport: typed.dport.trim() }),
       ...(isIcmp(typed.protocol) && { 'icmp-type': typed.icmp.trim() }),
     }),
@@ -111,6 +117,12 @@
           <Field name="icmp-type" label={t('ICMP type')} placeholder="echo-request" bind:value={typed.icmp} />
         {/if}
       </div>
+      {#if routable}<Field
+          name="via"
+          label={t('Routing node')}
+          options={[{ value: '', label: t('none') }, ...hosts]}
+          bind:value={typed.via}
+        />{/if}
       <p>
         <button class="button is-main" aria-busy={busy}
           >{#if busy}<Icon shape="busy" />{/if}{t('Simulate')}</button

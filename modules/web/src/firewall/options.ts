@@ -54,7 +54,7 @@ export const GROUPS: Record<Scope['kind'], () => Group[]> = {
         ),
         ...policies(),
         choice('policy_forward', t('Forward policy'), 'ACCEPT', ['ACCEPT', 'DROP']),
-        check('ebtables', 'ebtables', true),
+        check('ebtables', t('ebtables (no effect)'), true),
       ],
     },
     { title: t('Log'), fields: [text('log_ratelimit', t('Log rate limit'), 'enable=1,burst=5,rate=1/second')] },

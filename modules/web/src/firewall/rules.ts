@@ -12,13 +12,12 @@ export const LOG_LEVELS = ['nolog', 'emerg', 'alert', 'crit', 'err', 'warning', 
 /** As in the file: "IN SSH(ACCEPT)", "GROUP web". */
 const headOf = ({ type, action, macro }: Rule) => `${type.toUpperCase()} ${macro ? `${macro}(${action})` : action}`;
 
-export const nameOf = (rule: Rule) => `${rule.pos} ${rule.unparsed ?? headOf(rule)}`;
+export const nameOf = (rule: Rule) => `${rule.pos} ${headOf(rule)}`;
 
 const OPTIONS = ['iface', 'source', 'dest', 'proto', 'dport', 'sport', 'icmp-type'] as const;
 
 export const lineOf = (rule: Rule) =>
-  rule.unparsed ??
-  [headOf(rule), ...OPTIONS.map(name => rule[name] && `-${name} ${rule[name]}`), rule.comment && `# ${rule.comment}`]
+  [headOf(rule), ...OPTIONS.map(name => rule[name] && `-${name} ${rule[name]}`), rule.unparsed, rule.comment && `# ${rule.comment}`]
     .filter(Boolean)
     .join(' ');
 

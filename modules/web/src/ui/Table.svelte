@@ -42,6 +42,8 @@
   const MARGIN_PX = 200;
   /** The drawn rows change in steps, so that most frames of a scroll need no layout. */
   const STEP_PX = 200;
+  /** Longer than an IPv4 network and its comma. */
+  const LONG_WORD = /\S{20}/;
 
   // svelte-ignore state_referenced_locally
   const view = preference<{ by?: string; descending?: boolean; shown?: Record<string, boolean> }>(`table-${name}`, {});
@@ -218,7 +220,7 @@
           {@const text = column.text(row)}
           <td
             class:right={column.right}
-            class:breaks={column.breaks}
+            class:breaks={column.breaks && LONG_WORD.test(text)}
             class:nowrap={isDate(text)}
             data-label={index > 0 && text ? column.label : undefined}
             >{#if selected && index === 0}<input

@@ -18,13 +18,16 @@
 
   const href = (id: string) => `#/${[base, id].filter(Boolean).join('/')}`;
 
+  /** Stays equal when a refresh rebuilds the tabs, so that the page is not scrolled back to them. */
+  const position = $derived(tabs.findIndex(tab => tab.id === current));
+
   /** On a phone not all tabs are seen at once. */
-  function reveal(bar: HTMLElement, id: string) {
-    bar.children[tabs.findIndex(tab => tab.id === id)]?.scrollIntoView({ block: 'nearest', inline: 'center' });
+  function reveal(bar: HTMLElement) {
+    bar.children[position]?.scrollIntoView({ block: 'nearest', inline: 'center' });
   }
 </script>
 
-<nav class="tabs" aria-label={label} {@attach bar => reveal(bar, current)}>
+<nav class="tabs" aria-label={label} {@attach reveal}>
   {#each tabs as tab (tab.id)}<a href={href(tab.id)} data-key={tab.key} aria-current={tab.id === current ? 'page' : undefined}
       >{#if tab.icon}<Icon shape={tab.icon} />{/if}{tab.label}</a
     >{/each}

@@ -9,7 +9,7 @@ export interface Column<Row> {
   order?: (row: Row) => number | string;
   /** For numbers that are compared. */
   right?: boolean;
-  /** Its text may be long and without spaces, so it breaks anywhere. */
+  /** Its text may have long words, which break anywhere. */
   breaks?: boolean;
   /** Shown only if the user chooses it. */
   optional?: boolean;

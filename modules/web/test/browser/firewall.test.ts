@@ -54,6 +54,14 @@ scenario('a dialog does not remove the rule that has taken its rule’s position
   assert.equal(await dialog.getByText('Force the change').count(), 0);
 });
 
+scenario('an invalid rule shows its error, and editing it removes the invalid words', '#/firewall', async ({ cluster, main, choose, fill, submit }) => {
+  firewallOf(cluster).rules.push({ type: 'in', action: 'DROP', enable: 1, unparsed: '-sorce gw', 'errors-coded': { action: { code: 'verbatim', args: {}, text: 'unknown option -sorce' } } });
+  await main.getByText('Unknown option -sorce').waitFor();
+  await choose('Actions: 3 IN DROP', 'Edit…');
+  await fill({ Source: 'gw' });
+  await submit('Save', [at('PUT rules/3'), { source: 'gw', delete: 'unparsed', digest }]);
+});
+
 scenario('a lockout is forced only with the values that were refused', '#/firewall/options', async ({ cluster, main, dialog, go, click, choose, press, fill, submit, sent }) => {
   firewallOf(cluster).locksOut = true;
   await main.getByText('ACCEPT (default)').first().waitFor();

@@ -47,7 +47,7 @@ export const firewall: Answers = {
     const on = String(cluster.config(id).net0).includes('firewall=1') ? 1 : 0;
     return { node, state, problems, 'cluster-enable': enable, enable: 1, filtered: state === 'running' ? on : 0, devices: [{ name: 'net0', firewall: on }] };
   },
-  [`GET ${BASE}/rules`]: cluster => listed(cluster, firewallOf(cluster).rules.map((rule, pos) => ({ ...rule, pos, line: pos + 5 }))),
+  [`GET ${BASE}/rules`]: cluster => listed(cluster, firewallOf(cluster).rules.map((rule, pos) => ({ ...rule, pos }))),
   [`GET ${BASE}/options`]: cluster => ({ enable: 1, policy_in: 'REJECT', digest: firewallOf(cluster).digest }),
   [`GET ${BASE}/aliases`]: cluster => listed(cluster, [{ name: 'gw', cidr: '192.0.2.1', comment: 'Lyon' }]),
   [`GET ${BASE}/ipset`]: cluster => listed(cluster, [{ name: 'admins', comment: 'VPN' }, { name: 'blacklist' }]),
@@ -55,7 +55,7 @@ export const firewall: Answers = {
   [`GET ${BASE}/refs`]: (_, __, { type }) => [{ type: 'alias', name: 'gw', ref: 'gw', scope: 'dc' }, { type: 'ipset', name: 'admins', ref: '+admins', scope: 'dc' }].filter(each => !type || each.type === type),
   [`GET ${BASE}/log`]: () => [23, 25].map((port, index) => ({ n: index + 1, t: `102 6 tap102i0-IN 02/Jan/2027:10:00:00 +0000 policy DROP: SRC=203.0.113.9 DST=192.0.2.12 PROTO=TCP DPT=${port}` })),
   'GET /cluster/firewall/groups': cluster => listed(cluster, [{ group: 'web', comment: 'nginx' }]),
-  'GET /cluster/firewall/groups/web': cluster => listed(cluster, [{ pos: 0, line: 12, type: 'in', action: 'ACCEPT', macro: 'HTTPS', enable: 1 }]),
+  'GET /cluster/firewall/groups/web': cluster => listed(cluster, [{ pos: 0, type: 'in', action: 'ACCEPT', macro: 'HTTPS', enable: 1 }]),
   'GET /cluster/firewall/macros': () => ['HTTPS', 'Ping', 'SSH'].map(macro => ({ macro, descr: macro })),
   'GET /nodes/(\\w+)/firewall/simulate': (_, [node], { to, source = '198.51.100.1', protocol, dport }) => {
     if (Number(dport) > 65535) {

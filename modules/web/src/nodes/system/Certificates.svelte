@@ -1,7 +1,7 @@
 <script lang="ts">
   import Domains from '../../acme/Domains.svelte';
   import NodeCertificate from '../../acme/NodeCertificate.svelte';
-  import type { CertificateRow } from '../../api/answers';
+  import type { AcmeStatus, CertificateRow } from '../../api/answers';
   import { live, lookAgain } from '../../api/live.svelte';
   import { nodesTime } from '../../api/request';
   import { call, mayOn } from '../../api/session.svelte';
@@ -18,11 +18,13 @@
   const { node, path }: NodeProperties = $props();
 
   const CUSTOM = 'pveproxy-ssl.pem';
-  const USES: Record<string, string> = {
+
+  const acme = live<AcmeStatus>(() => `${path}/quorate/acme`, 10);
+  const uses = $derived<Record<string, string>>({
     'pve-root-ca.pem': t('Cluster CA'),
     'pve-ssl.pem': t('Node certificate'),
-    [CUSTOM]: t('Custom certificate'),
-  };
+    [CUSTOM]: acme.data?.state === 'managed' ? t('ACME certificate') : t('Custom certificate'),
+  });
 
   const certificates = live<CertificateRow[]>(() => `${path}/certificates/info`, 60);
   const modifies = $derived(mayOn(path, 'Sys.Modify'));
@@ -32,7 +34,7 @@
   const remaining = (each: CertificateRow) => each.notafter - nodesTime() / 1000;
 
   const columns: Column<CertificateRow>[] = [
-    { id: 'use', label: t('Certificate'), text: each => USES[each.filename] ?? each.filename },
+    { id: 'use', label: t('Certificate'), text: each => uses[each.filename] ?? each.filename },
     { id: 'subject', label: t('Subject'), breaks: true, text: each => each.subject },
     { id: 'issuer', label: t('Issuer'), optional: true, text: each => each.issuer },
     { id: 'san', label: t('Alternative names'), text: each => each.san.join(', ') },
@@ -81,5 +83,5 @@
   {buttons}
   empty={t('No certificates.')}
 />
-<NodeCertificate {node} />
+<NodeCertificate {node} status={acme} />
 {#if mayOn('/', 'Sys.Audit')}<Domains {node} />{/if}
