@@ -21,7 +21,7 @@ export const placeOf = ({ file = '', line }: Pick<FirewallFinding, 'file' | 'lin
 
 function located(problem: FirewallFinding) {
   const text = say(problem, 'text');
-  return problem.file && !text.includes(problem.file) ? t('{place}: {text}', { place: placeOf(problem), text }) : capital(text);
+  return problem.file ? t('{place}: {text}', { place: placeOf(problem), text }) : capital(text);
 }
 
 const troublesOf = ({ node, state, problems }: NodeFirewallStatus | GuestFirewallStatus) => [

@@ -21,7 +21,9 @@ export const lineOf = (rule: Rule) =>
     .filter(Boolean)
     .join(' ');
 
-export const errorsOf = (rule: Rule) => Object.values(rule['errors-coded'] ?? {}).map(error => capital(translated(error)));
+/** Each error is listed twice: as English text, and coded. */
+export const errorsOf = ({ errors = {} }: Rule) =>
+  Object.values(errors).flatMap(error => (typeof error === 'string' ? [] : [capital(translated(error))]));
 
 export const isIcmp = (protocol: string) => /icmp|^(?:1|58)$/i.test(protocol.trim());
 

@@ -1,6 +1,7 @@
 // The firewall of the cluster, a node and a guest.
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
+import { codedField } from '../mock/codedFields';
 import { firewallOf } from '../mock/firewall';
 import { furnished } from './addresses';
 import { scenario } from './steps';
@@ -55,7 +56,7 @@ scenario('a dialog does not remove the rule that has taken its rule’s position
 });
 
 scenario('an invalid rule shows its error, and editing it removes the invalid words', '#/firewall', async ({ cluster, main, choose, fill, submit }) => {
-  firewallOf(cluster).rules.push({ type: 'in', action: 'DROP', enable: 1, unparsed: '-sorce gw', 'errors-coded': { action: { code: 'verbatim', args: {}, text: 'unknown option -sorce' } } });
+  firewallOf(cluster).rules.push({ type: 'in', action: 'DROP', enable: 1, unparsed: '-sorce gw', errors: codedField('action', 'verbatim', 'unknown option -sorce') });
   await main.getByText('Unknown option -sorce').waitFor();
   await choose('Actions: 3 IN DROP', 'Edit…');
   await fill({ Source: 'gw' });
