@@ -47,7 +47,8 @@ final class CallSites {
               + "|lang/Process(Builder|Handle)?)\\.(?!close).*|java/lang/Thread\\.sleep");
 
   private static final Pattern NATIVE =
-      Pattern.compile("java/lang/invoke/MethodHandle\\.invoke.*|.*/KernelCall\\.(invoke|require)");
+      Pattern.compile(
+          "java/lang/invoke/MethodHandle\\.invoke.*|.*/KernelCall\\.(invoke|require|uninterrupted)");
 
   /** The calls of these classes are guarded instead, so that they leak no descriptor or zombie. */
   private static final Pattern ATOMIC = Pattern.compile(".*/(KernelCall|PosixSpawn|ChildProcess)");

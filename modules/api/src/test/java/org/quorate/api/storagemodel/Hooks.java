@@ -20,6 +20,7 @@ import org.quorate.guest.qmp.QmpClient;
 import org.quorate.model.io.DurableFile;
 import org.quorate.model.kernel.PosixSpawn;
 import org.quorate.model.process.BoundProcesses;
+import org.quorate.storage.process.QueryThreads;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -212,5 +213,11 @@ public final class Hooks {
     CompletableFuture<ProcessHandle> own = new CompletableFuture<>();
     Thread.startVirtualThread(() -> own.complete(process.onExit().join()));
     return own;
+  }
+
+  /** A thread of the shared pool would still belong to the daemon that used it first. */
+  @Replaces(QueryThreads.class)
+  public static void start(String name, Runnable query) {
+    Thread.ofPlatform().daemon().name(name).start(query);
   }
 }
