@@ -18,7 +18,8 @@ import org.quorate.testing.Seeds;
 
 /** What the compiled rules do to real packets, in either form of connection tracking on bridges. */
 abstract class KernelContract {
-  private static final int RULE_SETS = Integer.getInteger("quorate.firewall.sets", 500);
+  private static final int USUAL_SETS = 500;
+  private static final int RULE_SETS = Integer.getInteger("quorate.firewall.sets", USUAL_SETS);
 
   /** Every outcome of every step in docs/reference/firewall-order.md. */
   private static final String STEPS =
@@ -67,6 +68,9 @@ abstract class KernelContract {
             "%d disagreements, see %s; %s",
             comparison.disagreements().size(), directory, Seeds.replay(getClass()))
         .isEmpty();
+    if (RULE_SETS < USUAL_SETS) {
+      return; // a short replay does not reach every step
+    }
     assertThat(comparison.steps().keySet())
         .containsExactlyInAnyOrderElementsOf(
             STEPS

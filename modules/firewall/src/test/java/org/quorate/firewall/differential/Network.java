@@ -1,11 +1,13 @@
 package org.quorate.firewall.differential;
 
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.stream.Stream;
 import org.quorate.firewall.rules.Address;
 import org.quorate.firewall.rules.AddressRange;
 import org.quorate.firewall.rules.Family;
@@ -18,6 +20,11 @@ final class Network {
   static final String BRIDGE = "vmbr0";
   static final String VLAN_INTERFACE = BRIDGE + "." + ACCESS_VLAN;
   static final Address BROADCAST = address(Family.IPV4, 0, 255);
+
+  private static final List<AddressRange> PEERS =
+      Stream.of("10.0.0.0/8", "fd00::/16", "fe80::2-fe80::ffff:ffff:ffff:0")
+          .map(text -> AddressRange.parse(text).orElseThrow())
+          .toList();
 
   /** Without it, the reset of a closed port would end each connection that the host accepts. */
   private static final String NO_RESETS =
@@ -41,9 +48,11 @@ final class Network {
 
   private Network() {}
 
+  /** 10.0.NETWORK.HOST, or the same two bytes in fd00::/112. */
   static Address address(Family family, int network, int host) {
-    return address(
-        (family == Family.IPV4 ? "10.0.%d.%d" : "fd00::%x%02x").formatted(network, host));
+    BigInteger prefix =
+        BigInteger.valueOf(family == Family.IPV4 ? 10 : 0xfd).shiftLeft(family.bits() - 8);
+    return new Address(family, prefix.add(BigInteger.valueOf(256L * network + host)));
   }
 
   static Address address(String text) {
@@ -56,7 +65,7 @@ final class Network {
 
   /** Whether the kernel takes it for the unicast address of another machine. */
   static boolean isPeer(Address address) {
-    return address.toString().matches("(10\\.|fd00:|fe80::.).*")
+    return PEERS.stream().anyMatch(range -> range.contains(address))
         && !address.equals(BROADCAST)
         && !address.equals(address(address.family(), 0, 0))
         && !address.equals(Station.HOST.address(address.family()));
