@@ -18,6 +18,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.quorate.guest.files.ReplicaCatalogs;
+import org.quorate.guest.firewall.RulesFile;
 import org.quorate.model.GuestType;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
@@ -98,6 +99,11 @@ public class ConfigStore<C extends GuestConfig> {
   /** The directory of the cluster's files, normally {@code /etc/pve}. */
   public Path root() {
     return nodes.resolveSibling("");
+  }
+
+  /** The firewall rules of a guest. They are removed when its ID is reserved or freed. */
+  public RulesFile rules(VmId vmid) {
+    return new RulesFile(root(), vmid);
   }
 
   /** The identities of replicated guests, which follow every change made here. */
@@ -194,6 +200,7 @@ public class ConfigStore<C extends GuestConfig> {
       LockOwners.clear(vmid);
       config.get("lock").ifPresent(lock -> LockOwners.set(vmid, lock));
       catalogs.retire(vmid); // of a guest whose file was removed by hand
+      rules(vmid).remove();
     } catch (FileSystemException refused) {
       throw explained(vmid, refused);
     }
@@ -279,6 +286,7 @@ public class ConfigStore<C extends GuestConfig> {
           () -> {
             if (Files.exists(file(node, vmid))) {
               catalogs.retire(vmid);
+              rules(vmid).remove();
             }
             Files.deleteIfExists(file(node, vmid));
             LockOwners.clear(vmid);
@@ -352,7 +360,8 @@ public class ConfigStore<C extends GuestConfig> {
         throw Refused.missing(
             Message.of(
                 "guest.other-type",
-                "{guest} does not exist: the ID belongs to {other} on node '{owner}'. See '{command}'",
+                "{guest} does not exist: the ID belongs to {other} on node '{owner}'. See"
+                    + " '{command}'",
                 type.label(vmid),
                 other.label(vmid),
                 owner,

@@ -18,6 +18,7 @@ public record StartObstacle(Kind kind, String name, Message message) {
     STORAGE_FULL,
     VOLUME,
     BRIDGE,
+    FIREWALL,
     DEVICE,
     KVM,
     /** A machine version, CPU feature, firmware or helper program. */
@@ -36,6 +37,7 @@ public record StartObstacle(Kind kind, String name, Message message) {
       return this == STORAGE
           || this == VOLUME
           || this == BRIDGE
+          || this == FIREWALL
           || this == DEVICE
           || this == OPERATION;
     }

@@ -225,6 +225,15 @@ public abstract class TwoNodes {
     }
 
     @Override
+    public void adoptConnections(Migration migration, List<String> connections) throws IOException {
+      surely(
+          () -> {
+            there.liveMigration().adoptConnections(migration.vmid(), connections);
+            return true;
+          });
+    }
+
+    @Override
     public Set<String> zeroedDisks(Migration migration) throws IOException {
       return there.liveMigration().zeroedDisks(migration);
     }

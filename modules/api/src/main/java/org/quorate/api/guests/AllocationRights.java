@@ -134,7 +134,8 @@ public record AllocationRights(
         throw ApiException.denied(
             Message.of(
                 "allocation.foreign-disks",
-                "{path}, {privilege}: storage '{storage}' has disks of this VMID that are not yours. Choose another one",
+                "{path}, {privilege}: storage '{storage}' has disks of this VMID that are not"
+                    + " yours. Choose another one",
                 guest,
                 ALLOCATE,
                 disk.storage()));
@@ -151,5 +152,10 @@ public record AllocationRights(
       call.require("/vms/" + vmid, ALLOCATE);
       present.ifPresent(pool -> call.require("/pool/" + pool, ALLOCATE, "Pool.Allocate"));
     }
+  }
+
+  /** Whether a restore may replace the firewall rules of the call's guest. */
+  public static boolean mayReplaceRules(Call call) {
+    return call.may("/vms/" + call.vmid(), "VM.Config.Network");
   }
 }

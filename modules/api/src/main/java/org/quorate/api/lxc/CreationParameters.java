@@ -90,7 +90,8 @@ final class CreationParameters {
         credentials(call),
         call.flag("ignore-unpack-errors", false),
         bytesPerSecond,
-        byRoot);
+        byRoot,
+        AllocationRights.mayReplaceRules(call));
   }
 
   /** The storages on which these options allocate volumes. */

@@ -1,5 +1,6 @@
 package org.quorate.api.lxc;
 
+import org.quorate.model.GuestType;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -122,7 +123,7 @@ record OptionRights(Call call, VmId vmid, String path) {
     if (call.isRoot()) {
       return;
     }
-    Map<String, String> changed = new TreeMap<>(saved.values());
+    NetworkRights.requireStillFiltered(call, GuestType.CONTAINER, present.values(), saved.values()); Map<String, String> changed = new TreeMap<>(saved.values());
     changed.entrySet().removeAll(present.values().entrySet());
     List<String> removed =
         present.values().keySet().stream().filter(key -> saved.get(key).isEmpty()).toList();

@@ -92,6 +92,12 @@ public final class MigrationCluster implements Cluster {
   }
 
   @Override
+  public boolean lacksFirewall(NodeName node) {
+    return cluster.published(node, PublishedStatus.NODE).isPresent()
+        && cluster.published(node, PublishedStatus.FILTERS_GUESTS).isEmpty();
+  }
+
+  @Override
   public TransferRoute route(
       NodeName node, Optional<String> network, TransferRoute.Purpose purpose, Progress log)
       throws InterruptedException {

@@ -127,6 +127,13 @@ final class MigrationTargetMethods {
             identified().required("source", Type.NODE, "Source node"),
             call -> Map.of("disks", List.copyOf(migrations.zeroedDisks(migration(call))))),
         method(
+            Verb.POST,
+            INCOMING + "/connections",
+            "Add a migrating VM's conntrack entries; used between nodes.",
+            identified()
+                .required("entries", Type.text(160_000), "Conntrack entries, separated by commas"),
+            this::adoptConnections),
+        method(
             Verb.PUT,
             INCOMING,
             "Send a keepalive for a migration; used between nodes.",
@@ -259,9 +266,15 @@ final class MigrationTargetMethods {
           NOT_YET,
           Message.of(
               "migration.target-unprotected",
-              "quorate-ha on this node is not ready to manage vm:{vmid}: its LRM lock and a watchdog are required, see 'ha-manager status'",
+              "quorate-ha on this node is not ready to manage vm:{vmid}: its LRM lock and a"
+                  + " watchdog are required, see 'ha-manager status'",
               vmid));
     }
+  }
+
+  private @Nullable Object adoptConnections(Call call) throws IOException, InterruptedException {
+    migrations.adoptConnections(call.vmid(), List.of(call.string("entries").split(",", -1)));
+    return null;
   }
 
   private @Nullable Object tell(Call call) throws IOException {

@@ -1,5 +1,6 @@
 package org.quorate.api.qemu;
 
+import org.quorate.model.GuestType;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -145,7 +146,7 @@ final class OptionRights {
    * network or host resource back, or removes a host resource.
    */
   static void requireReturn(Call call, Map<String, String> present, Map<String, String> saved) {
-    Set<String> keys = new TreeSet<>(present.keySet());
+    NetworkRights.requireStillFiltered(call, GuestType.VM, present, saved); Set<String> keys = new TreeSet<>(present.keySet());
     keys.addAll(saved.keySet());
     for (String key : keys) {
       Optional<String> now = Optional.ofNullable(present.get(key));

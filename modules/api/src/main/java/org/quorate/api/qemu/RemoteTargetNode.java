@@ -146,7 +146,8 @@ final class RemoteTargetNode implements TargetNode {
       throw new Refused(
           Message.of(
               "migration.target-disks-unknown",
-              "cannot query node '{node}' for the disks of VM {vmid} (Quorate 0.2.0 and earlier do not report them): {cause}",
+              "cannot query node '{node}' for the disks of VM {vmid} (Quorate 0.2.0 and earlier do"
+                  + " not report them): {cause}",
               node,
               vmid,
               ErrorText.message(failed)),
@@ -263,6 +264,12 @@ final class RemoteTargetNode implements TargetNode {
     } catch (Refused unknown) {
       return Set.of(); // 0.2.0: zeros are written
     }
+  }
+
+  @Override
+  public void adoptConnections(Migration migration, List<String> connections) throws IOException {
+    var unused =
+        ask(Verb.POST, "/connections", migration, Map.of("entries", String.join(",", connections)));
   }
 
   @Override

@@ -68,6 +68,7 @@ record RestoreHandler(
     return new Restores.Request(
         call.optional("storage").map(StorageId::new),
         call.flag("force", false) && AllocationRights.mayReplace(call, call.vmid()),
-        call.flag("unique", false));
+        call.flag("unique", false),
+        AllocationRights.mayReplaceRules(call));
   }
 }

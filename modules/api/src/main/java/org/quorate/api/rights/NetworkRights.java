@@ -1,5 +1,11 @@
 package org.quorate.api.rights;
 
+import org.quorate.guest.firewall.FilteredPorts;
+import java.util.HashSet;
+import java.util.Set;
+import org.quorate.model.VmId;
+import java.util.Map;
+import org.quorate.model.GuestType;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.guest.config.Net;
@@ -40,4 +46,16 @@ public final class NetworkRights {
               card.index()));
     }
   }
+
+/** A rollback or restore must not give a filtered guest a new way around its firewall. */
+public static void requireStillFiltered(Call call, GuestType type, Map<String, String> present, Map<String, String> saved) {
+VmId vmid = call.vmid();
+if (!FilteredPorts.of(type, vmid, present).isEmpty() && !unfiltered(type, vmid, present).containsAll(unfiltered(type, vmid, saved))) {
+call.require("/vms/" + vmid, "VM.Config.Network"); } }
+
+private static Set<String> unfiltered(GuestType type, VmId vmid, Map<String, String> options) {
+Set<String> keys = new HashSet<>(options.keySet());
+keys.removeIf(key -> !key.matches("net[0-9]+"));
+FilteredPorts.of(type, vmid, options).forEach(port -> keys.remove("net" + port.index()));
+return keys; }
 }

@@ -693,7 +693,7 @@ class QemuMethodsTest {
             log.stream()
                 .filter(line -> line.contains("has no effect"))
                 .map(line -> line.split("'", -1)[1]))
-        .containsExactly("with-conntrack-state", "bwlimit");
+        .containsExactly("bwlimit");
     assertThat(log).endsWith("TASK OK");
 
     call(Verb.POST, GUESTS + "/100/migrate", Map.of("target", "node2", "ha", "1"));

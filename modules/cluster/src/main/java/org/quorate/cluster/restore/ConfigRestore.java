@@ -40,7 +40,8 @@ public record ConfigRestore(Tree tree, FileLock lock, ClusterState.Source state,
       throw new Refused(
           Message.of(
               "config-restore.no-quorum",
-              "cannot restore without quorum: see 'pvecm status', then repeat the command. If the other nodes are lost, run 'quorate cluster rebuild' first"));
+              "cannot restore without quorum: see 'pvecm status', then repeat the command. If the"
+                  + " other nodes are lost, run 'quorate cluster rebuild' first"));
     }
   }
 
@@ -56,7 +57,7 @@ public record ConfigRestore(Tree tree, FileLock lock, ClusterState.Source state,
     List<RestoredFile> results = new ArrayList<>();
     for (String path :
         copy.select(selection.paths()).stream()
-            .sorted(Comparator.comparingInt(ConfigRestore::stage))
+            .sorted(Comparator.comparingInt(one -> run.followsGuest(one) ? 3 : stage(one)))
             .toList()) {
       if (Thread.currentThread().isInterrupted()) {
         throw new InterruptedIOException("interrupted: repeat the command to restore the rest");

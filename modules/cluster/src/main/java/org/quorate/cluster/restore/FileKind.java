@@ -30,6 +30,7 @@ enum FileKind {
   /** Never restored. Whole directories are listed, so that a new record is safe by default. */
   STATE(
       "(ha|nodes|replicas)/.*",
+      "firewall/(last-valid/.*|awaiting-enforce)",
       "priv/(health|notification-queue)/.*",
       "priv/(quorate-.*|rolling-update\\.json)",
       "\\..*");
@@ -73,14 +74,16 @@ enum FileKind {
           Optional.of(
               Message.of(
                   "config-restore.membership",
-                  "an old version may list different nodes. View it with --diff, and apply the settings you need to corosync.conf with a higher config_version"));
+                  "an old version may list different nodes. View it with --diff, and apply the"
+                      + " settings you need to corosync.conf with a higher config_version"));
       case KEY ->
           forced
               ? Optional.empty()
               : Optional.of(
                   Message.of(
                       "config-restore.old-key",
-                      "an old key or certificate can lock out the members and admit removed nodes. Run 'pvecm updatecerts', or add --force"));
+                      "an old key or certificate can lock out the members and admit removed nodes."
+                          + " Run 'pvecm updatecerts', or add --force"));
       case STATE ->
           Optional.of(
               Message.of(

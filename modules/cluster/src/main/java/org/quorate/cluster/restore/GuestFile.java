@@ -11,6 +11,7 @@ import org.quorate.model.VmId;
 public record GuestFile(NodeName node, GuestType type, VmId vmid) {
   private static final Pattern PATH =
       Pattern.compile("nodes/([^/]+)/([^/]+)/([1-9][0-9]{2,8})\\.conf");
+  private static final Pattern RULES = Pattern.compile("firewall/([1-9][0-9]{2,8})\\.fw");
 
   public static Optional<GuestFile> of(String path) {
     Matcher parts = PATH.matcher(path);
@@ -21,6 +22,16 @@ public record GuestFile(NodeName node, GuestType type, VmId vmid) {
       }
     }
     return Optional.empty();
+  }
+
+  static String rulesPath(VmId vmid) {
+    return "firewall/" + vmid + ".fw";
+  }
+
+  /** The guest whose firewall rules have this path. */
+  static Optional<VmId> ofRules(String path) {
+    Matcher parts = RULES.matcher(path);
+    return parts.matches() ? Optional.of(VmId.parse(parts.group(1))) : Optional.empty();
   }
 
   String path() {

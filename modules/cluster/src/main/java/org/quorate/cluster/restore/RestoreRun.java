@@ -18,6 +18,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
+import org.quorate.model.VmId;
 import org.quorate.model.config.FileText;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.restore.GuestTraces;
@@ -38,6 +39,9 @@ final class RestoreRun {
   private final Set<NodeName> members = new TreeSet<>();
   private final Set<NodeName> online = new TreeSet<>();
 
+  /** The guests whose configuration {@link #restore} has skipped so far. */
+  private final Set<VmId> skipped = new TreeSet<>();
+
   RestoreRun(ConfigRestore cluster, ClusterInfo info, SavedFiles copy, RestoreSelection selection)
       throws IOException {
     this.cluster = cluster;
@@ -50,6 +54,14 @@ final class RestoreRun {
     online.add(info.node());
     info.nodes().forEach(node -> members.add(node.name()));
     info.nodes().stream().filter(ClusterNode::member).forEach(node -> online.add(node.name()));
+  }
+
+  /**
+   * Whether these are the firewall rules of an existing guest, which depend on the verdict on its
+   * configuration. Those of a missing guest come first, so that it cannot start without them.
+   */
+  boolean followsGuest(String path) {
+    return GuestFile.ofRules(path).flatMap(vmid -> present.guest(vmid.toString())).isPresent();
   }
 
   /** A file that fails is reported as skipped, and does not affect the others. */
@@ -74,6 +86,7 @@ final class RestoreRun {
       }
       return guest.isPresent() ? guest(guest.get(), before) : file(path);
     } catch (IOException | Refused | InvalidInput | InvalidPathException failed) {
+      guest.map(GuestFile::vmid).ifPresent(skipped::add);
       return new RestoredFile(
           now,
           RestoredFile.SKIP,
@@ -110,6 +123,13 @@ final class RestoreRun {
                 List.of("its volumes can be checked only after storage.cfg is restored"))
             : restoreOn(node, guest, owner.isPresent());
     notes.addAll(restored.notes());
+    String rules = GuestFile.rulesPath(saved.vmid());
+    if (mode.undo()
+        && owner.isEmpty()
+        && restored.text().contains("firewall=1")
+        && present.content(rules).isEmpty()) {
+      notes.add("if it had firewall rules, also restore " + rules + " before you start it");
+    }
     byte[] after =
         before
             .filter(bytes -> FileText.of(bytes).text().equals(restored.text()))
@@ -153,7 +173,8 @@ final class RestoreRun {
       throw new Refused(
           Message.of(
               "config-restore.may-run",
-              "it may still run on a node that is offline or no longer a member. If it does not, add --powered-off {nodes}",
+              "it may still run on a node that is offline or no longer a member. If it does not,"
+                  + " add --powered-off {nodes}",
               GuestHome.names(silent)));
     }
     SortedMap<NodeName, GuestTraces> traces = new TreeMap<>();
@@ -176,6 +197,17 @@ final class RestoreRun {
     Optional<Message> refusal = FileKind.refusal(path, mode);
     if (refusal.isPresent()) {
       throw new Refused(refusal.get());
+    }
+    if (followsGuest(path)
+        && !selection.paths().contains(path)
+        && GuestFile.ofRules(path)
+            .filter(vmid -> skipped.contains(vmid) || copy.predates(vmid))
+            .isPresent()) {
+      return new RestoredFile(
+          path,
+          RestoredFile.KEEP,
+          List.of("its guest was not restored: name the file to restore it"),
+          "");
     }
     if (path.startsWith("nodes/")
         && members.stream().noneMatch(node -> path.startsWith("nodes/" + node + "/"))) {
@@ -240,7 +272,8 @@ final class RestoreRun {
     }
     if (kind == FileKind.KEY) {
       notes.add(
-          "a removed node may know an old key; if the members reject each other now, run 'pvecm updatecerts'");
+          "a removed node may know an old key; if the members reject each other now, run 'pvecm"
+              + " updatecerts'");
     }
     if (kind == FileKind.ACCESS && before.isPresent()) {
       notes.add("users, permissions and credentials that were revoked since are valid again");

@@ -69,7 +69,8 @@ public final class SavedFiles {
         throw new Refused(
             Message.of(
                 "config-restore.not-a-copy",
-                "'{copy}' is not a copy of /etc/pve: name a saved file, or the directory that contains 'nodes' or 'config.db'",
+                "'{copy}' is not a copy of /etc/pve: name a saved file, or the directory that"
+                    + " contains 'nodes' or 'config.db'",
                 copy));
       }
       return new SavedFiles(walk(copy.toRealPath()), true);
@@ -130,7 +131,8 @@ public final class SavedFiles {
 
   /**
    * The paths that these files, directories and VMIDs stand for; all if there are none. A file that
-   * is never restored is included only if it is named itself, so that it gets an answer.
+   * is never restored is included only if it is named itself, so that it gets an answer. A guest
+   * includes its firewall rules.
    */
   SortedSet<String> select(List<String> names) {
     SortedSet<String> selected = new TreeSet<>(names.isEmpty() ? below("") : List.of());
@@ -148,10 +150,12 @@ public final class SavedFiles {
         throw new Refused(
             Message.of(
                 "config-restore.no-match",
-                "the copy has nothing to restore for '{name}': name a file or directory below /etc/pve, or a VMID",
+                "the copy has nothing to restore for '{name}': name a file or directory below"
+                    + " /etc/pve, or a VMID",
                 Quoted.of(name)));
       }
       selected.addAll(paths);
+      vmid.map(GuestFile::rulesPath).filter(files::containsKey).ifPresent(selected::add);
     }
     return selected;
   }

@@ -174,12 +174,17 @@ public final class Backups {
     return switch (request.format()) {
       case TAR ->
           new TarOutput(
-              archive.path(), channel, now.toEpochSecond(ZoneOffset.UTC), request, progress);
+              archive.path(),
+              channel,
+              now.toEpochSecond(ZoneOffset.UTC),
+              store.rules(vmid),
+              request,
+              progress);
       case VMA ->
           new VmaOutput(
               archive,
               now.atZone(ZoneId.systemDefault()).toEpochSecond(),
-              settings.nodes().resolveSibling("firewall/" + vmid + ".fw"),
+              store.rules(vmid),
               request,
               progress);
     };

@@ -19,6 +19,7 @@ import org.quorate.guest.clone.Clones;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.restore.GuestRestores;
+import org.quorate.guest.restore.RestoredRules;
 import org.quorate.guest.snapshot.DiskSnapshots;
 import org.quorate.guest.volume.ActiveVolumes;
 import org.quorate.guest.volume.DiskCopy;
@@ -78,8 +79,15 @@ public final class Restores extends GuestRestores<VmConfig> {
    * @param storage for all disks; empty for those of the replaced disks, else their original ones
    * @param replace whether to overwrite a guest with that ID, which frees its disks
    * @param renewed whether to generate new MAC addresses and identifiers
+   * @param replaceRules whether the caller may replace the firewall rules of an existing guest
    */
-  public record Request(Optional<StorageId> storage, boolean replace, boolean renewed) {}
+  public record Request(
+      Optional<StorageId> storage, boolean replace, boolean renewed, boolean replaceRules) {
+    /** For a caller who has all rights. */
+    public Request(Optional<StorageId> storage, boolean replace, boolean renewed) {
+      this(storage, replace, renewed, true);
+    }
+  }
 
   /** Refuses a restore that its caller may not make. */
   @FunctionalInterface
@@ -159,7 +167,8 @@ public final class Restores extends GuestRestores<VmConfig> {
             backup.extract(disks, writer, progress);
             return new Restored<>(
                 config.isTemplate() ? config.with("lock", "create") : config,
-                old.replacedBy(disks.keySet(), config));
+                old.replacedBy(disks.keySet(), config),
+                new RestoredRules(backup.firewallRules(), request.replaceRules()));
           };
         };
     run(archive, vmid, planner, placement, progress);

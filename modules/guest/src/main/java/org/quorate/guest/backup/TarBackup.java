@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
@@ -16,6 +17,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Quoted;
+import org.quorate.model.config.FileText;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.QcowHeader;
 import org.quorate.storage.Volume;
@@ -27,6 +29,11 @@ record TarBackup(Path archive) implements VmBackup {
   @Override
   public byte[] configFile() throws IOException {
     return BackupArchive.config(archive);
+  }
+
+  @Override
+  public Optional<FileText> firewallRules() throws IOException {
+    return BackupArchive.firewall(archive).map(FileText::of);
   }
 
   @Override

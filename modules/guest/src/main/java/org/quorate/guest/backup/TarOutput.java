@@ -4,16 +4,20 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.quorate.guest.BackupOptions;
 import org.quorate.guest.blocks.CompressedCopy;
+import org.quorate.guest.firewall.RulesFile;
 import org.quorate.guest.volume.DiskCopy;
 import org.quorate.model.Progress;
+import org.quorate.model.config.FileText;
 import org.quorate.storage.archive.BackupArchive;
 
 /** Writes a {@link BackupArchive}. QEMU itself writes the disks into the file. */
 final class TarOutput implements BackupOutput {
   private final BackupArchive.Writer writer;
   private final Path file;
+  private final RulesFile firewall;
   private final BackupOptions options;
   private final Progress progress;
 
@@ -24,10 +28,12 @@ final class TarOutput implements BackupOutput {
       Path file,
       FileChannel channel,
       long changedSeconds,
+      RulesFile firewall,
       BackupOptions options,
       Progress progress) {
     this.writer = new BackupArchive.Writer(channel, changedSeconds);
     this.file = file;
+    this.firewall = firewall;
     this.options = options;
     this.progress = progress;
   }
@@ -35,6 +41,10 @@ final class TarOutput implements BackupOutput {
   @Override
   public void write(String config, List<Source> disks) throws IOException, InterruptedException {
     writer.config(config);
+    Optional<FileText> rules = firewall.read();
+    if (rules.isPresent()) {
+      writer.firewall(rules.get().bytes());
+    }
     for (Source disk : disks) {
       new CompressedCopy(disk.blocks(), file, options.compression(), options.bytesPerSecond())
           .write(

@@ -4,11 +4,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SequencedMap;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.Progress;
+import org.quorate.model.config.FileText;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.Volume;
 import org.quorate.storage.archive.BackupArchive.Verification;
@@ -24,7 +26,8 @@ public sealed interface VmBackup permits TarBackup, VmaBackup {
       throw new InvalidInput(
           Message.of(
               "backup.file-missing",
-              "backup '{archive}' does not exist or is not a regular file. List backups with 'pvesm list STORAGE'",
+              "backup '{archive}' does not exist or is not a regular file. List backups with 'pvesm"
+                  + " list STORAGE'",
               archive));
     }
     return VmaBackup.isOne(archive) ? VmaBackup.read(archive) : new TarBackup(archive);
@@ -32,6 +35,8 @@ public sealed interface VmBackup permits TarBackup, VmaBackup {
 
   /** The configuration file as it is archived. */
   byte[] configFile() throws IOException;
+
+  Optional<FileText> firewallRules() throws IOException;
 
   /** The configuration to restore. Each archived disk names its default storage and format. */
   VmConfig config() throws IOException;

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SequencedMap;
 import org.quorate.guest.compression.DecompressedFile;
 import org.quorate.guest.config.VmConfig;
@@ -15,6 +16,7 @@ import org.quorate.guest.volume.DiskCopy;
 import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Quoted;
+import org.quorate.model.config.FileText;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.Volume;
 import org.quorate.storage.archive.BackupArchive;
@@ -26,8 +28,6 @@ import org.quorate.storage.vma.VmaReader;
 
 /** A backup in Proxmox VE's format. It is checked and restored in a single pass. */
 record VmaBackup(Path archive, VmaHeader header) implements VmBackup {
-  /** The name of the guest's firewall rules in an archive. */
-  static final String FIREWALL = "qemu-server.fw";
 
   /** Half of an extent's MD5 digest, which no compressor can shorten. */
   private static final int MIN_COMPRESSED_EXTENT_BYTES = 8;
@@ -59,6 +59,11 @@ record VmaBackup(Path archive, VmaHeader header) implements VmBackup {
           Message.of("archive.no-config", "it has no {file}", BackupArchive.CONFIG));
     }
     return file;
+  }
+
+  @Override
+  public Optional<FileText> firewallRules() {
+    return Optional.ofNullable(header.files().get(BackupArchive.FIREWALL)).map(FileText::of);
   }
 
   private VmaConfig parsed() {
@@ -110,9 +115,7 @@ record VmaBackup(Path archive, VmaHeader header) implements VmBackup {
 
   @Override
   public void prepareRestore(Progress progress) {
-    if (header.files().containsKey(FIREWALL)) {
-      progress.warn("the firewall rules in the backup are not restored: Quorate has no firewall");
-    }
+
     VmaConfig config = parsed();
     config.skipped().forEach(progress::warn);
     for (VmaDevice device : header.devices()) {

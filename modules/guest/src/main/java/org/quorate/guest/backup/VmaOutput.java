@@ -2,8 +2,6 @@ package org.quorate.guest.backup;
 
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -13,10 +11,10 @@ import java.util.UUID;
 import org.quorate.guest.BackupOptions;
 import org.quorate.guest.blocks.StreamedCopy;
 import org.quorate.guest.compression.Compression;
+import org.quorate.guest.firewall.RulesFile;
 import org.quorate.guest.volume.DiskCopy;
 import org.quorate.model.Progress;
 import org.quorate.model.io.ErrorText;
-import org.quorate.model.io.ReadLimit;
 import org.quorate.storage.Volume;
 import org.quorate.storage.archive.BackupArchive;
 import org.quorate.storage.directory.PartialFile;
@@ -30,7 +28,11 @@ import org.quorate.storage.vma.VmaWriter;
  * @param firewall the guest's firewall rules, which are archived if the file exists
  */
 record VmaOutput(
-    PartialFile file, long createdSeconds, Path firewall, BackupOptions options, Progress progress)
+    PartialFile file,
+    long createdSeconds,
+    RulesFile firewall,
+    BackupOptions options,
+    Progress progress)
     implements BackupOutput {
   @Override
   public void write(String config, List<Source> disks) throws IOException, InterruptedException {
@@ -57,11 +59,7 @@ record VmaOutput(
     }
     SequencedMap<String, byte[]> files = new LinkedHashMap<>();
     files.put(BackupArchive.CONFIG, VmaConfig.file(config, volumes));
-    try {
-      files.put(VmaBackup.FIREWALL, ReadLimit.DEFAULT.readBytes(firewall));
-    } catch (NoSuchFileException none) {
-      // Most guests have no rules.
-    }
+    firewall.read().ifPresent(rules -> files.put(BackupArchive.FIREWALL, rules.bytes()));
     return new VmaHeader(UUID.randomUUID(), createdSeconds, files, devices);
   }
 

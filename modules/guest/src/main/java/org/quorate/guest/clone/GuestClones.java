@@ -156,7 +156,8 @@ public abstract class GuestClones<C extends EditableConfig<C>> {
       throw new Refused(
           Message.of(
               "clone.local-storage",
-              "{key} would be on local storage '{storage}': choose a shared storage with --storage, or clone without --target and migrate the clone with '{command}'",
+              "{key} would be on local storage '{storage}': choose a shared storage with --storage,"
+                  + " or clone without --target and migrate the clone with '{command}'",
               key,
               storage,
               store.type().command("migrate", request.vmid())));
@@ -212,6 +213,7 @@ public abstract class GuestClones<C extends EditableConfig<C>> {
         GuestPlacement placement = request.target().map(pool::on).orElse(pool);
         try (GuestLocks.Held clone = guests.locker().lock(request.vmid());
             GuestPlacement.Pending placing = placement.begin(guests.context(), request.vmid())) {
+          store.rules(request.vmid()).set(store.rules(vmid).read());
           placing.record(made);
           allocated.name(made);
           done = true;

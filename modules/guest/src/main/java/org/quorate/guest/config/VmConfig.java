@@ -100,6 +100,7 @@ public final class VmConfig implements EditableConfig<VmConfig> {
   }
 
   /** The current options, without pending changes. */
+  @Override
   public SortedMap<String, String> values() {
     return file.values();
   }

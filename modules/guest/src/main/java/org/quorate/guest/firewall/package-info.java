@@ -1,7 +1,3 @@
-/**
- * Finds the settings of Proxmox VE's firewall that are enabled, and that Quorate does not enforce.
- */
-@NullMarked
+/** What guests need of the node's firewall, and the files of their rules. */
+@org.jspecify.annotations.NullMarked
 package org.quorate.guest.firewall;
-
-import org.jspecify.annotations.NullMarked;

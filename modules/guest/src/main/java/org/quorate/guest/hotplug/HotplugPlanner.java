@@ -34,6 +34,7 @@ import org.quorate.model.config.PropertyString;
  * backup, replicate, shared    nothing
  * link_down of a card          state of the link
  * a card's bridge, VLANs, rate nothing: the host changes the cable
+ * a card's firewall            nothing: the host changes the filter
  * balloon, shares              the balloon's size       balloon to and from 0, which is a device
  * a new or deleted disk        to plug or unplug it     those of IDE and SATA
  * a card, a USB device         to plug or unplug it
@@ -55,7 +56,6 @@ public final class HotplugPlanner {
 
   private static final Set<String> TEXT_OF_DRIVES = Set.of("backup", "replicate", "shared", "size");
   private static final Set<String> MEDIUM = Set.of("file", "volume", "size", "format");
-  private static final Set<String> TEXT_OF_CARDS = Set.of("firewall");
 
   private static final int BLOCK_MEBIBYTES = 128;
 
@@ -167,7 +167,7 @@ public final class HotplugPlanner {
     }
     Set<String> changed = changed(before.properties(), after.properties());
     changed.removeAll(List.of("model", "macaddr", after.model()));
-    changed.removeAll(TEXT_OF_CARDS);
+
     List<HotplugStep> steps = new ArrayList<>();
     boolean cable = changed.removeAll(List.of("bridge", "tag", "trunks"));
     if (cable && (before.bridge().isEmpty() || after.bridge().isEmpty())) {
@@ -175,6 +175,9 @@ public final class HotplugPlanner {
     }
     if (cable) {
       steps.add(new HotplugStep.Plug(after));
+    }
+    if (changed.remove("firewall")) {
+      steps.add(new HotplugStep.Filter(after));
     }
     if (changed.remove("rate")) {
       steps.add(new HotplugStep.Rate(after));

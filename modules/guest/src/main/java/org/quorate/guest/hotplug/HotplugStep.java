@@ -25,6 +25,9 @@ public sealed interface HotplugStep {
   /** Reattaches a network device to its configured bridge and VLANs. */
   record Plug(Net card) implements HotplugStep {}
 
+  /** Whether a network device is filtered. */
+  record Filter(Net card) implements HotplugStep {}
+
   /** The rate limit of a network device. */
   record Rate(Net card) implements HotplugStep {}
 

@@ -35,7 +35,7 @@ public final class GuestNotices {
 
   /**
    * The notices about a VM's or container's file. The options are checked in the current section
-   * only. Whether the firewall is enforced is a health check of its own.
+   * only.
    */
   public static List<FileNotice> of(GuestType type, String path, FileText file) {
     List<FileNotice> notices = new ArrayList<>();
@@ -85,9 +85,7 @@ public final class GuestNotices {
       if (isPlain(option.kind())) {
         var valid = OptionValidator.normal(key, values.getOrDefault(key, ""));
       }
-      return UnsupportedOptions.warnings(key, values).stream()
-          .filter(warning -> !warning.text().contains("firewall"))
-          .toList();
+      return UnsupportedOptions.warnings(key, values);
     } catch (InvalidInput invalid) {
       return List.of(ErrorText.message(invalid));
     }

@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.quorate.guest.StartObstacle;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.Memory;
 import org.quorate.guest.config.VmConfig;
@@ -138,7 +139,8 @@ public final class LaunchPlanner {
         throw new Refused(
             Message.of(
                 "drive.base-writable",
-                "{key}: '{name}' is a template's read-only base image: clone the template, or add ro=1",
+                "{key}: '{name}' is a template's read-only base image: clone the template, or add"
+                    + " ro=1",
                 drive.key(),
                 name));
       }
@@ -189,6 +191,7 @@ public final class LaunchPlanner {
     List<Message> obstacles = new ArrayList<>();
     try {
       obstacles.addAll(preview(vmid, config).missing());
+      firewallObstacle(vmid, config.pending().over(config.values())).ifPresent(obstacles::add);
     } catch (InvalidInput wrong) {
       obstacles.add(ErrorText.message(wrong));
     }
@@ -217,6 +220,7 @@ public final class LaunchPlanner {
                   unknown -> missing.add(ErrorText.message(unknown)));
       SortedMap<String, String> present = new TreeMap<>(values);
       present.keySet().removeAll(copied);
+      firewallObstacle(vmid, values).ifPresent(missing::add);
       Map<String, Image> images = new GuestImages(storages, true).expected(present, missing);
       copied.forEach(key -> images.put(key, new Image("/dev/null", DiskFormat.RAW)));
       missing.addAll(
@@ -240,7 +244,8 @@ public final class LaunchPlanner {
         : Optional.of(
             Message.of(
                 "start.free-memory",
-                "it has {free} MiB of free memory and the VM needs {wanted} MiB: migrate another VM off it first",
+                "it has {free} MiB of free memory and the VM needs {wanted} MiB: migrate another VM"
+                    + " off it first",
                 free,
                 wanted));
   }
@@ -293,5 +298,10 @@ public final class LaunchPlanner {
         .forEach(tap -> missing.add(hostTaps.absence(tap.bridge())));
     missing.addAll(HostResources.missing(launch.needs()));
     return missing;
+  }
+
+  private Optional<Message> firewallObstacle(VmId vmid, Map<String, String> values)
+      throws IOException, InterruptedException {
+    return hostTaps.filter().obstacle(store.type(), vmid, values).map(StartObstacle::message);
   }
 }

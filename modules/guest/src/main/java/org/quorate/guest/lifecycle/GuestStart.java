@@ -25,7 +25,6 @@ import org.quorate.guest.config.SeedController;
 import org.quorate.guest.config.Throttle;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.edit.GuestEdit;
-import org.quorate.guest.firewall.UnenforcedFirewall;
 import org.quorate.guest.hotplug.qmp.DeviceUpdater;
 import org.quorate.guest.launch.LaunchPlanner;
 import org.quorate.guest.migration.IncomingState;
@@ -250,10 +249,10 @@ public final class GuestStart {
       throw new Refused(
           Message.of(
               "hibernation.overridden",
-              "VM {vmid} is hibernated and must resume with the same machine type and CPU: start it without overriding them, or discard its saved state with 'qm unlock'",
+              "VM {vmid} is hibernated and must resume with the same machine type and CPU: start it"
+                  + " without overriding them, or discard its saved state with 'qm unlock'",
               vmid));
     }
-    new UnenforcedFirewall(store.root()).warn(store.type(), vmid, current.values(), progress);
     Prepared prepared;
     // The script may be what provides a CD image, whose absence fails no start.
     boolean hookRan =
@@ -290,6 +289,7 @@ public final class GuestStart {
     }
     QemuProcess process =
         started(vmid, prepared.run(), prepared.launch(), hardware, options, beforeQemu, progress);
+    taps.filter().logNotice(vmid, current, progress);
     if (asleep.isPresent()) {
       woken(vmid, asleep.get(), state.orElseThrow(), progress);
     }
@@ -349,7 +349,8 @@ public final class GuestStart {
       throw new Refused(
           Message.of(
               "hibernation.cpu-features",
-              "the VM was hibernated on a node with CPU features that this node lacks ({missing}): start it on that node, or discard its saved state with 'qm unlock'",
+              "the VM was hibernated on a node with CPU features that this node lacks ({missing}):"
+                  + " start it on that node, or discard its saved state with 'qm unlock'",
               missing));
     }
     return Optional.of(state);

@@ -134,6 +134,7 @@ public final class StartCheck {
         // A failover to a replica discards saved memory, which may be on the failed node.
         found.addAll(volumes(vmid, values, state.filter(saved -> !hasReplica.test(vmid))));
         found.addAll(ofHost);
+        taps.filter().obstacle(store.type(), vmid, values).ifPresent(found::add);
         processes
             .awaitWrites(vmid, QemuProcesses.PROOF_LIMIT)
             .map(why -> new StartObstacle(StartObstacle.Kind.STORAGE, PENDING_WRITES, why))

@@ -20,6 +20,7 @@ import org.quorate.model.config.PropertyString;
  * @param encrypted whether the memory stream is encrypted and both nodes authenticate
  * @param converges whether QEMU throttles a guest that dirties memory faster than it is sent
  * @param postCopy whether the guest switches over after one memory pass, and the rest follows
+ * @param connectionState whether a filtered guest's conntrack entries are copied
  */
 public record MigrationOptions(
     long bytesPerSecond,
@@ -30,7 +31,8 @@ public record MigrationOptions(
     boolean compressed,
     boolean converges,
     boolean encrypted,
-    boolean postCopy) {
+    boolean postCopy,
+    boolean connectionState) {
   /** Proxmox VE's default of {@code migrate_downtime}. */
   public static final int DOWNTIME_MS = 100;
 
@@ -74,7 +76,17 @@ public record MigrationOptions(
 
   /** The options for a guest on shared storage. */
   public MigrationOptions(long bytesPerSecond, int downtimeMs, Optional<String> network) {
-    this(bytesPerSecond, downtimeMs, network, false, TargetStorages.SAME, false, true, true, false);
+    this(
+        bytesPerSecond,
+        downtimeMs,
+        network,
+        false,
+        TargetStorages.SAME,
+        false,
+        true,
+        true,
+        false,
+        true);
   }
 
   /** A copy that also migrates local disks. */
@@ -85,7 +97,16 @@ public record MigrationOptions(
   /** A copy that migrates local disks to those storages. */
   public MigrationOptions withLocalDisks(TargetStorages to) {
     return new MigrationOptions(
-        bytesPerSecond, downtimeMs, network, true, to, compressed, converges, encrypted, postCopy);
+        bytesPerSecond,
+        downtimeMs,
+        network,
+        true,
+        to,
+        compressed,
+        converges,
+        encrypted,
+        postCopy,
+        connectionState);
   }
 
   /** A copy with the requested settings for the memory transfer. */
@@ -99,7 +120,8 @@ public record MigrationOptions(
         compressing,
         converging,
         encrypted,
-        postCopy);
+        postCopy,
+        connectionState);
   }
 
   /** A copy with or without encryption. */
@@ -113,13 +135,23 @@ public record MigrationOptions(
         compressed,
         converges,
         encrypting,
-        postCopy);
+        postCopy,
+        connectionState);
   }
 
   /** A copy with another network and bandwidth limit. */
   public MigrationOptions over(Optional<String> cidr, long limit) {
     return new MigrationOptions(
-        limit, downtimeMs, cidr, localDisks, storages, compressed, converges, encrypted, postCopy);
+        limit,
+        downtimeMs,
+        cidr,
+        localDisks,
+        storages,
+        compressed,
+        converges,
+        encrypted,
+        postCopy,
+        connectionState);
   }
 
   /** A copy with post-copy enabled. */
@@ -128,10 +160,35 @@ public record MigrationOptions(
       throw new InvalidInput(
           Message.of(
               "migration.post-copy-conflict",
-              "post-copy cannot be combined with local disks or compression: omit one of these options"));
+              "post-copy cannot be combined with local disks or compression: omit one of these"
+                  + " options"));
     }
     return new MigrationOptions(
-        bytesPerSecond, downtimeMs, network, false, storages, false, false, encrypted, true);
+        bytesPerSecond,
+        downtimeMs,
+        network,
+        false,
+        storages,
+        false,
+        false,
+        encrypted,
+        true,
+        connectionState);
+  }
+
+  /** A copy with or without the conntrack entries. */
+  public MigrationOptions withConnectionState(boolean copied) {
+    return new MigrationOptions(
+        bytesPerSecond,
+        downtimeMs,
+        network,
+        localDisks,
+        storages,
+        compressed,
+        converges,
+        encrypted,
+        postCopy,
+        copied);
   }
 
   /** The options that the target needs. */

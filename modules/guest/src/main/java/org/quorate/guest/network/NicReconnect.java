@@ -2,6 +2,7 @@ package org.quorate.guest.network;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -12,6 +13,8 @@ import org.quorate.guest.GuestLocks;
 import org.quorate.guest.HeldGuests;
 import org.quorate.guest.config.Net;
 import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.firewall.FilteredPorts;
+import org.quorate.guest.firewall.GuestFirewall;
 import org.quorate.guest.process.QemuProcess;
 import org.quorate.guest.qemu.RunFiles;
 import org.quorate.guest.qemu.Tap;
@@ -25,6 +28,7 @@ import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.kernel.ChangeWatch;
 import org.quorate.model.kernel.NetworkChanges;
+import org.quorate.model.process.Uninterruptible;
 import org.quorate.operations.schedule.UnchangedInputs;
 
 /**
@@ -40,6 +44,8 @@ public final class NicReconnect {
     Set<VmId> running() throws IOException;
 
     List<Net> ports(VmId vmid) throws IOException;
+
+    List<GuestFirewall.Port> filtered(VmId vmid) throws IOException;
 
     /** Whether the holder of the container's lock may be changing its interfaces. */
     boolean isChanging(VmId vmid) throws IOException;
@@ -74,6 +80,9 @@ public final class NicReconnect {
 
   /** Set when the last {@link #repair} had to defer a NIC; guarded by this object. */
   private boolean unfinished;
+
+  /** The guests whose last {@link #admit} failed and was reported; guarded by this object. */
+  private final Set<VmId> unfiltered = new HashSet<>();
 
   /** Set by {@link #nextPoll}; guarded by this object. */
   private Optional<ChangeWatch> poller = Optional.empty();
@@ -156,16 +165,17 @@ public final class NicReconnect {
     only.ifPresent(cts::retainAll);
     for (VmId vmid : QemuProcess.findAll(runFiles, vms).keySet()) {
       try {
-        complete &= !holds.contains(vmid) && taps.exclusively(() -> repair(vmid, progress));
+        complete &=
+            !holds.contains(vmid)
+                && admit(GuestType.VM, vmid, () -> filtered(vmid), progress)
+                && taps.exclusively(() -> repair(vmid, progress));
       } catch (IOException | Refused | InvalidInput unreadable) {
         complete = false; // /etc/pve may be restarting
       }
     }
     for (VmId vmid : cts) {
       try {
-        complete &=
-            !holds.contains(vmid)
-                && taps.exclusively(() -> repair(containers.orElseThrow(), vmid, progress));
+        complete &= !holds.contains(vmid) && repair(containers.orElseThrow(), vmid, progress);
       } catch (IOException | Refused | InvalidInput unreadable) {
         complete = false;
       }
@@ -176,16 +186,52 @@ public final class NicReconnect {
     unfinished = !complete;
   }
 
+  /** False if the guest has to stay disconnected, because its rules cannot be loaded. */
+  private boolean admit(
+      GuestType type,
+      VmId vmid,
+      Uninterruptible.Work<List<GuestFirewall.Port>> ports,
+      Progress progress)
+      throws IOException, InterruptedException {
+    if (ports.run().isEmpty()) {
+      return true;
+    }
+    try {
+      taps.admitDetached(vmid, ports);
+      unfiltered.remove(vmid);
+      return true;
+    } catch (IOException | Refused failed) {
+      if (unfiltered.add(vmid)) {
+        progress.warn(type.label(vmid) + " stays disconnected: " + ErrorText.describe(failed));
+      }
+      return false;
+    }
+  }
+
+  private List<GuestFirewall.Port> filtered(VmId vmid) throws IOException {
+    VmConfig config = store.requireOnAnyNode(vmid);
+    return FilteredPorts.of(GuestType.VM, vmid, config.values()).stream()
+        .filter(port -> !isChanging(vmid, config, port.index()))
+        .toList();
+  }
+
+  private boolean isChanging(VmId vmid, VmConfig config, int card) {
+    return config.pending().concerns("net" + card) && locks.holder(vmid).isPresent();
+  }
+
+  private boolean isChanging(ContainerPorts ports, VmId vmid) throws IOException {
+    return locks.holder(vmid).isPresent() && ports.isChanging(vmid);
+  }
+
   /** False if a NIC was skipped because it is being changed. */
   private boolean repair(VmId vmid, Progress progress) throws IOException, InterruptedException {
     VmConfig config = store.requireOnAnyNode(vmid);
     boolean complete = true;
     for (Net card : Net.in(config.values())) {
-      String key = "net" + card.index();
-      if (config.pending().concerns(key) && locks.holder(vmid).isPresent()) {
+      if (isChanging(vmid, config, card.index())) {
         complete = false;
       } else if (card.bridge().isPresent()) {
-        var unused = repair(GuestType.VM.label(vmid), Tap.name(vmid, card.index()), card, progress);
+        var unused = repair(GuestType.VM, vmid, Tap.name(vmid, card.index()), card, progress);
       }
     }
     return complete;
@@ -193,28 +239,35 @@ public final class NicReconnect {
 
   private boolean repair(ContainerPorts ports, VmId vmid, Progress progress)
       throws IOException, InterruptedException {
-    if (locks.holder(vmid).isPresent() && ports.isChanging(vmid)) {
+    if (isChanging(ports, vmid)
+        || !admit(GuestType.CONTAINER, vmid, () -> ports.filtered(vmid), progress)) {
       return false;
     }
+    if (taps.exclusively(() -> !isChanging(ports, vmid) && reconnect(ports, vmid, progress))) {
+      ports.repaired(vmid);
+    }
+    return !isChanging(ports, vmid);
+  }
+
+  /** Whether any interface was reconnected. */
+  private boolean reconnect(ContainerPorts ports, VmId vmid, Progress progress)
+      throws IOException, InterruptedException {
     boolean repaired = false;
     for (Net card : ports.ports(vmid)) {
       String name = Veths.name(vmid, card.index());
       if (card.bridge().isPresent() && Veths.isConnected(name)) {
-        repaired |= repair(GuestType.CONTAINER.label(vmid), name, card, progress);
+        repaired |= repair(GuestType.CONTAINER, vmid, name, card, progress);
       }
     }
-    if (repaired) {
-      ports.repaired(vmid);
-    }
-    return true;
+    return repaired;
   }
 
   /** Whether the interface had to be reconnected, and was. */
-  private boolean repair(String guest, String port, Net card, Progress progress)
+  private boolean repair(GuestType type, VmId vmid, String port, Net card, Progress progress)
       throws InterruptedException {
-    String name = guest + ": net" + card.index();
+    String name = type.label(vmid) + ": net" + card.index();
     try {
-      if (taps.repair(port, card, last)) {
+      if (taps.repair(vmid, port, card, last)) {
         progress.line(name + " is connected to bridge '" + card.bridge().orElseThrow() + "' again");
         return true;
       }

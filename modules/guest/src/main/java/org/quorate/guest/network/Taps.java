@@ -1,6 +1,5 @@
 package org.quorate.guest.network;
 
-import org.quorate.guest.firewall.GuestFirewall;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -20,6 +19,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.guest.config.MacAddress;
 import org.quorate.guest.config.Net;
+import org.quorate.guest.firewall.GuestFirewall;
 import org.quorate.guest.qemu.Tap;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
@@ -44,8 +44,7 @@ public final class Taps {
 
   private final MissingBridgeReason absence;
 
-  /** Replaced once, before anything can start a guest. */
-  private volatile GuestFirewall firewall = GuestFirewall.NONE;
+  private final PortFilter filter = new PortFilter();
 
   /**
    * @param etcPve normally {@code /etc/pve}
@@ -54,8 +53,8 @@ public final class Taps {
     absence = new MissingBridgeReason(Path.of("/"), etcPve);
   }
 
-  public void filterWith(GuestFirewall filter) {
-    firewall = filter;
+  public PortFilter filter() {
+    return filter;
   }
 
   /** Runs work while no other thread creates or moves an interface. */
@@ -121,13 +120,19 @@ public final class Taps {
   /** Recreates the interfaces and attaches them to their bridges. */
   public void attachAll(VmId vmid, List<Tap> taps) throws IOException, InterruptedException {
     detachAll(vmid);
+    filter.admit(vmid, taps.stream().flatMap(tap -> tap.filtered().stream()).toList());
     for (Tap tap : taps) {
-      attach(tap);
+      create(tap);
     }
   }
 
   /** Creates one more interface and attaches it to its bridge. */
   public void attach(Tap tap) throws IOException, InterruptedException {
+    filter.update(tap.guest(), tap.name(), tap.filtered());
+    create(tap);
+  }
+
+  private void create(Tap tap) throws IOException, InterruptedException {
     TapCommands cabling =
         exclusively(
             () -> {
@@ -142,8 +147,9 @@ public final class Taps {
     }
   }
 
-  /** Creates the VLAN bridge of a port that does not exist yet, and returns the port's commands. */
+  /** Admits a port that need not exist yet, creates its VLAN bridge, and returns its commands. */
   TapCommands prepareBridge(Tap port) throws IOException, InterruptedException {
+    filter.update(port.guest(), port.name(), port.filtered());
     return exclusively(
         () -> {
           Bridge bridge = Bridge.of(INTERFACES, port.bridge());
@@ -177,6 +183,7 @@ public final class Taps {
     if (!mtu(tap.name()).equals(mtu(tap.bridge()))) {
       return false;
     }
+    filter.admit(tap);
     return exclusively(
         () -> {
           replug(tap);
@@ -266,15 +273,27 @@ public final class Taps {
     }
   }
 
+  /** Admits those of a running guest's ports that have lost their bridge. */
+  void admitDetached(VmId vmid, Uninterruptible.Work<List<GuestFirewall.Port>> ports)
+      throws IOException, InterruptedException {
+    filter.admit(vmid, exclusively(() -> ports.run().stream().filter(Taps::isDetached).toList()));
+  }
+
+  private static boolean isDetached(GuestFirewall.Port port) {
+    Path device = INTERFACES.resolve(port.name());
+    return Files.exists(device) && !Files.exists(device.resolve("master"));
+  }
+
   /**
    * Restores the connection of a running guest's NIC. One that was attached to another bridge by
-   * hand stays there. Call {@link #exclusively}.
+   * hand stays there. Call {@link #exclusively}, after {@link #admitDetached}.
    *
    * @param before the host's interfaces at the previous call
    * @return whether anything had to be reconnected
    * @throws IOException if the NIC stays disconnected
    */
-  boolean repair(String name, Net card, Topology before) throws IOException, InterruptedException {
+  boolean repair(VmId vmid, String name, Net card, Topology before)
+      throws IOException, InterruptedException {
     String bridge = card.bridge().orElseThrow();
     if (!Files.exists(INTERFACES.resolve(name))) {
       return false;
@@ -293,7 +312,9 @@ public final class Taps {
             card.tag(),
             card.trunks(),
             false,
-            0);
+            0,
+            vmid,
+            Optional.empty());
     isolate(tap); // also for guests that 0.2.0 has started
     Path link = INTERFACES.resolve(name).resolve("master");
     String master = Files.exists(link) ? String.valueOf(link.toRealPath().getFileName()) : "";
@@ -384,7 +405,7 @@ public final class Taps {
   }
 
   /** Removes one NIC's tap; a missing one is no error. */
-  public void detach(String tap) throws IOException, InterruptedException {
+  public void detach(VmId vmid, String tap) throws IOException, InterruptedException {
     List<String> commands = new ArrayList<>();
     for (String name : List.of(tap, TapCommands.back(tap))) {
       if (Files.exists(INTERFACES.resolve(name))) {
@@ -392,6 +413,7 @@ public final class Taps {
       }
     }
     run(commands);
+    filter.release(vmid, tap);
   }
 
   /** Removes every tap of the guest. */
@@ -401,6 +423,7 @@ public final class Taps {
       names(kind, vmid).forEach(name -> commands.add("link delete dev " + name));
     }
     run(commands);
+    filter.release(vmid);
   }
 
   /**

@@ -1,8 +1,12 @@
 package org.quorate.guest.qemu;
 
+import java.util.Optional;
 import java.util.OptionalInt;
 import org.quorate.guest.config.MacAddress;
 import org.quorate.guest.config.Net;
+import org.quorate.guest.firewall.FilteredPorts;
+import org.quorate.guest.firewall.GuestFirewall;
+import org.quorate.model.GuestType;
 import org.quorate.model.VmId;
 
 /**
@@ -17,6 +21,7 @@ import org.quorate.model.VmId;
  * @param trunks the VLANs that the guest may tag itself, {@code 2;10-20}; empty for all
  * @param queues whether it is multiqueue
  * @param bytesPerSecond the rate limit in each direction; 0 for none
+ * @param filtered empty without {@code firewall=1}
  */
 public record Tap(
     String name,
@@ -27,7 +32,9 @@ public record Tap(
     OptionalInt tag,
     String trunks,
     boolean queues,
-    long bytesPerSecond) {
+    long bytesPerSecond,
+    VmId guest,
+    Optional<GuestFirewall.Port> filtered) {
   /** The interface's name; within Linux's limit of 15 characters for every VM ID and NIC. */
   public static String name(VmId vmid, int index) {
     return "tap" + vmid + "i" + index;
@@ -43,6 +50,8 @@ public record Tap(
         net.tag(),
         net.trunks(),
         net.model().equals("virtio") && net.queues().orElse(0) > 1,
-        net.bytesPerSecond());
+        net.bytesPerSecond(),
+        vmid,
+        FilteredPorts.of(GuestType.VM, vmid, net.index(), net.properties()));
   }
 }

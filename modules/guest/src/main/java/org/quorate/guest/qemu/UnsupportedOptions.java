@@ -85,7 +85,17 @@ public final class UnsupportedOptions {
           "shared");
 
   private static final List<String> CARD =
-      List.of("model", "macaddr", "bridge", "mtu", "link_down", "tag", "trunks", "queues", "rate");
+      List.of(
+          "model",
+          "macaddr",
+          "bridge",
+          "mtu",
+          "link_down",
+          "tag",
+          "trunks",
+          "queues",
+          "rate",
+          "firewall");
 
   private UnsupportedOptions() {}
 
@@ -135,7 +145,8 @@ public final class UnsupportedOptions {
       return Optional.of(
           Message.of(
               "drive.aio-native",
-              "{key}: aio=native is incompatible with cache={cache}: use cache=none, or another aio mode",
+              "{key}: aio=native is incompatible with cache={cache}: use cache=none, or another aio"
+                  + " mode",
               drive.key(),
               cache));
     }
@@ -171,7 +182,8 @@ public final class UnsupportedOptions {
           : List.of(
               Message.of(
                   "guest-file.needs-cloud-init",
-                  "option '{key}' has no effect without a cloud-init drive: add one with --ide2 STORAGE:cloudinit",
+                  "option '{key}' has no effect without a cloud-init drive: add one with --ide2"
+                      + " STORAGE:cloudinit",
                   key));
     }
     Optional<Drive> drive = Drive.of(key, value);
@@ -185,7 +197,15 @@ public final class UnsupportedOptions {
       PropertyString card = PropertyString.parse(value, "model");
       List<String> parts = new ArrayList<>(CARD);
       card.asMap().keySet().stream().filter(UnsupportedOptions::isModel).forEach(parts::add);
-      return idleParts(key, card, parts);
+      List<Message> idle = new ArrayList<>(idleParts(key, card, parts));
+      if (Flag.guards(card.get("firewall")) && card.get("bridge").isEmpty()) {
+        idle.add(
+            Message.of(
+                "guest-file.firewall-needs-bridge",
+                "{key}: 'firewall' has no effect without a bridge",
+                key));
+      }
+      return idle;
     }
     List<String> parts = PARTS.get(option);
     return parts == null

@@ -109,6 +109,7 @@ public final class HotPlug {
       case HotplugStep.Boot(var places) -> qemu.boot(places);
       case HotplugStep.Rate(Net card) ->
           taps.limit(Tap.name(vmid, card.index()), card.bytesPerSecond());
+      case HotplugStep.Filter(Net card) -> taps.filter().update(vmid, card);
       case HotplugStep.Plug(Net card) -> {
         return taps.reattach(vmid, card);
       }
@@ -219,7 +220,7 @@ public final class HotPlug {
     } catch (IOException | InvalidInput | Refused failed) {
       // Without an answer, the device may exist and need its interface.
       for (Tap tap : qmp.isOpen() ? plan.taps() : List.<Tap>of()) {
-        taps.detach(tap.name());
+        taps.detach(tap.guest(), tap.name());
       }
       throw failed;
     }
@@ -245,7 +246,7 @@ public final class HotPlug {
     qemu.dropBackends(parts);
     for (Tap tap : with.taps()) {
       if (!without.taps().contains(tap)) {
-        taps.detach(tap.name());
+        taps.detach(tap.guest(), tap.name());
       }
     }
     if (controller) {

@@ -14,6 +14,8 @@ import org.quorate.guest.LockOwners;
 import org.quorate.guest.PendingRestart;
 import org.quorate.guest.StartObstacle;
 import org.quorate.guest.disk.ReassignmentRecord;
+import org.quorate.guest.firewall.FilteredPorts;
+import org.quorate.guest.restore.RestoredRules;
 import org.quorate.model.Message;
 import org.quorate.model.Upid;
 import org.quorate.model.VmId;
@@ -47,6 +49,14 @@ public final class UnfinishedOperations {
               "reassign",
               Message.of(
                   "start.unfinished.reassignment", "the reassignment of a disk has not finished")));
+    }
+    if (!FilteredPorts.of(config.type(), vmid, config.values()).isEmpty()
+        && RestoredRules.isPendingFor(journal, vmid)) {
+      found.add(
+          obstacle(
+              "restore",
+              Message.of(
+                  "start.unfinished.rules", "the restore of its firewall rules has not finished")));
     }
     return found;
   }

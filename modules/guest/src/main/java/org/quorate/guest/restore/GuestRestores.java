@@ -69,7 +69,7 @@ public abstract class GuestRestores<C extends GuestConfig> {
    * @param config a template's has the lock of a conversion, which recovery would complete
    * @param replaced the former volumes whose content the archive replaces
    */
-  public record Restored<C>(C config, Set<VolumeId> replaced) {}
+  public record Restored<C>(C config, Set<VolumeId> replaced, RestoredRules rules) {}
 
   /** Succeeds if the snapshot does not exist. */
   protected abstract void deleteSnapshot(VmId vmid, VolumeId volume, String name)
@@ -184,7 +184,9 @@ public abstract class GuestRestores<C extends GuestConfig> {
           allocated.replace(restored.replaced());
           C config = old.isPresent() ? keeping(vmid, old.get(), restored) : restored.config();
           placing.record(config);
-          allocated.name(config);
+          restored
+              .rules()
+              .install(guests.context(), kind, vmid, old, () -> allocated.name(config), progress);
           done = true;
         } finally {
           if (!done) {
@@ -238,11 +240,18 @@ public abstract class GuestRestores<C extends GuestConfig> {
     return all;
   }
 
-  /** Deletes the former snapshots that an interrupted restore has left on the remaining volumes. */
+  /**
+   * Deletes the former snapshots that an interrupted restore has left on the remaining volumes, or
+   * rolls back its firewall rules.
+   */
   public final Outcome recover(Operation record, Progress progress)
       throws IOException, InterruptedException {
     return guests.recover(
-        record, (vmid, config) -> deleteSnapshots(vmid, config, record, progress));
+        record,
+        (vmid, config) -> {
+          RestoredRules.recover(record, guests.store().rules(vmid), config, progress);
+          deleteSnapshots(vmid, config, record, progress);
+        });
   }
 
   private void deleteSnapshots(VmId vmid, C config, Operation record, Progress progress)

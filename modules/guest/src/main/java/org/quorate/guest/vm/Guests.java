@@ -1,6 +1,5 @@
 package org.quorate.guest.vm;
 
-import org.quorate.guest.firewall.GuestFirewall;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.quorate.guest.BootQueue;
@@ -14,6 +13,8 @@ import org.quorate.guest.cloudinit.CloudInit;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.disk.Disks;
 import org.quorate.guest.edit.GuestCreation;
+import org.quorate.guest.firewall.GuestConnections;
+import org.quorate.guest.firewall.GuestFirewall;
 import org.quorate.guest.importing.DiskImport;
 import org.quorate.guest.launch.LaunchPlanner;
 import org.quorate.guest.lifecycle.StartCheck;
@@ -99,7 +100,12 @@ public final class Guests {
 
   /** Sets the packet filter of all VMs and containers. Call it before anything can start one. */
   public void filterWith(GuestFirewall firewall) {
-    wiring.runtime.taps.filterWith(firewall);
+    wiring.runtime.taps.filter().use(firewall);
+  }
+
+  /** Lets live migrations copy the state of the VMs' connections. */
+  public void migrateWith(GuestConnections connections) {
+    wiring.migration.connections.set(connections);
   }
 
   /** The recovery of what a previous daemon left unfinished. */

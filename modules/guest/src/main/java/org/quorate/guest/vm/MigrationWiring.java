@@ -1,6 +1,8 @@
 package org.quorate.guest.vm;
 
+import java.util.concurrent.atomic.AtomicReference;
 import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.firewall.GuestConnections;
 import org.quorate.guest.migration.check.ArrivalCheck;
 import org.quorate.guest.migration.check.MigrationPreconditions;
 import org.quorate.guest.migration.departure.SourceNode;
@@ -33,6 +35,10 @@ public final class MigrationWiring {
   public final LiveMigration liveMigration;
   public final OfflineMigration offlineMigration;
 
+  /** Replaced once, by {@link Guests#migrateWith}. */
+  final AtomicReference<GuestConnections> connections =
+      new AtomicReference<>(GuestConnections.NONE);
+
   MigrationWiring(
       RuntimeWiring runtime,
       VolumeWiring volumes,
@@ -52,7 +58,8 @@ public final class MigrationWiring {
                 runtime.processes,
                 volumes.cdImages,
                 configuration.launchPlanner,
-                runtime.cluster));
+                runtime.cluster),
+            runtime.taps.filter());
     incomingDisks =
         new IncomingDisks(
             runtime.settings,
@@ -128,7 +135,8 @@ public final class MigrationWiring {
             runtime.cluster,
             lifecycle.guestStop,
             outgoingDisksFactory,
-            replicating.replicaHandOverFactory);
+            replicating.replicaHandOverFactory,
+            connections::get);
     liveMigration =
         new LiveMigration(
             runtime.settings,

@@ -368,15 +368,17 @@ class VmaRestoresTest {
         sample(
                 CONFIG.replace(
                     "memory:",
-                    "virtio0: nas:100/vm-100-disk-9.raw,backup=0\nide0: /srv/a.iso,media=cdrom\nmemory:"))
+                    "virtio0: nas:100/vm-100-disk-9.raw,backup=0\n"
+                        + "ide0: /srv/a.iso,media=cdrom\n"
+                        + "memory:"))
             .file("qemu-server.fw", "[OPTIONS]\nenable: 1\n")
             .device(4, "vmstate", new byte[CLUSTER]);
     assertThat(restore(file(sample.bytes(random), ""), VM).warnings)
         .satisfiesExactly(
-            text -> assertThat(text).contains("firewall rules"),
             text -> assertThat(text).contains("ide0 is not restored", "/srv/a.iso"),
             text -> assertThat(text).contains("'vmstate'"),
             text -> assertThat(text).contains("virtio0", "is not in the backup"));
+    assertThat(dir.resolve("pve/firewall/" + VM + ".fw")).hasContent("[OPTIONS]\nenable: 1\n");
   }
 
   @Test

@@ -52,7 +52,6 @@ class HotplugPlannerTest {
     isText("sshkeys", "ssh-ed25519%20AAAA");
     isText("ipconfig0", "ip=dhcp");
     isText("scsi0", DISK + ",cache=none,size=8G,backup=0,replicate=0");
-    isText("net0", CARD + ",firewall=1");
     assertThat(HotplugPlanner.of(NOW, "tags", Optional.empty())).contains(List.of());
   }
 
@@ -172,5 +171,11 @@ class HotplugPlannerTest {
       now.put(key, before);
       assertThat(HotplugPlanner.of(now, key, Optional.of(after))).isNotNull();
     }
+  }
+
+  @Test
+  void theFirewallFlagIsAppliedBeforeTheLinkChanges() {
+    assertThat(change("net0", CARD + ",firewall=1,link_down=1").orElseThrow())
+        .hasExactlyElementsOfTypes(HotplugStep.Filter.class, HotplugStep.Link.class);
   }
 }

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.guest.config.MacAddress;
 import org.quorate.guest.qemu.Tap;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.VmId;
 
 /** Tests the commands that connect a NIC to its virtual network. */
 class TapCommandsTest {
@@ -34,7 +36,9 @@ class TapCommandsTest {
         tag == 0 ? OptionalInt.empty() : OptionalInt.of(tag),
         trunks,
         false,
-        0);
+        0,
+        new VmId(100),
+        Optional.empty());
   }
 
   @Test
@@ -61,7 +65,9 @@ class TapCommandsTest {
             plain.tag(),
             "",
             true,
-            12_500_000);
+            12_500_000,
+            new VmId(100),
+            Optional.empty());
     TapCommands cabling = TapCommands.of(slow, PLAIN);
     assertThat(cabling.links()).contains("link add dev ifb100i0 type ifb");
     assertThat(cabling.limits())

@@ -109,7 +109,7 @@ class UnsupportedOptionsTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "net0|virtio=BC:24:11:00:00:01,bridge=vmbr0,firewall=1|net0: 'firewall' has no effect yet",
+        "net0|virtio=BC:24:11:00:00:01,firewall=1|net0: 'firewall' has no effect without a bridge",
         "scsi0|local:100/vm-100-disk-0.raw,iothread=1|scsi0: 'iothread' has no effect yet",
         "scsi0|local:100/vm-100-disk-0.raw,cahce=none|scsi0: 'cahce' has no effect yet",
         "agent|1,fstrim_cloned_disks=1|agent: 'fstrim_cloned_disks' has no effect yet",
@@ -130,7 +130,7 @@ class UnsupportedOptionsTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "net0|virtio=BC:24:11:00:00:01,bridge=vmbr0,firewall=0,link_down=1,mtu=1",
+        "net0|virtio=BC:24:11:00:00:01,bridge=vmbr0,firewall=1,link_down=1,mtu=1",
         "virtio0|local:100/vm-100-disk-0.raw,iothread=1,discard=on,backup=0,size=1G",
         "numa|0",
         "tablet|0",
@@ -145,7 +145,8 @@ class UnsupportedOptionsTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "scsi0|local:100/vm-100-disk-0.raw,aio=native,cache=writeback|aio=native is incompatible with",
+        "scsi0|local:100/vm-100-disk-0.raw,aio=native,cache=writeback|aio=native is incompatible"
+            + " with",
       })
   void whatCannotBeLeftOutRefusesTheStart(String key, String value, String why) {
     assertThat(UnsupportedOptions.refusal(key, values(key, value))).get().asString().contains(why);

@@ -405,7 +405,8 @@ final class LrmRounds implements Rounds.Round {
             .telling(orders.ready())
             .withoutWatchdogIf(hasNoWatchdog())
             .byQuorate()
-            .withContainers();
+            .withContainers()
+            .withFirewall();
     long now = node.monotonicMs().getAsLong();
     if (!rewriting.due(
         undated(status),

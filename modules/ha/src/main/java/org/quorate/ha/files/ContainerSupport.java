@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.quorate.ha.placement.HostConstraints;
+import org.quorate.ha.status.LrmStatus;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
@@ -28,15 +30,16 @@ public record ContainerSupport(Set<NodeName> capable, Set<NodeName> older) {
     for (String name : files.tree().list("nodes")) {
       NodeName node = NodeName.of(name).orElse(null);
       if (node != null) {
-        (isOlder(files, node) ? older : capable).add(node);
+        (lacks(files, node, LrmStatus::runsContainers) ? older : capable).add(node);
       }
     }
     return older.isEmpty() ? UNRESTRICTED : new ContainerSupport(capable, older);
   }
 
-  private static boolean isOlder(HaFiles files, NodeName node) throws IOException {
+  static boolean lacks(HaFiles files, NodeName node, Predicate<LrmStatus> feature)
+      throws IOException {
     try {
-      return files.lrmStatus(node).filter(status -> !status.runsContainers()).isPresent();
+      return files.lrmStatus(node).filter(feature.negate()).isPresent();
     } catch (InvalidInput damaged) {
       return false; // its LRM rewrites the file before it starts anything
     }

@@ -16,7 +16,10 @@ import org.quorate.model.tree.StoredGuest;
  * @param guest as if it were stopped
  */
 record PlacementFacts(
-    Situation.Guest guest, Set<Facility> needs, List<MappingConstraints.Use> mappings) {
+    Situation.Guest guest,
+    Set<Facility> needs,
+    List<MappingConstraints.Use> mappings,
+    boolean firewall) {
   static final StoredGuest.Fact<PlacementFacts> KEPT =
       guest -> of(guest.service(), guest.node(), guest.config());
 
@@ -24,6 +27,7 @@ record PlacementFacts(
     return new PlacementFacts(
         GuestText.parse(sid.type(), config, home, false),
         GuestText.needs(config),
-        MappingConstraints.uses(config));
+        MappingConstraints.uses(config),
+        FirewallSupport.isRequested(config));
   }
 }

@@ -32,7 +32,8 @@ import org.quorate.model.tree.StoredGuests;
  */
 public final class TieFiles {
   /** The files that concern every guest. */
-  record Texts(String storages, String jobs, ContainerSupport containers) {}
+  record Texts(
+      String storages, String jobs, ContainerSupport containers, FirewallSupport firewall) {}
 
   private record Answer(HostConstraints ties, Set<Facility> needs) {}
 
@@ -47,7 +48,8 @@ public final class TieFiles {
   /** Paths that changed since the last reading; any thread adds, the next reading takes all. */
   private final Set<String> changed = ConcurrentHashMap.newKeySet();
 
-  private Texts texts = new Texts("", "", ContainerSupport.UNRESTRICTED);
+  private Texts texts =
+      new Texts("", "", ContainerSupport.UNRESTRICTED, FirewallSupport.UNRESTRICTED);
 
   /** The parsed content of {@link #texts}. */
   private Map<String, Situation.Storage> storages = StorageText.parse("");
@@ -104,7 +106,11 @@ public final class TieFiles {
         services.keySet().stream().anyMatch(GuestType.CONTAINER::matches)
             ? ContainerSupport.read(files)
             : ContainerSupport.UNRESTRICTED;
-    return new Texts(text("storage.cfg"), text(ReplicationJob.FILE), containers);
+    return new Texts(
+        text("storage.cfg"),
+        text(ReplicationJob.FILE),
+        containers,
+        FirewallSupport.read(files, services.keySet()));
   }
 
   Map<ServiceId, HostConstraints> read(
@@ -136,6 +142,7 @@ public final class TieFiles {
             StorageText.parse(text("storage.cfg")),
             false,
             ContainerSupport.read(files),
+            FirewallSupport.read(files, Set.of(sid)),
             new MappingConstraints(files.tree()::read))
         .ties();
   }
@@ -146,6 +153,7 @@ public final class TieFiles {
       Map<String, Situation.Storage> known,
       boolean replicated,
       ContainerSupport containers,
+      FirewallSupport firewall,
       MappingConstraints mappings)
       throws IOException {
     String path = HaFiles.guestPath(sid, home);
@@ -162,6 +170,9 @@ public final class TieFiles {
     all.addAll(mappings.of(facts.mappings()));
     if (GuestType.CONTAINER.matches(sid)) {
       all.addAll(containers.ties());
+    }
+    if (facts.firewall()) {
+      all.addAll(firewall.ties(sid));
     }
     return new Answer(new HostConstraints(home, all), facts.needs());
   }
@@ -186,7 +197,8 @@ public final class TieFiles {
       if (answer == null) {
         boolean replicated =
             !texts.jobs().isBlank() && !lookup.jobs(VmId.parse(sid.name())).isEmpty();
-        answer = ties(sid, home, storages, replicated, texts.containers(), mappings);
+        answer =
+            ties(sid, home, storages, replicated, texts.containers(), texts.firewall(), mappings);
         answers.put(path, answer);
       }
       needed.put(sid, answer.needs());

@@ -33,6 +33,7 @@ public record LrmStatus(
   private static final String SWITCHED_OFF = "switched_off";
   private static final String NO_WATCHDOG = "no_watchdog";
   private static final String CONTAINERS = "containers";
+  private static final String FIREWALL = "firewall";
   private static final Pattern SERVICE = Pattern.compile("[a-z]{2}:[1-9][0-9]{2,8}");
 
   /** The lowest value of {@link #QUORATE} at which an LRM {@link #reportsBack}. */
@@ -152,6 +153,16 @@ public record LrmStatus(
   /** Whether the LRM can run containers: all can but those of Quorate 0.2.0 and earlier. */
   public boolean runsContainers() {
     return !isByQuorate() || extra.containsKey(CONTAINERS);
+  }
+
+  /** Returns a copy that says that this version of Quorate has a firewall. */
+  public LrmStatus withFirewall() {
+    return with(FIREWALL, 1);
+  }
+
+  /** Whether the node filters guests: all do but those with Quorate 0.3.0 and earlier. */
+  public boolean hasFirewall() {
+    return !isByQuorate() || extra.containsKey(FIREWALL);
   }
 
   /** Whether Quorate's LRM wrote it. */

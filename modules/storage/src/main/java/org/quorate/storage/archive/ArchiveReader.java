@@ -148,13 +148,17 @@ final class ArchiveReader implements Closeable {
     return List.copyOf(entries);
   }
 
-  /** The configuration, checked against its digest if there is one. */
-  byte[] config() throws IOException {
-    byte[] text = text(entries.getFirst());
-    if (!digests.isEmpty()) {
-      requireDigest(entries.getFirst(), Digests.of(text));
+  /** A text file, checked against its digest if there is one. */
+  Optional<byte[]> file(String name) throws IOException {
+    Entry entry = entries.stream().filter(one -> one.name().equals(name)).findAny().orElse(null);
+    if (entry == null) {
+      return Optional.empty();
     }
-    return text;
+    byte[] text = text(entry);
+    if (!digests.isEmpty()) {
+      requireDigest(entry, Digests.of(text));
+    }
+    return Optional.of(text);
   }
 
   Verification verify(Function<Entry, IntConsumer> percent) throws IOException {
@@ -235,7 +239,8 @@ final class ArchiveReader implements Closeable {
     return new InvalidInput(
         Message.of(
             "archive.unreadable",
-            "cannot read backup '{name}': its header is damaged, or its format is not supported. A VM's backup is a tar archive of Quorate or a VMA archive (.vma) of Proxmox VE",
+            "cannot read backup '{name}': its header is damaged, or its format is not supported. A"
+                + " VM's backup is a tar archive of Quorate or a VMA archive (.vma) of Proxmox VE",
             path.getFileName()));
   }
 

@@ -25,6 +25,9 @@ public final class BackupArchive {
   /** The name of the first entry, the guest's configuration. */
   public static final String CONFIG = "qemu-server.conf";
 
+  /** The name of the guest's firewall rules, if it has any. Release 0.3.0 ignores the entry. */
+  public static final String FIREWALL = "qemu-server.fw";
+
   /** The name of the last entry, the digests of all others. */
   public static final String DIGESTS = "SHA256SUMS";
 
@@ -75,7 +78,14 @@ public final class BackupArchive {
   /** The text of the guest's configuration, checked against its digest if there is one. */
   public static byte[] config(Path archive) throws IOException {
     try (ArchiveReader reader = ArchiveReader.open(archive)) {
-      return reader.config();
+      return reader.file(CONFIG).orElseThrow();
+    }
+  }
+
+  /** As {@link #config}, for the firewall rules. */
+  public static Optional<byte[]> firewall(Path archive) throws IOException {
+    try (ArchiveReader reader = ArchiveReader.open(archive)) {
+      return reader.file(FIREWALL);
     }
   }
 
@@ -117,6 +127,10 @@ public final class BackupArchive {
 
     public void config(String text) throws IOException {
       add(CONFIG, text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    public void firewall(byte[] rules) throws IOException {
+      add(FIREWALL, rules);
     }
 
     /** Returns the offset at which the next disk is to be written, up to the end of the file. */

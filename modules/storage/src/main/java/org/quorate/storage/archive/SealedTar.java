@@ -33,6 +33,11 @@ public final class SealedTar {
     public Writer(OutputStream target, String name, byte[] content, long changedSeconds)
         throws IOException {
       out = new DigestOutputStream(target, Digests.sha256());
+      add(name, content, changedSeconds);
+    }
+
+    /** Writes another file; call it before {@link #rest}. */
+    public void add(String name, byte[] content, long changedSeconds) throws IOException {
       out.write(new TarHeader(name, content.length, true).bytes(changedSeconds));
       out.write(Arrays.copyOf(content, (int) TarHeader.padded(content.length)));
     }

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -59,7 +60,11 @@ class GuestNetworkTest {
 
   /** Without an uplink, which any kernel with bridges can do. */
   private static final String INTERNAL =
-      "auto lo\niface lo inet loopback\n\nauto vmbr0\niface vmbr0 inet manual\n\tbridge-ports none\n";
+      "auto lo\n"
+          + "iface lo inet loopback\n\n"
+          + "auto vmbr0\n"
+          + "iface vmbr0 inet manual\n"
+          + "\tbridge-ports none\n";
 
   /** Uses bonds, because only bonds and NICs count as uplinks; no frame leaves the machine. */
   private static final String PLAIN =
@@ -251,7 +256,9 @@ class GuestNetworkTest {
               OptionalInt.of(50),
               "",
               false,
-              0);
+              0,
+              new VmId(200),
+              Optional.empty());
       starts.add(
           () -> {
             taps.attach(tap);

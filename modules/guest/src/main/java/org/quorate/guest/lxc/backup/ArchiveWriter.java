@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.quorate.guest.BackupOptions;
 import org.quorate.guest.blocks.SendRateLimiter;
 import org.quorate.guest.compression.Compression;
@@ -15,6 +16,7 @@ import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.config.MountPoint;
 import org.quorate.guest.lxc.rootfs.RootArchive;
 import org.quorate.model.Progress;
+import org.quorate.model.config.FileText;
 import org.quorate.storage.archive.SealedTar;
 import org.quorate.storage.directory.PartialFile;
 
@@ -24,7 +26,11 @@ import org.quorate.storage.directory.PartialFile;
  * @param config as it is archived
  */
 record ArchiveWriter(
-    ContainerConfig config, BackupOptions options, long changedSeconds, PartialFile file) {
+    ContainerConfig config,
+    Optional<FileText> firewallRules,
+    BackupOptions options,
+    long changedSeconds,
+    PartialFile file) {
   /** The end of the file's name. */
   static String suffix(BackupOptions options) {
     return ".tar" + options.files().compressorSuffix();
@@ -74,6 +80,9 @@ record ArchiveWriter(
       throws IOException, InterruptedException {
     SealedTar.Writer tar =
         new SealedTar.Writer(limited(out), ContainerArchive.CONFIG, config.bytes(), changedSeconds);
+    if (firewallRules.isPresent()) {
+      tar.add(ContainerArchive.FIREWALL, firewallRules.get().bytes(), changedSeconds);
+    }
     RootArchive.pack(root, config.idMap(), mountPaths, excludes(), tar.rest(), progress);
     tar.finish();
   }

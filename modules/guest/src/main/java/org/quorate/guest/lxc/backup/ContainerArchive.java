@@ -20,6 +20,7 @@ import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.Progress;
+import org.quorate.model.config.FileText;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.storage.BackupName;
@@ -34,7 +35,7 @@ public final class ContainerArchive {
   /** The name of the first entry. */
   static final String CONFIG = "./etc/vzdump/pct.conf";
 
-  /** Proxmox VE's firewall rules, which may follow it. */
+  /** The container's firewall rules, which may follow it. */
   static final String FIREWALL = "./etc/vzdump/pct.fw";
 
   /** No file in /etc/pve is larger. */
@@ -72,13 +73,15 @@ public final class ContainerArchive {
                     new InvalidInput(
                         Message.of(
                             "ct.backup.wrong-type",
-                            "'{archive}' is not a container's backup: it does not begin with {config}. Use 'pct create' for a template, and 'qmrestore' for a VM's backup",
+                            "'{archive}' is not a container's backup: it does not begin with"
+                                + " {config}. Use 'pct create' for a template, and 'qmrestore' for"
+                                + " a VM's backup",
                             archive.getFileName(),
                             CONFIG))));
   }
 
-  static boolean hasFirewallRules(Path archive) throws IOException {
-    return leading(archive, FIREWALL).isPresent();
+  static Optional<FileText> firewallRules(Path archive) throws IOException {
+    return leading(archive, FIREWALL).map(FileText::of);
   }
 
   private static Optional<byte[]> leading(Path archive, String name) throws IOException {
@@ -129,7 +132,8 @@ public final class ContainerArchive {
                   new InvalidInput(
                       Message.of(
                           "ct.backup.damaged",
-                          "backup '{archive}' is damaged: it does not match its SHA-256 digest. Use another backup or another copy of it",
+                          "backup '{archive}' is damaged: it does not match its SHA-256 digest. Use"
+                              + " another backup or another copy of it",
                           archive)));
     } catch (IOException failed) {
       throw unreadable(archive, failed);

@@ -93,7 +93,12 @@ public record ContainerBackups(
           ContainerConfig saved = saved(vmid, locked.config(), progress);
           save(
               vmid,
-              new ArchiveWriter(saved, options, now.toEpochSecond(ZoneOffset.UTC), file),
+              new ArchiveWriter(
+                  saved,
+                  store.rules(vmid).read(),
+                  options,
+                  now.toEpochSecond(ZoneOffset.UTC),
+                  file),
               running,
               progress);
         } finally {
@@ -165,7 +170,8 @@ public record ContainerBackups(
       throw new Refused(
           Message.of(
               "ct.backup.rootfs",
-              "cannot back up CT {vmid}: its rootfs is not a storage volume. Back up that path on the host",
+              "cannot back up CT {vmid}: its rootfs is not a storage volume. Back up that path on"
+                  + " the host",
               vmid));
     }
     ContainerConfig saved = SnapshotSections.plain(config);

@@ -24,6 +24,7 @@ import org.quorate.guest.lxc.volume.Access;
 import org.quorate.guest.lxc.volume.ContainerVolumes;
 import org.quorate.guest.lxc.volume.MountedTree;
 import org.quorate.guest.restore.GuestRestores;
+import org.quorate.guest.restore.RestoredRules;
 import org.quorate.guest.volume.GuestPlacement;
 import org.quorate.guest.volume.RecordedVolumes;
 import org.quorate.model.InvalidInput;
@@ -75,6 +76,7 @@ public final class ContainerRestores extends GuestRestores<ContainerConfig> {
    * @param bytesPerSecond the bandwidth limit; 0 for none
    * @param byRoot whether the caller is root@pam, who alone may take {@link RootOnly} parts and a
    *     privileged container from an archive
+   * @param replaceRules whether the caller may replace the firewall rules of an existing guest
    */
   public record Request(
       Map<String, String> options,
@@ -84,7 +86,8 @@ public final class ContainerRestores extends GuestRestores<ContainerConfig> {
       Credentials credentials,
       boolean ignoreUnpackErrors,
       long bytesPerSecond,
-      boolean byRoot) {
+      boolean byRoot,
+      boolean replaceRules) {
     public Request {
       options = Map.copyOf(options);
     }
@@ -143,7 +146,8 @@ public final class ContainerRestores extends GuestRestores<ContainerConfig> {
       throw new InvalidInput(
           Message.of(
               "ct.restore.invalid",
-              "the configuration in the backup is invalid: {reason}. Override the option on the command line",
+              "the configuration in the backup is invalid: {reason}. Override the option on the"
+                  + " command line",
               invalid.getFirst()));
     }
     for (MountPoint mount : config.mountPoints()) {
@@ -185,11 +189,12 @@ public final class ContainerRestores extends GuestRestores<ContainerConfig> {
           node.mounts().requireReleased(vmid);
           return allocated -> {
             progress.line("archive: " + ContainerArchive.verify(archive, progress).text());
-            warn(archive, plan, progress);
+            warn(plan, progress);
             ContainerConfig config = fill(archive, plan, planned, request, allocated, progress);
             return new Restored<>(
                 config.isTemplate() ? ContainerTemplates.begun(config) : config,
-                plan.replacedBy(config));
+                plan.replacedBy(config),
+                new RestoredRules(ContainerArchive.firewallRules(archive), request.replaceRules()));
           };
         };
     run(archive, vmid, planner, placement, progress);
@@ -207,7 +212,7 @@ public final class ContainerRestores extends GuestRestores<ContainerConfig> {
     templates.resume(vmid, config, progress);
   }
 
-  private static void warn(Path archive, RestorePlan plan, Progress progress) throws IOException {
+  private static void warn(RestorePlan plan, Progress progress) {
     plan.saved()
         .problems()
         .forEach(problem -> progress.warn("configuration in the backup: " + problem));
@@ -215,9 +220,6 @@ public final class ContainerRestores extends GuestRestores<ContainerConfig> {
     if (!reaching.isEmpty()) {
       progress.line(
           "the backup gives the container access to the host: " + Message.joined(", ", reaching));
-    }
-    if (ContainerArchive.hasFirewallRules(archive)) {
-      progress.warn("the firewall rules in the backup are not restored: Quorate has no firewall");
     }
   }
 

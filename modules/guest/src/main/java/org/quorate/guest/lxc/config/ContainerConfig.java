@@ -108,6 +108,7 @@ public final class ContainerConfig implements EditableConfig<ContainerConfig> {
   }
 
   /** The current options, without pending changes. */
+  @Override
   public SortedMap<String, String> values() {
     return file.values();
   }

@@ -62,7 +62,8 @@ public record ContainerEdit(
       throw new InvalidInput(
           Message.of(
               "ct.volume.format",
-              "{key}: '{volume}' cannot be a container's volume: use a raw image or a subvolume, or STORAGE:SIZE for a new one",
+              "{key}: '{volume}' cannot be a container's volume: use a raw image or a subvolume, or"
+                  + " STORAGE:SIZE for a new one",
               key,
               volume));
     }
@@ -70,7 +71,8 @@ public record ContainerEdit(
       throw new InvalidInput(
           Message.of(
               "ct.volume.other-owner",
-              "{key}: volume '{volume}' belongs to guest {owner}: reassign it with 'pct move-volume --target-vmid'",
+              "{key}: volume '{volume}' belongs to guest {owner}: reassign it with 'pct move-volume"
+                  + " --target-vmid'",
               key,
               volume,
               volume.owner().get()));
@@ -127,9 +129,6 @@ public record ContainerEdit(
       }
     }
     for (ContainerNet net : ContainerNet.in(values)) {
-      if (net.firewall()) { // not a warning: clients treat a task with warnings as failed
-        progress.line(net.key() + ": firewall=1 has no effect: Quorate has no firewall");
-      }
       if (net.mac().isEmpty()) {
         MacAddress mac = formerMac(config, net.key()).orElseGet(this::newMac);
         complete.put(net.key(), net.with(mac).toString());

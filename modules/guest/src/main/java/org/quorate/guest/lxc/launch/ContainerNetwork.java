@@ -12,10 +12,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.quorate.guest.config.MacAddress;
+import org.quorate.guest.firewall.FilteredPorts;
 import org.quorate.guest.lxc.config.ContainerNet;
 import org.quorate.guest.network.Taps;
 import org.quorate.guest.network.Veths;
 import org.quorate.guest.qemu.Tap;
+import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.VmId;
@@ -73,7 +75,9 @@ public record ContainerNetwork(Taps taps) {
         net.tag(),
         net.trunks(),
         false,
-        net.bytesPerSecond());
+        net.bytesPerSecond(),
+        vmid,
+        FilteredPorts.of(GuestType.CONTAINER, vmid, net.index(), net.properties()));
   }
 
   /** Why the interface cannot be connected on this host now; empty if it can. */
@@ -87,7 +91,8 @@ public record ContainerNetwork(Taps taps) {
       return Optional.of(
           Message.of(
               "ct.net.mtu",
-              "{key}: mtu={mtu} exceeds the MTU {limit} of bridge '{bridge}': lower it, or raise the bridge's",
+              "{key}: mtu={mtu} exceeds the MTU {limit} of bridge '{bridge}': lower it, or raise"
+                  + " the bridge's",
               net.key(),
               net.mtu().orElse(0),
               limit,
@@ -146,10 +151,11 @@ public record ContainerNetwork(Taps taps) {
     if (usesDhcp(net)) {
       String capabilities = "-all,+net_admin,+net_raw,+net_bind_service,+sys_chroot";
       lines.add(
-          ("cd %2$s\nnsenter --target \"$1\" --net setpriv --reuid 65534 --regid 65534 --clear-groups"
-                  + " --no-new-privs --bounding-set %1$s --inh-caps %1$s --ambient-caps %1$s"
-                  + " chroot . /busybox setpriv --inh-caps -sys_chroot /busybox udhcpc -f -t 0"
-                  + " -i %3$s -s /event </dev/null >/dev/null 2>&1 &")
+          ("cd %2$s\n"
+               + "nsenter --target \"$1\" --net setpriv --reuid 65534 --regid 65534 --clear-groups"
+               + " --no-new-privs --bounding-set %1$s --inh-caps %1$s --ambient-caps %1$s chroot ."
+               + " /busybox setpriv --inh-caps -sys_chroot /busybox udhcpc -f -t 0 -i %3$s -s"
+               + " /event </dev/null >/dev/null 2>&1 &")
               .formatted(capabilities, Shell.quoted(dhcpRoot(files)), Shell.quoted(net.name())));
       lines.add("echo $! >" + Shell.quoted(files.run(net.key() + ".dhcp")));
     }
@@ -224,7 +230,7 @@ public record ContainerNetwork(Taps taps) {
       run(net, List.of("sh", "-c", "client=$0\n" + endDhcpClient(files), client.toString()));
     }
     Files.deleteIfExists(inside(files, net));
-    taps.detach(Veths.name(files.vmid(), net.index()));
+    taps.detach(files.vmid(), Veths.name(files.vmid(), net.index()));
   }
 
   /**

@@ -229,9 +229,6 @@ public final class LxcConfig {
     net.mac().ifPresent(mac -> set(key + "hwaddr", mac));
     ContainerNetwork.mtu(net, resources.mtus()).ifPresent(mtu -> set(key + "mtu", mtu));
     set(key + "script.up", shell(files.run(net.key())));
-    if (net.firewall()) {
-      warnings.add(net.key() + ": firewall=1 has no effect: Quorate has no firewall");
-    }
     if (net.hostManaged() && net.ip6().filter("dhcp"::equals).isPresent()) {
       warnings.add(
           net.key() + ": ip6=dhcp has no effect with host-managed=1: use auto or an address");
@@ -286,7 +283,8 @@ public final class LxcConfig {
         throw new InvalidInput(
             Message.of(
                 "ct.option.env-with-hook",
-                "env cannot be combined with '{key}', which would run on the host with these variables: set them with raw 'lxc.environment' lines",
+                "env cannot be combined with '{key}', which would run on the host with these"
+                    + " variables: set them with raw 'lxc.environment' lines",
                 line.key()));
       }
     }

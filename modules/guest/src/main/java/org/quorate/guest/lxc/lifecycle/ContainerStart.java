@@ -10,7 +10,6 @@ import org.quorate.guest.HookScript;
 import org.quorate.guest.Ownership;
 import org.quorate.guest.StartObstacle;
 import org.quorate.guest.StartOptions;
-import org.quorate.guest.firewall.UnenforcedFirewall;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.config.IgnoredSettings;
 import org.quorate.guest.lxc.config.MountPoint;
@@ -93,7 +92,6 @@ public record ContainerStart(
           ownership.notStarted(vmid).then(": ", Message.joined("; ", config.invalidOptions())));
     }
     IgnoredSettings.in(config).forEach(ignored -> progress.line("WARN: " + ignored));
-    new UnenforcedFirewall(store.root()).warn(store.type(), vmid, config.values(), progress);
     // The script may be what mounts a bind mount's source, or creates the bridge or the device.
     try {
       cleanup.hooks().run(vmid, config, HookScript.Phase.PRE_START, progress);
@@ -114,6 +112,7 @@ public record ContainerStart(
   private void complete(VmId vmid, ContainerConfig config, boolean running, Progress progress)
       throws IOException, InterruptedException {
     cleanup.started(vmid);
+    launcher.network().taps().filter().logNotice(vmid, config, progress);
     cleanup.hooks().tell(vmid, config, HookScript.Phase.POST_START, progress);
     if (running) {
       log.info("CT {} started", vmid);

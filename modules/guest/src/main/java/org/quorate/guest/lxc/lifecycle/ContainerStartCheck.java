@@ -76,6 +76,7 @@ public final class ContainerStartCheck {
         ContainerConfig next = withPending(config);
         found.addAll(StartCheck.volumeObstacles(settings, storages, vmid, volumes(next)));
         found.addAll(host(vmid, next, false));
+        firewall(vmid, next).ifPresent(found::add);
       }
     } catch (InvalidInput misconfigured) {
       // The start reports it.
@@ -93,7 +94,13 @@ public final class ContainerStartCheck {
           .filter(obstacle -> !obstacle.name().startsWith("lxc.net."))
           .forEach(obstacle -> obstacles.add(obstacle.message()));
     }
+    firewall(vmid, next).map(StartObstacle::message).ifPresent(obstacles::add);
     return obstacles;
+  }
+
+  private Optional<StartObstacle> firewall(VmId vmid, ContainerConfig config)
+      throws IOException, InterruptedException {
+    return network.taps().filter().obstacle(config.type(), vmid, config.values());
   }
 
   private static ContainerConfig withPending(ContainerConfig config) {

@@ -8,6 +8,8 @@ import java.util.SequencedMap;
 import java.util.Set;
 import java.util.SortedSet;
 import org.quorate.guest.config.Net;
+import org.quorate.guest.firewall.FilteredPorts;
+import org.quorate.guest.firewall.GuestFirewall;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.config.ContainerNet;
 import org.quorate.guest.lxc.files.ContainerStore;
@@ -151,6 +153,14 @@ public record LiveChanges(ContainerStore store, ContainerProcesses processes, La
         .flatMap(config -> config.nets().stream())
         .map(ContainerNet::port)
         .toList();
+  }
+
+  @Override
+  public List<GuestFirewall.Port> filtered(VmId vmid) throws IOException {
+    return store
+        .readOnAnyNode(vmid)
+        .map(config -> FilteredPorts.of(config.type(), vmid, config.values()))
+        .orElse(List.of());
   }
 
   @Override

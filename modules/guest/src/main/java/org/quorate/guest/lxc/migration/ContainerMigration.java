@@ -23,7 +23,7 @@ public record ContainerMigration(
    */
   public void check(ContainerMigrationRequest request) throws IOException {
     ContainerConfig config = node.store().require(request.vmid());
-    conditions.nodes().requireTarget(config.type(), request.vmid(), request.target());
+    conditions.nodes().requireTarget(config, request.vmid(), request.target());
     conditions.nodes().requireState(request.vmid(), config, request.ignoreLock());
     request.validate(conditions.processes().isRunning(request.vmid()));
     if (!node.replicas().has(request.vmid())) { // else the takeover decides which volumes it has

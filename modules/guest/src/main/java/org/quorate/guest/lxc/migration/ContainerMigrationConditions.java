@@ -63,6 +63,7 @@ public record ContainerMigrationConditions(
       return MigrationVerdict.refusing(List.of(ErrorText.message(offline)));
     }
     List<Message> refusals = nodes.refusalsOfState(vmid, config, false);
+    nodes.firewallObstacle(vmid, config, target).ifPresent(refusals::add);
     return refusals.isEmpty()
         ? verdict(vmid, config, target, route(vmid, config, target, mapping, noCopies))
         : MigrationVerdict.refusing(refusals);
@@ -71,9 +72,17 @@ public record ContainerMigrationConditions(
   /** What keeps HA from migrating a container of any node, according to the configurations. */
   public List<Message> haObstacles(VmId vmid, ContainerConfig config, NodeName target)
       throws IOException {
-    return route(
-            vmid, config, target, TargetStorages.SAME, noCopies(MigrationRequest.HaRole.CALLER))
-        .obstacles();
+    List<Message> found =
+        new ArrayList<>(
+            route(
+                    vmid,
+                    config,
+                    target,
+                    TargetStorages.SAME,
+                    noCopies(MigrationRequest.HaRole.CALLER))
+                .obstacles());
+    nodes.firewallObstacle(vmid, config, target).ifPresent(found::add);
+    return found;
   }
 
   private static Optional<Message> noCopies(MigrationRequest.HaRole ha) {
@@ -82,7 +91,8 @@ public record ContainerMigrationConditions(
         : Optional.of(
             Message.of(
                 "ct.migration.ha-no-copies",
-                "HA does not copy volumes. Move it to shared storage, or replicate it with 'pvesr create-local-job'"));
+                "HA does not copy volumes. Move it to shared storage, or replicate it with 'pvesr"
+                    + " create-local-job'"));
   }
 
   /**
@@ -185,7 +195,8 @@ public record ContainerMigrationConditions(
               .add(
                   Message.of(
                       "ct.migration.replica",
-                      "'{volume}' has a replica on node '{target}', which the migration reuses: omit --target-storage, or remove the replica with 'pvesr delete'",
+                      "'{volume}' has a replica on node '{target}', which the migration reuses:"
+                          + " omit --target-storage, or remove the replica with 'pvesr delete'",
                       volume,
                       target));
         }
@@ -229,7 +240,8 @@ public record ContainerMigrationConditions(
             obstacles.add(
                 Message.of(
                     "ct.migration.host-path",
-                    "{key}: '{source}' is a path of this host: set shared=1 if every node has it, or remove the mount point",
+                    "{key}: '{source}' is a path of this host: set shared=1 if every node has it,"
+                        + " or remove the mount point",
                     mount.key(),
                     mount.source()));
           }
@@ -265,7 +277,8 @@ public record ContainerMigrationConditions(
         ? Optional.of(
             Message.of(
                 "ct.migration.snapshots",
-                "'{volume}' has snapshots, which are copied only between ZFS storages: delete them first with 'pct delsnapshot'",
+                "'{volume}' has snapshots, which are copied only between ZFS storages: delete them"
+                    + " first with 'pct delsnapshot'",
                 volume))
         : Optional.empty();
   }

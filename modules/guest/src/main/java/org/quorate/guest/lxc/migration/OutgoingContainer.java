@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.guest.PendingRestart;
 import org.quorate.guest.ShutdownOptions;
 import org.quorate.guest.StartOptions;
-import org.quorate.guest.firewall.UnenforcedFirewall;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.migration.MigrationRequest;
 import org.quorate.guest.migration.departure.OutgoingGuest;
@@ -203,9 +202,6 @@ final class OutgoingContainer extends OutgoingGuest<ContainerConfig> {
   }
 
   private void startThere() throws IOException, InterruptedException {
-    ContainerConfig config = node.store().requireOnAnyNode(vmid);
-    new UnenforcedFirewall(node.store().root())
-        .warn(config.type(), vmid, config.values(), progress);
     progress.line("starting CT " + vmid + " on node '" + there + "'");
     try {
       target().start(vmid);

@@ -22,6 +22,7 @@ import org.quorate.guest.migration.TargetStorages;
 import org.quorate.guest.migration.disks.CopiedDisks;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.migration.nodes.TargetNode;
+import org.quorate.guest.network.PortFilter;
 import org.quorate.guest.qemu.CpuFlags;
 import org.quorate.guest.replication.source.ReplicatedDisks;
 import org.quorate.guest.snapshot.LostSnapshots;
@@ -29,7 +30,6 @@ import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.CdImages;
 import org.quorate.guest.volume.GuestDisks;
-import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
@@ -58,6 +58,7 @@ public final class MigrationPreconditions {
   private final Cluster cluster;
   private final ArrivalCheck arrivals;
   private final TargetStartup startup;
+  private final PortFilter filter;
 
   public MigrationPreconditions(
       GuestSettings settings,
@@ -65,7 +66,9 @@ public final class MigrationPreconditions {
       Storages nodeStorages,
       CdImages cdImages,
       Cluster cluster,
-      ArrivalCheck arrivals) {
+      ArrivalCheck arrivals,
+      PortFilter filter) {
+    this.filter = filter;
     this.settings = settings;
     this.store = store;
     this.nodeStorages = nodeStorages;
@@ -129,7 +132,8 @@ public final class MigrationPreconditions {
               (key, why) ->
                   Message.of(
                       "migration.not-replicated",
-                      "{key} is not replicated: migrate with --with-local-disks, or move it to a shared storage",
+                      "{key} is not replicated: migrate with --with-local-disks, or move it to a"
+                          + " shared storage",
                       key));
         }
       }
@@ -207,6 +211,7 @@ public final class MigrationPreconditions {
       return MigrationVerdict.refusing(List.of(notOnline(target)));
     }
     List<Message> reasons = refusalsOfState(vmid, config, false);
+    firewallObstacle(vmid, config, target).ifPresent(reasons::add);
     if (running) {
       localDevices(config).forEach(device -> reasons.add(stays(device)));
     }
@@ -359,13 +364,15 @@ public final class MigrationPreconditions {
     if (device.matches("amd-sev|intel-tdx")) {
       return Message.of(
           "migration.encrypted-memory",
-          "{device} encrypts the VM's memory with a key of this host's CPU: shut the VM down to migrate it",
+          "{device} encrypts the VM's memory with a key of this host's CPU: shut the VM down to"
+              + " migrate it",
           device);
     }
     if (DriveKeys.VISIBLE_DRIVE.matcher(device).matches()) {
       return Message.of(
           "migration.temporary-writes",
-          "{device} has snapshot=1, and its temporary writes cannot be migrated: shut the VM down to migrate it",
+          "{device} has snapshot=1, and its temporary writes cannot be migrated: shut the VM down"
+              + " to migrate it",
           device);
     }
     return Message.of(
@@ -525,7 +532,7 @@ public final class MigrationPreconditions {
   public void checkHere(VmId vmid, NodeName target, boolean ignoreLock, MigrationOptions options)
       throws IOException {
     VmConfig config = store.require(vmid);
-    requireTarget(config.type(), vmid, target);
+    requireTarget(config, vmid, target);
     requireState(vmid, config, ignoreLock);
     for (String device : localDevices(config)) {
       throw new Refused(stays(device));
@@ -543,17 +550,35 @@ public final class MigrationPreconditions {
     }
   }
 
-  /** Refuses a target that is this node, or is not online. */
-  public void requireTarget(GuestType type, VmId vmid, NodeName target) {
+  /** Why the target would not filter a guest of any node. */
+  public Optional<Message> firewallObstacle(VmId vmid, GuestConfig config, NodeName target)
+      throws IOException {
+    return cluster.lacksFirewall(target) && filter.guards(vmid, config)
+        ? Optional.of(
+            Message.of(
+                "migration.target-without-firewall",
+                "node '{target}' would not enforce the firewall rules of {guest}: upgrade Quorate"
+                    + " there, or disable the guest's firewall",
+                target,
+                config.type().label(vmid)))
+        : Optional.empty();
+  }
+
+  /** Refuses a target that is this node, is not online, or would not filter the guest. */
+  public void requireTarget(GuestConfig config, VmId vmid, NodeName target) throws IOException {
     if (target.equals(settings.node())) {
       throw new Refused(
           Message.of(
               "migration.already-there",
               "{guest} is already on node '{target}'",
-              type.label(vmid),
+              config.type().label(vmid),
               target));
     }
     requireOnline(target);
+    Optional<Message> unfiltered = firewallObstacle(vmid, config, target);
+    if (unfiltered.isPresent()) {
+      throw new Refused(unfiltered.get());
+    }
   }
 
   /** A guest on an offline node can be neither started nor migrated until that node returns. */
@@ -622,6 +647,7 @@ public final class MigrationPreconditions {
       found.add(Message.of("migration.has-local-device", "{device} is a local device", device));
     }
     found.addAll(obstacles(vmid, config, target).values());
+    firewallObstacle(vmid, config, target).ifPresent(found::add);
     return found;
   }
 

@@ -135,7 +135,7 @@ public abstract class OutgoingGuest<C extends EditableConfig<C>> {
       if (!running) {
         requireReleased();
       }
-      node.conditions().requireTarget(config.type(), vmid, there);
+      node.conditions().requireTarget(config, vmid, there);
       if (node.replicas().has(vmid)) { // taking the lock could not promote the replica
         IncompleteFailover.requireDisks(node.store(), node.name(), vmid, there, progress);
         move(config, new Route(List.of(), false, false), false);

@@ -2,6 +2,7 @@ package org.quorate.guest.migration.live;
 
 import java.io.IOException;
 import java.security.SecureRandom;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -11,7 +12,6 @@ import org.quorate.guest.GuestLocks;
 import org.quorate.guest.MigrationVerdict;
 import org.quorate.guest.config.Memory;
 import org.quorate.guest.config.VmConfig;
-import org.quorate.guest.firewall.UnenforcedFirewall;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.MigrationForecast;
 import org.quorate.guest.migration.MigrationId;
@@ -135,7 +135,6 @@ public final class LiveMigration {
       MigrationId id = MigrationId.of(random.nextLong());
       Migration migration = new Migration(vmid, id, settings.node());
       progress.line("starting migration of VM " + vmid + " to node '" + target + "'");
-      new UnenforcedFirewall(store.root()).warn(store.type(), vmid, config.values(), progress);
       if (vm.paused()) {
         progress.line("the VM is paused, and stays paused");
       }
@@ -238,6 +237,15 @@ public final class LiveMigration {
   /** As {@link org.quorate.guest.migration.nodes.TargetNode#zeroedDisks}, on the target. */
   public Set<String> zeroedDisks(Migration migration) throws IOException {
     return incomingDisks.zeroed(migration.vmid(), migration.id());
+  }
+
+  /** On the target, where the migration may be over when the last connections arrive. */
+  public void adoptConnections(VmId vmid, List<String> connections)
+      throws IOException, InterruptedException {
+    if (processes.find(vmid).isEmpty()) {
+      throw new Refused(Message.of("vm.not-running", "VM {vmid} is not running", vmid));
+    }
+    migrationSourceFactory.connections().get().adopt(vmid, connections);
   }
 
   /** As {@link org.quorate.guest.migration.nodes.TargetNode#tell}, on the target. */

@@ -7,10 +7,12 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.quorate.guest.ConfigLock;
 import org.quorate.guest.cleanup.RuntimeCleanup;
 import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.firewall.GuestConnections;
 import org.quorate.guest.lifecycle.GuestStop;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.MigrationOptions;
@@ -66,6 +68,7 @@ public final class MigrationSource {
   private final OutgoingDisks disks;
   private final OutgoingMemory memory;
   private final LeavingGuest guest;
+  private final OutgoingConnections connections;
   private final ResumeRequest resumeRequest;
   private final long beganBootMs = SystemCalls.bootMs();
 
@@ -100,6 +103,13 @@ public final class MigrationSource {
     this.progress = progress;
     this.contact = new TargetHeartbeat(target, migration);
     this.guest = new LeavingGuest(processes, vmid, progress);
+    this.connections =
+        new OutgoingConnections(
+            terms.connectionState() ? factory.connections.get() : GuestConnections.NONE,
+            target,
+            migration,
+            OutgoingConnections.LIMIT,
+            progress);
     this.resumeRequest = new ResumeRequest(target, migration);
     this.quorum = new SwitchoverQuorum(cluster::quorate, TargetHeartbeat::now);
     ReplicaHandOver replica =
@@ -118,6 +128,7 @@ public final class MigrationSource {
             terms,
             progress,
             disks,
+            connections,
             resumeRequest::send,
             quorum::look);
   }
@@ -147,6 +158,7 @@ public final class MigrationSource {
     } finally {
       contact.end();
       memory.close();
+      connections.close();
       if (interrupted) {
         Thread.currentThread().interrupt();
       }
@@ -318,7 +330,10 @@ public final class MigrationSource {
   private StageResult resume() throws InterruptedException {
     try {
       return switch (resumeRequest.answer()) {
-        case RUNNING -> StageResult.of(StageOutcome.DONE);
+        case RUNNING -> {
+          connections.switchedOver();
+          yield StageResult.of(StageOutcome.DONE);
+        }
         case RETURNED ->
             new StageResult(StageOutcome.RETURNED, "node '" + there + "' could not resume the VM");
         case NOTHING ->
@@ -351,6 +366,7 @@ public final class MigrationSource {
    */
   private StageResult quit(boolean runs) throws InterruptedException {
     contact.end();
+    connections.finish();
     try {
       cleanup.disconnect(vmid); // mostly waits for the kernel, while the target finishes its part
       guestStop.stop(vmid, progress);
@@ -404,7 +420,8 @@ public final class MigrationSource {
       Cluster cluster,
       GuestStop guestStop,
       OutgoingDisks.Factory outgoingDisksFactory,
-      ReplicaHandOver.Factory replicaHandOverFactory) {
+      ReplicaHandOver.Factory replicaHandOverFactory,
+      Supplier<GuestConnections> connections) {
     public MigrationSource create(
         Migration migration,
         Optional<RunningHardware> hardware,

@@ -52,6 +52,7 @@ final class OutgoingMemory {
   private final Progress progress;
   private final LeavingGuest guest;
   private final OutgoingDisks disks;
+  private final OutgoingConnections conntrack;
   private final Runnable switchesOver;
   private final Runnable paused;
 
@@ -87,6 +88,7 @@ final class OutgoingMemory {
       MigrationOptions options,
       Progress progress,
       OutgoingDisks disks,
+      OutgoingConnections conntrack,
       Runnable switchesOver,
       Runnable paused) {
     this.settings = settings;
@@ -101,6 +103,7 @@ final class OutgoingMemory {
     this.progress = progress;
     this.guest = new LeavingGuest(processes, vmid, progress);
     this.disks = disks;
+    this.conntrack = conntrack;
     this.connection = new StreamConnection(settings, processes, vmid, there, options, progress);
     this.switchesOver = switchesOver;
     this.paused = paused;
@@ -178,6 +181,7 @@ final class OutgoingMemory {
         return copied;
       }
     }
+    conntrack.begin(TargetHeartbeat.now());
     try {
       connection.open(to);
       return StageResult.of(StageOutcome.DONE);
@@ -251,6 +255,7 @@ final class OutgoingMemory {
         switch (transfer.sending()) {
           case ACTIVE -> {
             show(transfer, qemu);
+            conntrack.refresh(TargetHeartbeat.now());
             if (announcesEnd && transfer.endsWithin(NEARLY_SENT)) {
               announcesEnd = false;
               switchesOver.run();
@@ -260,7 +265,8 @@ final class OutgoingMemory {
             }
             if (passes.startsPostCopy(transfer) && !goesOver) {
               progress.line(
-                  "switching to post-copy: the VM runs on the target while its remaining memory is transferred");
+                  "switching to post-copy: the VM runs on the target while its remaining memory is"
+                      + " transferred");
               goesOver = true;
               qemu.startPostCopy();
             }

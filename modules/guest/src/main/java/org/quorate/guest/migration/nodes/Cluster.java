@@ -66,6 +66,11 @@ public interface Cluster {
     return !nodes.isEmpty() && nodes.stream().allMatch(this::migratesInSinglePass);
   }
 
+  /** Whether a node runs Quorate 0.3.0 or earlier. Proxmox VE's nodes have their own firewall. */
+  default boolean lacksFirewall(NodeName node) {
+    return false;
+  }
+
   /** The address that a node announces, normally that of its host name; empty if it is unknown. */
   Optional<String> address(NodeName node);
 

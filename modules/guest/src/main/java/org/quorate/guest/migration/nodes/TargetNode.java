@@ -120,6 +120,11 @@ public interface TargetNode {
   StreamAddress prepare(Migration migration, RunningHardware hardware, StreamOptions options)
       throws IOException;
 
+  /** Gives the target's firewall the state of connections. Call after {@link #prepare}. */
+  default void adoptConnections(Migration migration, List<String> connections) throws IOException {
+    throw new IOException("the target node has no firewall");
+  }
+
   /** Sends a heartbeat. */
   void tell(Migration migration) throws IOException;
 

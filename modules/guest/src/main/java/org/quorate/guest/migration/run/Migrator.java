@@ -47,7 +47,7 @@ public final class Migrator {
     VmId vmid = request.vmid();
     NodeName target = request.target();
     VmConfig config = store.require(vmid);
-    conditions.requireTarget(config.type(), vmid, target);
+    conditions.requireTarget(config, vmid, target);
     boolean running = driver.running(vmid);
     boolean copies =
         request.mayCopyDisks(running)

@@ -87,7 +87,7 @@ class ContainerArchiveTest {
         "touch head/etc/vzdump/pct.fw; tar -czf plain.tar.gz -C head ./etc -C ../tree ./");
     Path plain = directory.resolve("plain.tar.gz");
     assertThat(ContainerArchive.config(plain).text()).isEqualTo(CONFIG);
-    assertThat(ContainerArchive.hasFirewallRules(plain)).isTrue();
+    assertThat(ContainerArchive.firewallRules(plain)).isPresent();
     assertThat(ContainerArchive.verify(plain, Progress.SILENT)).isEqualTo(Verification.NO_DIGESTS);
     byte[] bytes = Files.readAllBytes(plain);
     assertThatThrownBy(() -> verify(Arrays.copyOf(bytes, bytes.length - 4)))

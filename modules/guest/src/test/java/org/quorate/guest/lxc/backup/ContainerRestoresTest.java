@@ -36,7 +36,11 @@ class ContainerRestoresTest extends WithCopyNode {
     assertThat(node.log).contains("archive: no digests, not verified");
     assertThat(node.config(CT).text())
         .isEqualTo(
-            "#notes\nmemory: 64\nostype: unmanaged\nrootfs: store:900500/vm-900500-disk-0.raw,size=32M\nunprivileged: 1\n");
+            "#notes\n"
+                + "memory: 64\n"
+                + "ostype: unmanaged\n"
+                + "rootfs: store:900500/vm-900500-disk-0.raw,size=32M\n"
+                + "unprivileged: 1\n");
     node.start();
     assertThat(node.notes(CT)).isEqualTo("first first");
   }
@@ -142,7 +146,8 @@ class ContainerRestoresTest extends WithCopyNode {
             Credentials.NONE,
             false,
             0,
-            false);
+            false,
+            true);
     Path hooked = node.plainArchive(ROOT + "unprivileged: 1\nlxc.hook.pre-start: /bin/true\n");
     assertThatThrownBy(
             () -> restores.restore(hooked, CT, tenant, _ -> {}, GuestPlacement.NONE, node))
@@ -199,6 +204,7 @@ class ContainerRestoresTest extends WithCopyNode {
             Credentials.NONE,
             false,
             0,
+            true,
             true);
     assertThat(restores.check(archive, CT, elsewhere).text()).doesNotContain("pool:", "store:");
   }

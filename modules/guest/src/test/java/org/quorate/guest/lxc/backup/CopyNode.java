@@ -119,7 +119,8 @@ public final class CopyNode implements Progress {
             .formatted(root, root, root));
     sh(
         root,
-        "mkdir store pool; truncate -s 2G pool.img; mkfs.btrfs -q pool.img; mount -o loop pool.img pool");
+        "mkdir store pool; truncate -s 2G pool.img; mkfs.btrfs -q pool.img; mount -o loop pool.img"
+            + " pool");
     return new CopyNode(root);
   }
 
@@ -155,8 +156,9 @@ public final class CopyNode implements Progress {
         work,
         "mkdir tree; tar -C tree -xf "
             + BusyboxTemplate.archive()
-            + "; mkdir -p tree/data; echo first >tree/note; echo first >tree/data/note; chown 33:34 tree/note"
-            + "; tar --numeric-owner -czf backup.tar.gz -C head ./etc/vzdump/pct.conf -C ../tree ./");
+            + "; mkdir -p tree/data; echo first >tree/note; echo first >tree/data/note; chown 33:34"
+            + " tree/note; tar --numeric-owner -czf backup.tar.gz -C head ./etc/vzdump/pct.conf -C"
+            + " ../tree ./");
     return work.resolve("backup.tar.gz");
   }
 
@@ -171,7 +173,7 @@ public final class CopyNode implements Progress {
 
   public static ContainerRestores.Request request(boolean replace, Map<String, String> options) {
     return new ContainerRestores.Request(
-        options, Optional.empty(), replace, false, Credentials.NONE, false, 0, true);
+        options, Optional.empty(), replace, false, Credentials.NONE, false, 0, true, true);
   }
 
   public void restore(Path archive, VmId vmid, boolean replace, Map<String, String> options)

@@ -106,7 +106,10 @@ class ContainerChangeTest implements Hotplug {
     assertThat(node.config().text())
         .startsWith("#a\n#b\nhostname: web\n")
         .contains(
-            "future: x\nlxc.cap.drop =\nlxc.environment.runtime: A=1\nlxc.environment.runtime: B=2\n")
+            "future: x\n"
+                + "lxc.cap.drop =\n"
+                + "lxc.environment.runtime: A=1\n"
+                + "lxc.environment.runtime: B=2\n")
         .doesNotContain("features", "pending");
     apply(ConfigChange.delete("future", "description", "env"));
     assertThat(node.config().text()).doesNotContain("future", "#", "environment");
@@ -208,18 +211,18 @@ class ContainerChangeTest implements Hotplug {
       delimiter = '|',
       textBlock =
           """
-      mp1|store:900301/vm-900301-disk-0.raw,mp=/x|belongs to guest 900301
-      unused0|store:900301/vm-900301-disk-0.raw|belongs to guest 900301
-      mp1|store:900300/vm-900300-disk-9.raw,mp=/x|does not exist
-      mp1|store:vztmpl/a.tar,mp=/x|cannot be a container's volume
-      mp1|vms:1,mp=/x|content type 'rootdir'
-      mp1|store:900300/vm-900300-disk-1.raw,mp=/x|both have the volume
-      mp1|store:1,mp=/data/|both have the path
-      mp0|store:900/base-900-disk-0.raw/900300/vm-900300-disk-1.raw,mp=/data|not a linked clone
-      unused0|store:900/base-900-disk-0.raw/900300/vm-900300-disk-1.raw|not a linked clone
-      unprivileged|0|cannot change 'unprivileged'
-      scsi0|store:1|not a container option
-      """)
+          mp1|store:900301/vm-900301-disk-0.raw,mp=/x|belongs to guest 900301
+          unused0|store:900301/vm-900301-disk-0.raw|belongs to guest 900301
+          mp1|store:900300/vm-900300-disk-9.raw,mp=/x|does not exist
+          mp1|store:vztmpl/a.tar,mp=/x|cannot be a container's volume
+          mp1|vms:1,mp=/x|content type 'rootdir'
+          mp1|store:900300/vm-900300-disk-1.raw,mp=/x|both have the volume
+          mp1|store:1,mp=/data/|both have the path
+          mp0|store:900/base-900-disk-0.raw/900300/vm-900300-disk-1.raw,mp=/data|not a linked clone
+          unused0|store:900/base-900-disk-0.raw/900300/vm-900300-disk-1.raw|not a linked clone
+          unprivileged|0|cannot change 'unprivileged'
+          scsi0|store:1|not a container option
+          """)
   void aRefusedValueChangesNothing(String key, String value, String message) throws Exception {
     assertRefused(ConfigChange.set(Map.of("memory", "128", key, value)), message);
   }
@@ -270,7 +273,7 @@ class ContainerChangeTest implements Hotplug {
     MacAddress mac = node.config().nets().getFirst().mac().orElseThrow();
     set("net0", "name=eth0,bridge=vmbr1,firewall=1");
     assertThat(node.config().nets().getFirst().mac()).contains(mac);
-    assertThat(node.log).anyMatch(line -> line.contains("firewall=1 has no effect"));
+    assertThat(node.log).noneMatch(line -> line.contains("no effect"));
     assertRefused(ConfigChange.set(Map.of("net1", "name=eth0")), "both have the name");
   }
 

@@ -11,7 +11,6 @@ import static org.quorate.guest.lxc.lifecycle.ContainerHost.run;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
@@ -249,16 +248,5 @@ class RunningContainerTest {
     host.assertStopped();
     assertThatThrownBy(() -> host.driver.start(CT, StartOptions.DEFAULT, host))
         .isInstanceOf(Refused.class);
-  }
-
-  @Test
-  void firewallRulesAreLoggedAtTheStart() throws Exception {
-    Files.createDirectories(dir.resolve("pve/firewall"));
-    for (String file : List.of("cluster.fw", "100.fw")) {
-      Files.writeString(dir.resolve("pve/firewall/" + file), "[OPTIONS]\nenable: 1\n");
-    }
-    host.start(ContainerHost.NET + ",firewall=1");
-    assertThat(host.log)
-        .anyMatch(line -> line.startsWith("WARN: the firewall of CT 100 is not enforced: net0"));
   }
 }

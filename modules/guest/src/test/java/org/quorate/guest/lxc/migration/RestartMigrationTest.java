@@ -248,25 +248,6 @@ class RestartMigrationTest extends ContainerNodes {
     assertThat(containers(NODE1).driver().running(CT)).isTrue();
   }
 
-  @Test
-  void theMigrationLogsFirewallRulesThatAreNotEnforced() throws Exception {
-    start("store:0.0625");
-    Files.createDirectories(etcPve().resolve("firewall"));
-    for (String file : List.of("cluster", CT.toString())) {
-      Files.writeString(etcPve().resolve("firewall/" + file + ".fw"), "[OPTIONS]\nenable: 1\n");
-    }
-    ContainerConfig config = wiring(NODE1).store.require(CT);
-    wiring(NODE1)
-        .store
-        .write(CT, config.with("net0", "name=eth0,hwaddr=02:00:00:00:01:00,firewall=1"));
-
-    containers(NODE1).migration().migrate(request(HaRole.NONE, false, true), this);
-
-    assertSettledOn(NODE2);
-    assertThat(log.indexOf("starting CT " + CT + " on node 'node2'"))
-        .satisfies(start -> assertThat(log.get(start - 1)).startsWith("WARN: the firewall of CT"));
-  }
-
   private Restarts crashAt(String step) throws Exception {
     start("own:0");
     hook =

@@ -584,38 +584,6 @@ class LiveMigrationTest extends TwoNodes {
   }
 
   @Test
-  void firewallRulesAreLoggedAtEachStartAndMigrationAndFailNoTask() throws Exception {
-    Files.createDirectories(dir.resolve("pve/firewall"));
-    for (String file : List.of("cluster.fw", "100.fw")) {
-      Files.writeString(dir.resolve("pve/firewall/" + file), "[OPTIONS]\nenable: 1\n");
-    }
-    source.driver().stop(VM, false, Progress.SILENT);
-    source
-        .changes()
-        .set(VM, ConfigChange.set(Map.of("net0", "virtio,firewall=1")), Progress.SILENT);
-    Progress lines =
-        new Progress() {
-          @Override
-          public void line(String text) {
-            log.add(text);
-          }
-
-          @Override
-          public void warn(String text) {
-            assertThat(text).doesNotContain("firewall");
-          }
-        };
-    source.driver().start(VM, StartOptions.DEFAULT, lines);
-    source.liveMigration().migrate(VM, NODE2, TERMS, false, lines);
-    await().atMost(LIMIT).until(() -> destination.config(VM).get("lock").isEmpty());
-    destination.driver().stop(VM, false, Progress.SILENT);
-    destination.driver().start(VM, StartOptions.DEFAULT, lines);
-    assertThat(log)
-        .filteredOn(line -> line.startsWith("WARN: the firewall of VM 100 is not enforced: net0"))
-        .hasSize(3);
-  }
-
-  @Test
   void aGuestWhosePageCacheCannotBeWrittenStaysOnItsNode() throws Exception {
     Path record = Files.writeString(dir.resolve("run1/qemu-server/100.writes/1.target"), "damaged");
     assertThatThrownBy(() -> source.liveMigration().migrate(VM, NODE2, TERMS, false, progress))

@@ -1,0 +1,42 @@
+package org.quorate.guest.firewall;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.quorate.model.VmId;
+import org.quorate.model.config.FileText;
+import org.quorate.model.io.DurableFile;
+import org.quorate.model.tree.Mount;
+
+/**
+ * A guest's {@code firewall/VMID.fw}, which is copied byte for byte.
+ *
+ * @param root normally {@code /etc/pve}
+ */
+public record RulesFile(Path root, VmId vmid) {
+  /** Relative to the root. */
+  public String name() {
+    return "firewall/" + vmid + ".fw";
+  }
+
+  public Optional<FileText> read() throws IOException {
+    return Mount.file(root.resolve(name()));
+  }
+
+  /** Replaces the file atomically; empty removes it. */
+  public void set(Optional<FileText> rules) throws IOException {
+    if (rules.isPresent()) {
+      Files.createDirectories(root.resolve("firewall"));
+      DurableFile.writeReplicated(root.resolve(name()), rules.get().bytes());
+    } else {
+      remove();
+    }
+  }
+
+  /** Also removes the last valid rules, which the firewall keeps in case the file is damaged. */
+  public void remove() throws IOException {
+    Files.deleteIfExists(root.resolve(name()));
+    Files.deleteIfExists(root.resolve("firewall/last-valid/" + vmid + ".json"));
+  }
+}

@@ -1,0 +1,90 @@
+package org.quorate.guest.network;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.quorate.guest.GuestConfig;
+import org.quorate.guest.StartObstacle;
+import org.quorate.guest.config.Net;
+import org.quorate.guest.firewall.FilteredPorts;
+import org.quorate.guest.firewall.GuestFirewall;
+import org.quorate.guest.qemu.Tap;
+import org.quorate.model.GuestType;
+import org.quorate.model.Progress;
+import org.quorate.model.VmId;
+
+/**
+ * The guests' use of the firewall. {@link Taps} admits a port before it joins a bridge, and
+ * releases it after its deletion. It does so outside its lock, so that other guests never wait for
+ * the firewall.
+ */
+public final class PortFilter {
+  /** Replaced once, before anything can start a guest. */
+  private volatile GuestFirewall firewall = GuestFirewall.NONE;
+
+  public void use(GuestFirewall filter) {
+    firewall = filter;
+  }
+
+  void admit(Tap port) throws IOException, InterruptedException {
+    admit(port.guest(), port.filtered().stream().toList());
+  }
+
+  void admit(VmId vmid, List<GuestFirewall.Port> ports) throws IOException, InterruptedException {
+    if (!ports.isEmpty()) {
+      firewall.admit(vmid, ports);
+    }
+  }
+
+  /** Applies the flag {@code firewall} of a running VM's network device. */
+  public void update(VmId vmid, Net card) throws IOException, InterruptedException {
+    update(
+        vmid,
+        Tap.name(vmid, card.index()),
+        FilteredPorts.of(GuestType.VM, vmid, card.index(), card.properties()));
+  }
+
+  void update(VmId vmid, String name, Optional<GuestFirewall.Port> filtered)
+      throws IOException, InterruptedException {
+    if (filtered.isPresent()) {
+      admit(vmid, List.of(filtered.get()));
+    } else {
+      release(vmid, name);
+    }
+  }
+
+  void release(VmId vmid, String port) {
+    firewall.release(vmid, port);
+  }
+
+  void release(VmId vmid) {
+    firewall.release(vmid);
+  }
+
+  /** Why this node cannot filter a guest with these options now. */
+  public Optional<StartObstacle> obstacle(GuestType type, VmId vmid, Map<String, String> options)
+      throws IOException, InterruptedException {
+    return FilteredPorts.of(type, vmid, options).isEmpty()
+        ? Optional.empty()
+        : firewall
+            .obstacle(vmid)
+            .map(why -> new StartObstacle(StartObstacle.Kind.FIREWALL, "firewall", why));
+  }
+
+  /** Whether any interface of a guest of any node has to be filtered. */
+  public boolean guards(VmId vmid, GuestConfig config) throws IOException {
+    return hasPorts(vmid, config) && firewall.guards(vmid);
+  }
+
+  /** Call after a start. It logs a plain line: clients treat a task with warnings as failed. */
+  public void logNotice(VmId vmid, GuestConfig config, Progress progress) {
+    if (hasPorts(vmid, config)) {
+      firewall.notice(vmid).ifPresent(notice -> progress.line("WARN: " + notice));
+    }
+  }
+
+  private static boolean hasPorts(VmId vmid, GuestConfig config) {
+    return !FilteredPorts.of(config.type(), vmid, config.values()).isEmpty();
+  }
+}
