@@ -10,8 +10,8 @@ import org.quorate.model.config.Flag;
 public interface GuestConfig {
   GuestType type();
 
-/** The current options. */
-SortedMap<String, String> values();
+  /** The current options. */
+  SortedMap<String, String> values();
 
   /** The content of the file. */
   byte[] bytes();

@@ -1,6 +1,5 @@
 package org.quorate.api.lxc;
 
-import org.quorate.model.GuestType;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -18,6 +17,7 @@ import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.config.ContainerNet;
 import org.quorate.guest.lxc.config.MountPoint;
 import org.quorate.guest.lxc.config.RootOnly;
+import org.quorate.model.GuestType;
 import org.quorate.model.Message;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Flag;
@@ -74,7 +74,8 @@ record OptionRights(Call call, VmId vmid, String path) {
                     403,
                     Message.of(
                         "container.foreign-image-root-only",
-                        "{key}: only root@pam may attach '{volume}', an image that the container does not have: use STORAGE:SIZE for a new one",
+                        "{key}: only root@pam may attach '{volume}', an image that the container"
+                            + " does not have: use STORAGE:SIZE for a new one",
                         key,
                         volume));
               }
@@ -123,7 +124,8 @@ record OptionRights(Call call, VmId vmid, String path) {
     if (call.isRoot()) {
       return;
     }
-    NetworkRights.requireStillFiltered(call, GuestType.CONTAINER, present.values(), saved.values()); Map<String, String> changed = new TreeMap<>(saved.values());
+    NetworkRights.requireStillFiltered(call, GuestType.CONTAINER, present.values(), saved.values());
+    Map<String, String> changed = new TreeMap<>(saved.values());
     changed.entrySet().removeAll(present.values().entrySet());
     List<String> removed =
         present.values().keySet().stream().filter(key -> saved.get(key).isEmpty()).toList();
@@ -220,7 +222,8 @@ record OptionRights(Call call, VmId vmid, String path) {
           403,
           Message.of(
               "container.host-access-root-only",
-              "only root@pam may set, copy or remove what gives a container access to its host: {reserved}",
+              "only root@pam may set, copy or remove what gives a container access to its host:"
+                  + " {reserved}",
               reserved));
     }
   }

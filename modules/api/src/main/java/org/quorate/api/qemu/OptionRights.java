@@ -1,6 +1,5 @@
 package org.quorate.api.qemu;
 
-import org.quorate.model.GuestType;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -20,6 +19,7 @@ import org.quorate.api.rights.VolumeRights.Use;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.Net;
 import org.quorate.guest.config.VmConfig;
+import org.quorate.model.GuestType;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.config.DriveKeys;
@@ -146,7 +146,8 @@ final class OptionRights {
    * network or host resource back, or removes a host resource.
    */
   static void requireReturn(Call call, Map<String, String> present, Map<String, String> saved) {
-    NetworkRights.requireStillFiltered(call, GuestType.VM, present, saved); Set<String> keys = new TreeSet<>(present.keySet());
+    NetworkRights.requireStillFiltered(call, GuestType.VM, present, saved);
+    Set<String> keys = new TreeSet<>(present.keySet());
     keys.addAll(saved.keySet());
     for (String key : keys) {
       Optional<String> now = Optional.ofNullable(present.get(key));

@@ -1,15 +1,15 @@
 package org.quorate.api.rights;
 
-import org.quorate.guest.firewall.FilteredPorts;
 import java.util.HashSet;
-import java.util.Set;
-import org.quorate.model.VmId;
 import java.util.Map;
-import org.quorate.model.GuestType;
+import java.util.Set;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.guest.config.Net;
+import org.quorate.guest.firewall.FilteredPorts;
+import org.quorate.model.GuestType;
 import org.quorate.model.Message;
+import org.quorate.model.VmId;
 
 /** Decides who may connect a guest to a bridge or VLAN. */
 public final class NetworkRights {
@@ -40,22 +40,28 @@ public final class NetworkRights {
       throw ApiException.denied(
           Message.of(
               "permission.host-network",
-              "{path}, {privilege}: without a bridge, net{index} uses the host's own networks. Add bridge=NAME",
+              "{path}, {privilege}: without a bridge, net{index} uses the host's own networks. Add"
+                  + " bridge=NAME",
               ZONE,
               USE,
               card.index()));
     }
   }
 
-/** A rollback or restore must not give a filtered guest a new way around its firewall. */
-public static void requireStillFiltered(Call call, GuestType type, Map<String, String> present, Map<String, String> saved) {
-VmId vmid = call.vmid();
-if (!FilteredPorts.of(type, vmid, present).isEmpty() && !unfiltered(type, vmid, present).containsAll(unfiltered(type, vmid, saved))) {
-call.require("/vms/" + vmid, "VM.Config.Network"); } }
+  /** A rollback or restore must not give a filtered guest a new way around its firewall. */
+  public static void requireStillFiltered(
+      Call call, GuestType type, Map<String, String> present, Map<String, String> saved) {
+    VmId vmid = call.vmid();
+    if (!FilteredPorts.of(type, vmid, present).isEmpty()
+        && !unfiltered(type, vmid, present).containsAll(unfiltered(type, vmid, saved))) {
+      call.require("/vms/" + vmid, "VM.Config.Network");
+    }
+  }
 
-private static Set<String> unfiltered(GuestType type, VmId vmid, Map<String, String> options) {
-Set<String> keys = new HashSet<>(options.keySet());
-keys.removeIf(key -> !key.matches("net[0-9]+"));
-FilteredPorts.of(type, vmid, options).forEach(port -> keys.remove("net" + port.index()));
-return keys; }
+  private static Set<String> unfiltered(GuestType type, VmId vmid, Map<String, String> options) {
+    Set<String> keys = new HashSet<>(options.keySet());
+    keys.removeIf(key -> !key.matches("net[0-9]+"));
+    FilteredPorts.of(type, vmid, options).forEach(port -> keys.remove("net" + port.index()));
+    return keys;
+  }
 }

@@ -1,12 +1,12 @@
 package org.quorate.ha.files;
 
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -200,28 +200,33 @@ class TieFilesTest {
     assertThat(starts.refusal(CT, new NodeName("node3"))).isEmpty();
   }
 
-@Test void aGuestWhoseFirewallIsEnforcedAvoidsNodesWithoutOne() throws IOException {
-String status = "{\"state\":\"active\",\"mode\":\"active\",\"timestamp\":1%s}";
-for (String name : List.of("nodes/old", "nodes/new", "nodes/proxmox", "firewall")) { Files.createDirectories(directory.resolve(name)); }
-write("nodes/old/lrm_status", status.formatted(",\"quorate\":2"));
-write("nodes/new/lrm_status", status.formatted(",\"quorate\":2,\"firewall\":1"));
-write("nodes/proxmox/lrm_status", status.formatted(""));
-write(GUEST, "net0: virtio,bridge=vmbr0,firewall=1\n");
-write("firewall/cluster.fw", "[OPTIONS]\nenable: 1\n");
-write("firewall/100.fw", "[OPTIONS]\nenable: 1\n");
-NodeName old = new NodeName("old");
-assertThat(read().refusal(SID, old)).isEmpty();
+  @Test
+  void aGuestWhoseFirewallIsEnforcedAvoidsNodesWithoutOne() throws IOException {
+    String status = "{\"state\":\"active\",\"mode\":\"active\",\"timestamp\":1%s}";
+    for (String name : List.of("nodes/old", "nodes/new", "nodes/proxmox", "firewall")) {
+      Files.createDirectories(directory.resolve(name));
+    }
+    write("nodes/old/lrm_status", status.formatted(",\"quorate\":2"));
+    write("nodes/new/lrm_status", status.formatted(",\"quorate\":2,\"firewall\":1"));
+    write("nodes/proxmox/lrm_status", status.formatted(""));
+    write(GUEST, "net0: virtio,bridge=vmbr0,firewall=1\n");
+    write("firewall/cluster.fw", "[OPTIONS]\nenable: 1\n");
+    write("firewall/100.fw", "[OPTIONS]\nenable: 1\n");
+    NodeName old = new NodeName("old");
+    assertThat(read().refusal(SID, old)).isEmpty();
 
-write("firewall/enforced", "");
-assertThat(read().refusal(SID, old)).get().asString().contains("with a firewall");
-assertThat(read().refusal(SID, new NodeName("new"))).isEmpty();
-assertThat(read().refusal(SID, new NodeName("proxmox"))).isEmpty();
+    write("firewall/enforced", "");
+    assertThat(read().refusal(SID, old)).get().asString().contains("with a firewall");
+    assertThat(read().refusal(SID, new NodeName("new"))).isEmpty();
+    assertThat(read().refusal(SID, new NodeName("proxmox"))).isEmpty();
 
-for (String file : List.of("firewall/100.fw", "firewall/cluster.fw")) {
-write(file, "[OPTIONS]\nenable: 0 # for now\n");
-assertThat(read().refusal(SID, old)).isEmpty();
-write(file, "[OPTIONS]\nenable: 1\n"); }
-write(GUEST, "net0: virtio,bridge=vmbr0,firewall=0\n");
-files.changed(GUEST);
-assertThat(read().refusal(SID, old)).isEmpty(); }
+    for (String file : List.of("firewall/100.fw", "firewall/cluster.fw")) {
+      write(file, "[OPTIONS]\nenable: 0 # for now\n");
+      assertThat(read().refusal(SID, old)).isEmpty();
+      write(file, "[OPTIONS]\nenable: 1\n");
+    }
+    write(GUEST, "net0: virtio,bridge=vmbr0,firewall=0\n");
+    files.changed(GUEST);
+    assertThat(read().refusal(SID, old)).isEmpty();
+  }
 }
