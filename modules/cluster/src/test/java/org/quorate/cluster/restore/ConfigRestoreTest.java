@@ -280,4 +280,20 @@ groups | group: first>nodes node1 | CT 101
     put(copy, "ha/" + file + ".cfg", text.replace(">", "\n\t").replace("/", "\n\n") + "\n");
     assertThat(restore()).contains(moved == null ? "create ha/" : "might migrate " + moved + " to");
   }
+
+@Test void aDeletedGuestReturnsAfterItsFirewallRules() throws IOException {
+put(copy, ON_1, "memory: 32\n");
+put(copy, "firewall/100.fw", "saved");
+put(copy, "firewall/last-valid/100.json", "{}");
+assertThat(restore("100")).isEqualTo("create firewall/100.fw\ncreate " + ON_1);
+put(pve, "firewall/100.fw", "edited");
+assertThat(restore()).isEqualTo("change firewall/100.fw"); }
+
+@Test void anotherGuestWithTheIdKeepsItsFirewallRules() throws IOException {
+put(copy, ON_1, "memory: 32\n");
+put(copy, "firewall/100.fw", "saved");
+put(pve, "nodes/node1/lxc/100.conf", "");
+put(pve, "firewall/100.fw", "its own");
+assertThat(restore()).contains("its guest was not restored");
+assertThat(pve.resolve("firewall/100.fw")).hasContent("its own"); }
 }

@@ -1,5 +1,7 @@
 package org.quorate.guest.lxc.backup;
 
+import org.quorate.model.config.FileText;
+import java.nio.charset.StandardCharsets;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -216,4 +218,13 @@ class ContainerRestoresTest extends WithCopyNode {
     assertThat(node.config(CT).text()).contains("rootfs: store:");
     assertThat(node.log).anyMatch(line -> line.contains("rootfs is restored to storage 'store'"));
   }
+
+@Test void theFirewallRulesAreRestoredAndNotTheContainersOwnFile() throws Exception {
+node.container("store", "32M", "");
+node.inTree(CT, "mkdir -p etc/vzdump; echo own >etc/vzdump/pct.fw");
+Optional<FileText> rules = Optional.of(FileText.of("[RULES]\n".getBytes(StandardCharsets.UTF_8)));
+node.wiring.store.rules(CT).set(rules);
+node.restore(node.backUp(Map.of()), OTHER, false, Map.of());
+assertThat(node.wiring.store.rules(OTHER).read()).isEqualTo(rules);
+assertThat(node.inTree(OTHER, "find etc -name pct.fw")).isEmpty(); }
 }
