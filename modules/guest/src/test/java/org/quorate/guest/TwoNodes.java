@@ -69,7 +69,8 @@ public abstract class TwoNodes {
   public final Set<NodeName> removed = new HashSet<>();
 
   public boolean quorate = true;
-  public boolean singlePassNodes; public boolean nodesWithoutFirewall;
+  public boolean singlePassNodes;
+  public boolean nodesWithoutFirewall;
   protected int cpus = TestedQemu.CPUS;
   public final LoopbackRoutes routes = new LoopbackRoutes();
   public final AtomicReference<TargetNode> way = new AtomicReference<>();
@@ -166,9 +167,12 @@ public abstract class TwoNodes {
             return singlePassNodes;
           }
 
-          @Override public boolean lacksFirewall(NodeName of) { return nodesWithoutFirewall; }
+          @Override
+          public boolean lacksFirewall(NodeName of) {
+            return nodesWithoutFirewall;
+          }
 
-@Override
+          @Override
           public TargetNode target(NodeName of) {
             targetApi.connect();
             return way.get();

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.quorate.firewall.config.FirewallPath;
 import org.quorate.guest.ConfigLock;
 import org.quorate.guest.GuestConfig;
 import org.quorate.guest.config.CpuModels;
@@ -15,7 +16,7 @@ import org.quorate.guest.config.Net;
 import org.quorate.guest.config.OsType;
 import org.quorate.guest.config.RawLine;
 import org.quorate.guest.config.VmConfig;
-import org.quorate.guest.firewall.UnenforcedFirewall;
+import org.quorate.guest.firewall.FilteredPorts;
 import org.quorate.guest.forecast.GuestFile;
 import org.quorate.guest.forecast.StartForecast;
 import org.quorate.guest.lifecycle.StartCheck;
@@ -50,13 +51,16 @@ final class GuestChecks {
 
   private final SiteCopy site;
   private final SiteNetwork network;
+  private final FirewallChecks firewall;
   private final DebianRelease release;
   private final Host host;
   private final Host newest;
 
-  GuestChecks(SiteCopy site, SiteNetwork network, DebianRelease release) throws IOException {
+  GuestChecks(SiteCopy site, SiteNetwork network, FirewallChecks firewall, DebianRelease release)
+      throws IOException {
     this.site = site;
     this.network = network;
+    this.firewall = firewall;
     this.release = release;
     host = release.host();
     newest = DebianRelease.TRIXIE.host();
@@ -172,10 +176,7 @@ final class GuestChecks {
 
   /** The checks that are the same for both types. */
   private void references(GuestFile file, StartForecast start, Item.Draft draft) {
-    // Without the other two switches firewall=1 filters nothing in Proxmox VE either.
-    start.warnings().stream()
-        .filter(warning -> !warning.matches("net[0-9]+: '?firewall.*"))
-        .forEach(draft.notes::add);
+    draft.notes.addAll(start.warnings());
     for (Net port : start.ports()) {
       port.bridge()
           .ifPresent(
@@ -196,9 +197,10 @@ final class GuestChecks {
     draft.check(
         Topic.FIREWALL,
         () ->
-            new UnenforcedFirewall(site.root())
-                .ofGuest(file.type(), file.vmid(), start.options())
-                .ifPresent(gap -> draft.reasons.add(Reason.stay(Topic.FIREWALL, gap.text()))));
+            firewall.check(
+                FirewallPath.guest(file.vmid()),
+                !FilteredPorts.of(file.type(), file.vmid(), start.options()).isEmpty(),
+                draft));
   }
 
   private void device(GuestFile file, String key, String value, Item.Draft draft)

@@ -1,5 +1,6 @@
 package org.quorate.preflight;
 
+import org.quorate.firewall.config.FirewallPath;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,13 +40,13 @@ public final class Preflight {
   }
 
   private final SiteCopy site;
-  private final SiteNetwork network;
+  private final SiteNetwork network; private final FirewallChecks firewall;
   private final DebianRelease release;
   private final List<Item> items = new ArrayList<>();
 
   private Preflight(SiteCopy site, SiteNetwork network, DebianRelease release) {
     this.site = site;
-    this.network = network;
+    this.network = network; this.firewall = new FirewallChecks(site);
     this.release = release;
   }
 
@@ -82,13 +83,13 @@ public final class Preflight {
 
   private Report report() throws IOException {
     List<GuestFile> files = GuestFile.in(site.root(), site::list);
-    List<Item> guests = files.stream().map(new GuestChecks(site, network, release)::of).toList();
+    List<Item> guests = files.stream().map(new GuestChecks(site, network, firewall, release)::of).toList();
     boolean wholeSite = site.has("nodes") || site.has(StorageConfig.PATH);
     JobChecks jobs = new JobChecks(site);
     site.nodes().forEach(node -> items.add(node(node)));
     add(new StorageChecks(site)::all);
     items.addAll(guests);
-    add(jobs::backups);
+    add(firewall::datacenter); add(jobs::backups);
     add(() -> jobs.replications(guests));
     add(jobs::syncs);
     if (wholeSite || site.has(RealmFile.PATH)) {
@@ -122,10 +123,8 @@ public final class Preflight {
     draft.check(
         Topic.FIREWALL,
         () ->
-            new UnenforcedFirewall(site.root())
-                .ofHost(node)
-                .ifPresent(gap -> draft.reasons.add(Reason.change(Topic.FIREWALL, gap.text()))));
-    draft.check(Topic.ACME, () -> new AcmeCheck(site).check(node, draft));
+firewall.check(FirewallPath.host(node), true, draft));
+draft.check(Topic.ACME, () -> new AcmeCheck(site).check(node, draft));
     return draft.item(Item.Kind.NODE, node, "");
   }
 

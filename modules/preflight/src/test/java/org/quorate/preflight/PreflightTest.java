@@ -182,16 +182,19 @@ class PreflightTest {
   }
 
   @Test
-  void firewallRulesCountOnlyWhenTheDatacenterEnablesThem() throws IOException {
-    file("firewall/100.fw", ENABLED);
+  void invalidFirewallRulesCountOnlyWhenTheDatacenterEnablesThem() throws IOException {
+    String invalid = "[OPTIONS]\nenable: 1\n[RULES]\nIN ACCEPT -source +missing\n";
+    file("firewall/100.fw", invalid);
     file("firewall/200.fw", ENABLED);
+    file("nodes/a/host.fw", invalid);
     works("100", "200", "a");
     file("firewall/cluster.fw", ENABLED);
-    file("nodes/b/host.fw", "[OPTIONS]\nenable: 0\n");
-    is("100", MUST_STAY, Topic.FIREWALL, "VM 100");
-    is("200", MUST_STAY, Topic.FIREWALL, "CT 200");
-    is("a", NEEDS_CHANGE, Topic.FIREWALL, "nftables");
-    works("b");
+    is("100", NEEDS_CHANGE, Topic.FIREWALL, "missing");
+    is("a", NEEDS_CHANGE, Topic.FIREWALL, "host.fw");
+    works("200", "b");
+    file("firewall/cluster.fw", invalid);
+    is("firewall/cluster.fw", NEEDS_CHANGE, Topic.FIREWALL, "missing");
+    is("200", NEEDS_CHANGE, Topic.FIREWALL, "cluster.fw");
   }
 
   @ParameterizedTest

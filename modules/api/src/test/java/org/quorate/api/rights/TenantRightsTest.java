@@ -494,16 +494,18 @@ class TenantRightsTest {
     assertThat(dir.resolve("phases")).content().contains("backup-end");
   }
 
-@Test void aRestoreChangesTheFirewallOnlyWithTheRightToTheNetwork() throws IOException {
-Path rules = Files.createDirectories(pve.resolve("firewall")).resolve("110.fw");
-Files.writeString(rules, "# then");
-String restore = "POST /qemu vmid=110 force=1 archive=" + backUp(ANNA);
-Files.writeString(rules, "# now");
-call(USER, restore);
-assertThat(rules).hasContent("# now");
+  @Test
+  void aRestoreChangesTheFirewallOnlyWithTheRightToTheNetwork() throws IOException {
+    Path rules = Files.createDirectories(pve.resolve("firewall")).resolve("110.fw");
+    Files.writeString(rules, "# then");
+    String restore = "POST /qemu vmid=110 force=1 archive=" + backUp(ANNA);
+    Files.writeString(rules, "# now");
+    call(USER, restore);
+    assertThat(rules).hasContent("# now");
 
-call(ROOT, "PUT /qemu/110/config net0=virtio,bridge=vmbr0,tag=10,firewall=1");
-denied(USER, restore, "VM.Config.Network");
-call(ANNA, restore);
-assertThat(rules).hasContent("# then"); }
+    call(ROOT, "PUT /qemu/110/config net0=virtio,bridge=vmbr0,tag=10,firewall=1");
+    denied(USER, restore, "VM.Config.Network");
+    call(ANNA, restore);
+    assertThat(rules).hasContent("# then");
+  }
 }

@@ -26,14 +26,22 @@ class NodeChangeTest {
   /** Paths and texts, with {@code @} for the node's name. */
   private static final Map<String, String> FILES =
       Map.of(
-          "nodes/@/qemu-server/100.conf", "name: node1\n",
-          "nodes/@/lxc/200.conf", "memory: 64\n",
-"nodes/@/host.fw", "[RULES]\n",
-          "replicas/100", "guest a b 1 @\n",
-          "replicas/101", "guest a b 1 node10\npoint @ 0\n",
-          "ha/fence.cfg", "device node1 fence_ipmilan ip=node1\nconnect node1 node=@\n",
-          "ha/fence-checks/@.0a.json", "{}",
-          "priv/health/backups-@.json", "{}");
+          "nodes/@/qemu-server/100.conf",
+          "name: node1\n",
+          "nodes/@/lxc/200.conf",
+          "memory: 64\n",
+          "nodes/@/host.fw",
+          "[RULES]\n",
+          "replicas/100",
+          "guest a b 1 @\n",
+          "replicas/101",
+          "guest a b 1 node10\npoint @ 0\n",
+          "ha/fence.cfg",
+          "device node1 fence_ipmilan ip=node1\nconnect node1 node=@\n",
+          "ha/fence-checks/@.0a.json",
+          "{}",
+          "priv/health/backups-@.json",
+          "{}");
 
   @TempDir private Path root;
 

@@ -241,13 +241,17 @@ class ConfigRestoreTest {
   @Test
   void aFormerMemberIsLeftOutButAMisspelledNodeStillDisablesItsPriority() throws IOException {
     String kept =
-        "device pdu fence_apc ip=10.0.0.8\nconnect pdu node=node1 plug=1\nconnect pdu:2 node=nod2 plug=2\n";
+        "device pdu fence_apc ip=10.0.0.8\n"
+            + "connect pdu node=node1 plug=1\n"
+            + "connect pdu:2 node=nod2 plug=2\n";
     put(copy, "nodes/old/pve-ssl.pem", "");
     put(
         copy,
         "ha/fence.cfg",
         kept
-            + "connect pdu node=old plug=3\ndevice bmc fence_ipmilan ip=10.0.0.9\nconnect bmc node=old\n");
+            + "connect pdu node=old plug=3\n"
+            + "device bmc fence_ipmilan ip=10.0.0.9\n"
+            + "connect bmc node=old\n");
     put(copy, "storage.cfg", "dir: a\n\tpath /a\n\tnodes node1,old\n");
     put(copy, "ha/rules.cfg", "node-affinity: a\n\tnodes old:2,node2\n\tresources vm:100\n");
     assertThat(restore()).contains("node old is left out");
@@ -281,19 +285,23 @@ groups | group: first>nodes node1 | CT 101
     assertThat(restore()).contains(moved == null ? "create ha/" : "might migrate " + moved + " to");
   }
 
-@Test void aDeletedGuestReturnsAfterItsFirewallRules() throws IOException {
-put(copy, ON_1, "memory: 32\n");
-put(copy, "firewall/100.fw", "saved");
-put(copy, "firewall/last-valid/100.json", "{}");
-assertThat(restore("100")).isEqualTo("create firewall/100.fw\ncreate " + ON_1);
-put(pve, "firewall/100.fw", "edited");
-assertThat(restore()).isEqualTo("change firewall/100.fw"); }
+  @Test
+  void aDeletedGuestReturnsAfterItsFirewallRules() throws IOException {
+    put(copy, ON_1, "memory: 32\n");
+    put(copy, "firewall/100.fw", "saved");
+    put(copy, "firewall/last-valid/100.json", "{}");
+    assertThat(restore("100")).isEqualTo("create firewall/100.fw\ncreate " + ON_1);
+    put(pve, "firewall/100.fw", "edited");
+    assertThat(restore()).isEqualTo("change firewall/100.fw");
+  }
 
-@Test void anotherGuestWithTheIdKeepsItsFirewallRules() throws IOException {
-put(copy, ON_1, "memory: 32\n");
-put(copy, "firewall/100.fw", "saved");
-put(pve, "nodes/node1/lxc/100.conf", "");
-put(pve, "firewall/100.fw", "its own");
-assertThat(restore()).contains("its guest was not restored");
-assertThat(pve.resolve("firewall/100.fw")).hasContent("its own"); }
+  @Test
+  void anotherGuestWithTheIdKeepsItsFirewallRules() throws IOException {
+    put(copy, ON_1, "memory: 32\n");
+    put(copy, "firewall/100.fw", "saved");
+    put(pve, "nodes/node1/lxc/100.conf", "");
+    put(pve, "firewall/100.fw", "its own");
+    assertThat(restore()).contains("its guest was not restored");
+    assertThat(pve.resolve("firewall/100.fw")).hasContent("its own");
+  }
 }

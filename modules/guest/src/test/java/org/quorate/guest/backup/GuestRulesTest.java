@@ -1,104 +1,167 @@
 package org.quorate.guest.backup;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.BeforeEach;
-import org.quorate.model.Refused;
-import org.quorate.guest.recovery.NextDaemon;
-import org.quorate.model.process.Uninterruptible;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import java.io.IOException;
-import org.quorate.guest.recovery.Restarts;
-import org.junit.jupiter.api.Test;
-import org.quorate.model.VmId;
-import org.quorate.guest.vm.Guests;
-import org.junit.jupiter.api.io.TempDir;
-import org.quorate.model.NodeName;
-import java.util.Map;
-import java.nio.file.Files;
-import org.quorate.guest.vmfiles.VmConfigStore;
-import org.quorate.guest.config.VmConfig;
-import org.quorate.guest.StoppedGuests;
-import org.junit.jupiter.params.provider.ValueSource;
 import java.nio.charset.StandardCharsets;
-import org.quorate.model.Progress;
-import org.quorate.model.config.FileText;
-import org.quorate.guest.firewall.RulesFile;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import org.quorate.guest.clone.GuestClones;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.guest.StoppedGuests;
+import org.quorate.guest.clone.GuestClones;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.firewall.RulesFile;
+import org.quorate.guest.recovery.NextDaemon;
+import org.quorate.guest.recovery.Restarts;
+import org.quorate.guest.vm.Guests;
+import org.quorate.guest.vmfiles.VmConfigStore;
+import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.VmId;
+import org.quorate.model.config.FileText;
+import org.quorate.model.process.Uninterruptible;
+
 /** A guest's firewall file follows its copies, and ends with it. */
 class GuestRulesTest {
   private static final VmId VM = new VmId(100);
   private static final VmId OTHER = new VmId(101);
   private static final Optional<FileText> RULES = text("[RULES]\r\nIN DROP # é");
   private static final Optional<FileText> LATER = text("[RULES]\n");
-  private static final Restores.Request REPLACE = new Restores.Request(Optional.empty(), true, false);
+  private static final Restores.Request REPLACE =
+      new Restores.Request(Optional.empty(), true, false);
 
   @TempDir Path dir;
   private BackupNode node;
 
-  private static Optional<FileText> text(String text) { return Optional.of(FileText.of(text.getBytes(StandardCharsets.ISO_8859_1))); }
+  private static Optional<FileText> text(String text) {
+    return Optional.of(FileText.of(text.getBytes(StandardCharsets.ISO_8859_1)));
+  }
 
-  private RulesFile rules(VmId vmid) { return node.guests.configs().rules(vmid); }
+  private RulesFile rules(VmId vmid) {
+    return node.guests.configs().rules(vmid);
+  }
 
   private static GuestClones.Request cloneTo(Optional<NodeName> target) {
-    return new GuestClones.Request(OTHER, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), false, target); }
+    return new GuestClones.Request(
+        OTHER,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        false,
+        target);
+  }
 
   /** The same node, whose daemon runs this before it writes a configuration. */
   private Guests beforeWrite(Uninterruptible.Action step) throws IOException {
-    return new StoppedGuests(dir, (nodes, name) -> new VmConfigStore(nodes, name) {
-      @Override public void write(VmId vmid, VmConfig config) throws IOException { Uninterruptible.run(step); super.write(vmid, config); } }).guests; }
+    return new StoppedGuests(
+            dir,
+            (nodes, name) ->
+                new VmConfigStore(nodes, name) {
+                  @Override
+                  public void write(VmId vmid, VmConfig config) throws IOException {
+                    Uninterruptible.run(step);
+                    super.write(vmid, config);
+                  }
+                })
+        .guests;
+  }
 
-  @BeforeEach void aGuestWithRules() throws Exception {
+  @BeforeEach
+  void aGuestWithRules() throws Exception {
     node = new BackupNode(dir);
-    node.guests.creation().create(VM, Map.of("net0", "virtio,bridge=vmbr0,firewall=1"), Progress.SILENT);
-    rules(VM).set(RULES); }
+    node.guests
+        .creation()
+        .create(VM, Map.of("net0", "virtio,bridge=vmbr0,firewall=1"), Progress.SILENT);
+    rules(VM).set(RULES);
+  }
 
-  @ParameterizedTest @ValueSource(booleans = {false, true})
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
   void theyAreRestoredUnderAnyId(boolean vma) throws Exception {
     Path archive = vma ? node.backUpAsVma(VM, "store", "0", Progress.SILENT) : node.backUp(VM);
     rules(VM).set(LATER);
     for (VmId vmid : List.of(VM, OTHER)) {
-      beforeWrite(() -> assertThat(rules(vmid).read()).isEqualTo(RULES)).restores().restore(archive, vmid, REPLACE, Progress.SILENT);
-      assertThat(rules(vmid).read()).isEqualTo(RULES); }
-    assertThat(node.wiring.runtime.journal.list(Restores.KIND)).isEmpty(); }
+      beforeWrite(() -> assertThat(rules(vmid).read()).isEqualTo(RULES))
+          .restores()
+          .restore(archive, vmid, REPLACE, Progress.SILENT);
+      assertThat(rules(vmid).read()).isEqualTo(RULES);
+    }
+    assertThat(node.wiring.runtime.journal.list(Restores.KIND)).isEmpty();
+  }
 
-  @Test void aBackupWithoutRulesLeavesThePresentOnes() throws Exception {
+  @Test
+  void aBackupWithoutRulesLeavesThePresentOnes() throws Exception {
     rules(VM).remove();
     Path archive = node.backUp(VM);
     rules(VM).set(LATER);
     node.restore(archive, VM);
-    assertThat(rules(VM).read()).isEqualTo(LATER); }
+    assertThat(rules(VM).read()).isEqualTo(LATER);
+  }
 
-  @ParameterizedTest @ValueSource(booleans = {false, true})
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
   void anIncompleteRestoreIsRolledBack(boolean killed) throws Exception {
     Path archive = node.backUp(VM);
     rules(VM).set(LATER);
-    Guests failing = beforeWrite(() -> { if (killed) { throw new Restarts.Crash(); } throw new Refused("no"); });
-    assertThatThrownBy(() -> failing.restores().restore(archive, VM, REPLACE, Progress.SILENT)).isInstanceOf(killed ? Restarts.Crash.class : Refused.class);
+    Guests failing =
+        beforeWrite(
+            () -> {
+              if (killed) {
+                throw new Restarts.Crash();
+              }
+              throw new Refused("no");
+            });
+    assertThatThrownBy(() -> failing.restores().restore(archive, VM, REPLACE, Progress.SILENT))
+        .isInstanceOf(killed ? Restarts.Crash.class : Refused.class);
     assertThat(rules(VM).read()).isEqualTo(killed ? RULES : LATER);
     NextDaemon.recoverOnce(node.wiring.recovery, (_, _) -> {});
-    assertThat(rules(VM).read()).isEqualTo(LATER); }
+    assertThat(rules(VM).read()).isEqualTo(LATER);
+  }
 
-  @Test void aCloneHasThemBeforeItIsHandedOver() throws Exception {
-    beforeWrite(() -> assertThat(rules(OTHER).read()).isEqualTo(RULES)).clones().clone(VM, cloneTo(Optional.of(new NodeName("node2"))), Progress.SILENT);
-    assertThat(rules(OTHER).read()).isEqualTo(RULES); }
+  @Test
+  void aCloneHasThemBeforeItIsHandedOver() throws Exception {
+    beforeWrite(() -> assertThat(rules(OTHER).read()).isEqualTo(RULES))
+        .clones()
+        .clone(VM, cloneTo(Optional.of(new NodeName("node2"))), Progress.SILENT);
+    assertThat(rules(OTHER).read()).isEqualTo(RULES);
+  }
 
-  @Test void aKilledCloneLeavesNone() throws Exception {
-    Guests dying = beforeWrite(() -> { throw new Restarts.Crash(); });
-    assertThatThrownBy(() -> dying.clones().clone(VM, cloneTo(Optional.empty()), Progress.SILENT)).isInstanceOf(Restarts.Crash.class);
+  @Test
+  void aKilledCloneLeavesNone() throws Exception {
+    Guests dying =
+        beforeWrite(
+            () -> {
+              throw new Restarts.Crash();
+            });
+    assertThatThrownBy(() -> dying.clones().clone(VM, cloneTo(Optional.empty()), Progress.SILENT))
+        .isInstanceOf(Restarts.Crash.class);
     assertThat(rules(OTHER).read()).isPresent();
     NextDaemon.recoverOnce(node.wiring.recovery, (_, _) -> {});
-    assertThat(rules(OTHER).read()).isEmpty(); }
+    assertThat(rules(OTHER).read()).isEmpty();
+  }
 
-  @Test void aNewGuestInheritsNoneAndATakenIdLosesNone() throws Exception {
+  @Test
+  void aNewGuestInheritsNoneAndATakenIdLosesNone() throws Exception {
     rules(OTHER).set(RULES);
-    Path lastValid = Files.createFile(Files.createDirectories(dir.resolve("pve/firewall/last-valid")).resolve("101.json"));
+    Path lastValid =
+        Files.createFile(
+            Files.createDirectories(dir.resolve("pve/firewall/last-valid")).resolve("101.json"));
     node.guests.creation().create(OTHER, Map.of(), Progress.SILENT);
     assertThat(rules(OTHER).read()).isEmpty();
     assertThat(lastValid).doesNotExist();
-    assertThatThrownBy(() -> node.guests.creation().create(VM, Map.of(), Progress.SILENT)).isInstanceOf(Refused.class);
-    assertThat(rules(VM).read()).isEqualTo(RULES); }
+    assertThatThrownBy(() -> node.guests.creation().create(VM, Map.of(), Progress.SILENT))
+        .isInstanceOf(Refused.class);
+    assertThat(rules(VM).read()).isEqualTo(RULES);
+  }
 }

@@ -1,26 +1,28 @@
 package org.quorate.guest.network;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.Map;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import java.nio.file.Files;
-import org.junit.jupiter.api.BeforeEach;
-import org.quorate.model.StorageId;
-import org.quorate.testing.Suite;
-import org.quorate.guest.ConfigChange;
-import org.junit.jupiter.api.Test;
-import org.quorate.model.process.Program;
-import org.junit.jupiter.api.AfterEach;
 import java.nio.file.Path;
-import org.quorate.guest.StartOptions;
-import org.quorate.guest.BackupOptions;
-import java.util.List;
-import org.quorate.guest.StartObstacle;
-import java.util.Optional;
-import org.quorate.guest.firewall.RecordingFirewall;
-import org.quorate.guest.TwoNodes;
-import org.junit.jupiter.api.Tag;
 import java.time.LocalDateTime;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.quorate.guest.BackupOptions;
+import org.quorate.guest.ConfigChange;
+import org.quorate.guest.StartObstacle;
+import org.quorate.guest.StartOptions;
+import org.quorate.guest.TwoNodes;
+import org.quorate.guest.firewall.RecordingFirewall;
+import org.quorate.model.StorageId;
+import org.quorate.model.process.Program;
+import org.quorate.testing.Suite;
+
 /** Each way of a real VM onto a bridge, in the network namespace that the suite gives its tests. */
 @Tag(Suite.CONTAINERS)
 class FilteredVmTest extends TwoNodes {
@@ -31,28 +33,42 @@ class FilteredVmTest extends TwoNodes {
   private static String sh(String script) throws Exception {
     Program.Result result = Program.run(List.of("sh", "-ec", script), LIMIT);
     assertThat(result.exitCode()).as(result.errors()).isZero();
-    return result.output(); }
+    return result.output();
+  }
 
-  private void set(String key, String value) throws Exception { source.changes().set(VM, ConfigChange.set(Map.of(key, value)), progress); }
+  private void set(String key, String value) throws Exception {
+    source.changes().set(VM, ConfigChange.set(Map.of(key, value)), progress);
+  }
 
-  private void start() throws Exception { source.driver().start(VM, StartOptions.DEFAULT, progress); }
+  private void start() throws Exception {
+    source.driver().start(VM, StartOptions.DEFAULT, progress);
+  }
 
-  private void stop() throws Exception { source.driver().stop(VM, false, progress); }
+  private void stop() throws Exception {
+    source.driver().stop(VM, false, progress);
+  }
 
   private void joinedAfter(String events) {
     assertThat(firewall.take()).isEqualTo(events);
-    assertThat(RecordingFirewall.bridgeOf(TAP)).isEqualTo("fwbr0"); }
+    assertThat(RecordingFirewall.bridgeOf(TAP)).isEqualTo("fwbr0");
+  }
 
-  @BeforeEach void aHotpluggedDevice() throws Exception {
+  @BeforeEach
+  void aHotpluggedDevice() throws Exception {
     assertThat(sh("ip route show default")).as("a network of its own").isEmpty();
     sh("ip link add fwbr0 up type bridge; ip link add fwbr1 up type bridge");
     source.filterWith(firewall);
     set("net0", CARD + ",firewall=1");
-    joinedAfter("+tap100i0"); }
+    joinedAfter("+tap100i0");
+  }
 
-  @AfterEach void removeBridges() throws Exception { sh("ip link delete fwbr0; ip link delete fwbr1"); }
+  @AfterEach
+  void removeBridges() throws Exception {
+    sh("ip link delete fwbr0; ip link delete fwbr1");
+  }
 
-  @Test void aStartAResumeAndARollbackAdmitThePortFirst() throws Exception {
+  @Test
+  void aStartAResumeAndARollbackAdmitThePortFirst() throws Exception {
     stop();
     source.changes().set(VM, ConfigChange.delete("virtio0"), progress);
     set("virtio0", "store:0.01,format=qcow2");
@@ -71,23 +87,30 @@ class FilteredVmTest extends TwoNodes {
     assertThat(firewall.admitted.get(TAP).mac()).endsWith("02");
     source.snapshots().rollback(VM, "memory", progress);
     joinedAfter("-tap100i0 +tap100i0");
-    assertThat(firewall.admitted.get(TAP).mac()).endsWith("01"); }
+    assertThat(firewall.admitted.get(TAP).mac()).endsWith("01");
+  }
 
-  @Test void theFlagTakesEffectLiveAndBeforeAMove() throws Exception {
+  @Test
+  void theFlagTakesEffectLiveAndBeforeAMove() throws Exception {
     set("net0", CARD);
     joinedAfter("-tap100i0@fwbr0");
     set("net0", CARD.replace("fwbr0", "fwbr1") + ",firewall=1");
     assertThat(firewall.take()).startsWith("+tap100i0@fwbr0");
-    assertThat(RecordingFirewall.bridgeOf(TAP)).isEqualTo("fwbr1"); }
+    assertThat(RecordingFirewall.bridgeOf(TAP)).isEqualTo("fwbr1");
+  }
 
-  @Test void withoutItsRulesNothingJoinsButOtherGuestsStart() throws Exception {
+  @Test
+  void withoutItsRulesNothingJoinsButOtherGuestsStart() throws Exception {
     firewall.broken = true;
     set("net1", "virtio,bridge=fwbr0,firewall=1");
     assertThat(source.config(VM).pending().concerns("net1")).isTrue();
     assertThat(RecordingFirewall.bridgeOf("tap100i1")).isEmpty();
     stop();
-    assertThat(source.startCheck().of(VM).obstacles()).map(StartObstacle::kind).containsExactly(StartObstacle.Kind.FIREWALL);
-    assertThatThrownBy(() -> source.driver().start(VM, StartOptions.DEFAULT.byHa(), progress)).hasMessage(RecordingFirewall.FAILURE);
+    assertThat(source.startCheck().of(VM).obstacles())
+        .map(StartObstacle::kind)
+        .containsExactly(StartObstacle.Kind.FIREWALL);
+    assertThatThrownBy(() -> source.driver().start(VM, StartOptions.DEFAULT.byHa(), progress))
+        .hasMessage(RecordingFirewall.FAILURE);
     assertThat(RecordingFirewall.bridgeOf(TAP)).isEmpty();
     assertThat(state(source)).isEqualTo("stopped");
 
@@ -95,9 +118,11 @@ class FilteredVmTest extends TwoNodes {
     set("net1", "virtio,bridge=fwbr0,firewall=0");
     assertThat(source.startCheck().of(VM).obstacles()).isEmpty();
     start();
-    joinedAfter("-tap100i0"); }
+    joinedAfter("-tap100i0");
+  }
 
-  @Test void aReconnectionWaitsForTheRules() throws Exception {
+  @Test
+  void aReconnectionWaitsForTheRules() throws Exception {
     sh("ip link set tap100i0 nomaster");
     firewall.broken = true;
     source.nics().repair(progress);
@@ -106,37 +131,58 @@ class FilteredVmTest extends TwoNodes {
     assertThat(log).filteredOn(line -> line.contains("stays disconnected")).hasSize(1);
     firewall.broken = false;
     source.nics().repair(progress);
-    joinedAfter("+tap100i0"); }
+    joinedAfter("+tap100i0");
+  }
 
-  @Test void theBackupOfAStoppedVmNeedsNoNetwork() throws Exception {
+  @Test
+  void theBackupOfAStoppedVmNeedsNoNetwork() throws Exception {
     Path storages = dir.resolve("pve/node1.cfg");
     Files.writeString(storages, Files.readString(storages).replace("images", "images,backup"));
     stop();
     firewall.broken = true;
-    assertThat(source.backups().take(VM, new BackupOptions(new StorageId("store"), "", 0), LocalDateTime.of(2026, 1, 1, 0, 0), progress)).isNotNull(); }
+    assertThat(
+            source
+                .backups()
+                .take(
+                    VM,
+                    new BackupOptions(new StorageId("store"), "", 0),
+                    LocalDateTime.of(2026, 1, 1, 0, 0),
+                    progress))
+        .isNotNull();
+  }
 
-  @Test void aMigrationNeedsATargetThatFilters() throws Exception {
+  @Test
+  void aMigrationNeedsATargetThatFilters() throws Exception {
     RecordingFirewall there = new RecordingFirewall();
     destination.filterWith(there);
     nodesWithoutFirewall = true;
-    assertThatThrownBy(() -> source.liveMigration().migrate(VM, NODE2, TERMS, false, progress)).hasMessageContaining("would not enforce");
+    assertThatThrownBy(() -> source.liveMigration().migrate(VM, NODE2, TERMS, false, progress))
+        .hasMessageContaining("would not enforce");
     nodesWithoutFirewall = false;
     there.broken = true;
-    sh("ip link set tap100i0 down; ip link set tap100i0 name leaving"); // both nodes share a namespace
-    assertThatThrownBy(() -> source.migrationConditions().check(VM, NODE2, false)).hasMessageContaining(RecordingFirewall.FAILURE);
-    assertThatThrownBy(() -> source.liveMigration().migrate(VM, NODE2, TERMS, false, progress)).hasMessageContaining(RecordingFirewall.FAILURE);
+    sh(
+        "ip link set tap100i0 down; ip link set tap100i0 name leaving"); // both nodes share a
+                                                                         // namespace
+    assertThatThrownBy(() -> source.migrationConditions().check(VM, NODE2, false))
+        .hasMessageContaining(RecordingFirewall.FAILURE);
+    assertThatThrownBy(() -> source.liveMigration().migrate(VM, NODE2, TERMS, false, progress))
+        .hasMessageContaining(RecordingFirewall.FAILURE);
     assertThat(state(source)).isEqualTo("running");
 
     there.broken = false;
     source.liveMigration().migrate(VM, NODE2, TERMS, false, progress);
     assertThat(there.take()).isEqualTo("+tap100i0");
     assertThat(firewall.admitted).isEmpty();
-    sh("ip link delete leaving"); }
+    sh("ip link delete leaving");
+  }
 
-  @Test void aStoppedVmDoesNotMoveToANodeWithoutAFirewallEither() throws Exception {
+  @Test
+  void aStoppedVmDoesNotMoveToANodeWithoutAFirewallEither() throws Exception {
     stop();
     nodesWithoutFirewall = true;
-    assertThatThrownBy(() -> source.offlineMigration().handOver(VM, NODE2, false, progress)).hasMessageContaining("would not enforce");
+    assertThatThrownBy(() -> source.offlineMigration().handOver(VM, NODE2, false, progress))
+        .hasMessageContaining("would not enforce");
     set("net0", CARD);
-    source.offlineMigration().handOver(VM, NODE2, false, progress); }
+    source.offlineMigration().handOver(VM, NODE2, false, progress);
+  }
 }

@@ -1,10 +1,9 @@
 package org.quorate.guest.lxc.backup;
 
-import org.quorate.model.config.FileText;
-import java.nio.charset.StandardCharsets;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -17,6 +16,7 @@ import org.quorate.guest.lxc.setup.Credentials;
 import org.quorate.guest.volume.GuestPlacement;
 import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
+import org.quorate.model.config.FileText;
 import org.quorate.storage.VolumeId;
 import org.quorate.testing.Suite;
 
@@ -219,12 +219,15 @@ class ContainerRestoresTest extends WithCopyNode {
     assertThat(node.log).anyMatch(line -> line.contains("rootfs is restored to storage 'store'"));
   }
 
-@Test void theFirewallRulesAreRestoredAndNotTheContainersOwnFile() throws Exception {
-node.container("store", "32M", "");
-node.inTree(CT, "mkdir -p etc/vzdump; echo own >etc/vzdump/pct.fw");
-Optional<FileText> rules = Optional.of(FileText.of("[RULES]\n".getBytes(StandardCharsets.UTF_8)));
-node.wiring.store.rules(CT).set(rules);
-node.restore(node.backUp(Map.of()), OTHER, false, Map.of());
-assertThat(node.wiring.store.rules(OTHER).read()).isEqualTo(rules);
-assertThat(node.inTree(OTHER, "find etc -name pct.fw")).isEmpty(); }
+  @Test
+  void theFirewallRulesAreRestoredAndNotTheContainersOwnFile() throws Exception {
+    node.container("store", "32M", "");
+    node.inTree(CT, "mkdir -p etc/vzdump; echo own >etc/vzdump/pct.fw");
+    Optional<FileText> rules =
+        Optional.of(FileText.of("[RULES]\n".getBytes(StandardCharsets.UTF_8)));
+    node.wiring.store.rules(CT).set(rules);
+    node.restore(node.backUp(Map.of()), OTHER, false, Map.of());
+    assertThat(node.wiring.store.rules(OTHER).read()).isEqualTo(rules);
+    assertThat(node.inTree(OTHER, "find etc -name pct.fw")).isEmpty();
+  }
 }

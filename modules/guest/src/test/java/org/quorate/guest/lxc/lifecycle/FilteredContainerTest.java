@@ -1,24 +1,26 @@
 package org.quorate.guest.lxc.lifecycle;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
-import org.quorate.guest.lxc.launch.LaunchFiles;
-import org.quorate.guest.firewall.RecordingFirewall;
-import java.util.Map;
-import org.junit.jupiter.api.BeforeEach;
-import org.quorate.testing.Suite;
-import org.quorate.guest.firewall.GuestFirewall;
-import org.quorate.guest.ConfigChange;
-import org.junit.jupiter.api.Test;
-import org.quorate.model.VmId;
-import org.junit.jupiter.api.AfterEach;
-import java.nio.file.Path;
-import org.quorate.guest.StartOptions;
-import org.junit.jupiter.api.io.TempDir;
-import java.util.List;
-import org.quorate.guest.StartObstacle;
-import org.junit.jupiter.api.Tag;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.quorate.guest.ConfigChange;
+import org.quorate.guest.StartObstacle;
+import org.quorate.guest.StartOptions;
+import org.quorate.guest.firewall.GuestFirewall;
+import org.quorate.guest.firewall.RecordingFirewall;
+import org.quorate.guest.lxc.launch.LaunchFiles;
+import org.quorate.model.VmId;
+import org.quorate.testing.Suite;
+
 /** Each way of a real container onto a bridge. */
 @Tag(Suite.CONTAINERS)
 class FilteredContainerTest {
@@ -28,40 +30,58 @@ class FilteredContainerTest {
   @TempDir Path dir;
   private ContainerHost host;
 
-  @BeforeEach void aStartedContainer() throws Exception {
+  @BeforeEach
+  void aStartedContainer() throws Exception {
     host = new ContainerHost(dir);
     host.guests.runtime.taps.filter().use(firewall);
     host.start(ContainerHost.NET + ",firewall=1");
-    joinedAfter("+veth100i0"); }
+    joinedAfter("+veth100i0");
+  }
 
-  @AfterEach void nothingIsLeft() throws Exception { host.close(); assertThat(firewall.admitted).isEmpty(); }
+  @AfterEach
+  void nothingIsLeft() throws Exception {
+    host.close();
+    assertThat(firewall.admitted).isEmpty();
+  }
 
   private void joinedAfter(String events) {
     assertThat(firewall.take()).isEqualTo(events);
-    assertThat(RecordingFirewall.bridgeOf(VETH)).isEqualTo("ctbr0"); }
+    assertThat(RecordingFirewall.bridgeOf(VETH)).isEqualTo("ctbr0");
+  }
 
-  private void set(String key, String value) throws Exception { host.containers.changes().set(CT, ConfigChange.set(Map.of(key, value)), host); }
+  private void set(String key, String value) throws Exception {
+    host.containers.changes().set(CT, ConfigChange.set(Map.of(key, value)), host);
+  }
 
-  @Test void thePortStaysAdmittedThroughARebootFromInside() throws Exception {
+  @Test
+  void thePortStaysAdmittedThroughARebootFromInside() throws Exception {
     assertThat(host.log).contains("WARN: a notice");
     LaunchFiles files = new LaunchFiles(host.wiring.paths, CT);
     long first = files.lastInitPid();
     host.endFromInside("reboot", "-f");
-    await().atMost(ContainerHost.LIMIT).until(() -> files.lastInitPid() != first && files.lastInitPid() > 0);
-    joinedAfter(""); }
+    await()
+        .atMost(ContainerHost.LIMIT)
+        .until(() -> files.lastInitPid() != first && files.lastInitPid() > 0);
+    joinedAfter("");
+  }
 
-  @Test void changesTakeEffectLive() throws Exception {
+  @Test
+  void changesTakeEffectLive() throws Exception {
     set("net0", "name=eth0,bridge=ctbr0");
     set("net0", "name=eth0,bridge=ctbr0,firewall=1");
     joinedAfter("-veth100i0@ctbr0 +veth100i0@ctbr0");
     String second = "name=eth1,bridge=ctbr0,firewall=1,host-managed=1,";
     set("net1", second + "ip=198.51.100.7/24");
     set("net1", second + "ip=198.51.100.8/24,hwaddr=02:00:00:00:00:08");
-    assertThat(firewall.admitted).containsValue(new GuestFirewall.Port(1, "veth100i1", "02:00:00:00:00:08", List.of("198.51.100.8")));
+    assertThat(firewall.admitted)
+        .containsValue(
+            new GuestFirewall.Port(1, "veth100i1", "02:00:00:00:00:08", List.of("198.51.100.8")));
     host.containers.changes().set(CT, ConfigChange.delete("net1"), host);
-    joinedAfter("+veth100i1 -veth100i1 +veth100i1 -veth100i1"); }
+    joinedAfter("+veth100i1 -veth100i1 +veth100i1 -veth100i1");
+  }
 
-  @Test void withoutItsRulesItNeitherReconnectsNorStarts() throws Exception {
+  @Test
+  void withoutItsRulesItNeitherReconnectsNorStarts() throws Exception {
     ContainerHost.run("ip", "link", "set", VETH, "nomaster");
     firewall.broken = true;
     host.guests.monitoring.nicReconnect.repair(host);
@@ -72,9 +92,13 @@ class FilteredContainerTest {
 
     firewall.broken = true;
     host.driver.stop(CT, false, host);
-    assertThat(host.wiring.start.check().of(CT).obstacles()).map(StartObstacle::kind).containsExactly(StartObstacle.Kind.FIREWALL);
-    assertThatThrownBy(() -> host.driver.start(CT, StartOptions.DEFAULT, host)).hasMessage(RecordingFirewall.FAILURE);
+    assertThat(host.wiring.start.check().of(CT).obstacles())
+        .map(StartObstacle::kind)
+        .containsExactly(StartObstacle.Kind.FIREWALL);
+    assertThatThrownBy(() -> host.driver.start(CT, StartOptions.DEFAULT, host))
+        .hasMessage(RecordingFirewall.FAILURE);
     host.assertStopped();
     host.start(ContainerHost.NET);
-    joinedAfter("-veth100i0"); }
+    joinedAfter("-veth100i0");
+  }
 }
