@@ -1,6 +1,5 @@
 package org.quorate.preflight;
 
-import org.quorate.firewall.config.FirewallPath;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,7 +11,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.quorate.access.realm.RealmFile;
 import org.quorate.access.tfa.UnusableFactors;
-import org.quorate.guest.firewall.UnenforcedFirewall;
+import org.quorate.firewall.config.FirewallPath;
 import org.quorate.guest.forecast.GuestFile;
 import org.quorate.guest.qemu.DebianRelease;
 import org.quorate.model.InvalidInput;
@@ -40,13 +39,15 @@ public final class Preflight {
   }
 
   private final SiteCopy site;
-  private final SiteNetwork network; private final FirewallChecks firewall;
+  private final SiteNetwork network;
+  private final FirewallChecks firewall;
   private final DebianRelease release;
   private final List<Item> items = new ArrayList<>();
 
   private Preflight(SiteCopy site, SiteNetwork network, DebianRelease release) {
     this.site = site;
-    this.network = network; this.firewall = new FirewallChecks(site);
+    this.network = network;
+    this.firewall = new FirewallChecks(site);
     this.release = release;
   }
 
@@ -83,13 +84,15 @@ public final class Preflight {
 
   private Report report() throws IOException {
     List<GuestFile> files = GuestFile.in(site.root(), site::list);
-    List<Item> guests = files.stream().map(new GuestChecks(site, network, firewall, release)::of).toList();
+    List<Item> guests =
+        files.stream().map(new GuestChecks(site, network, firewall, release)::of).toList();
     boolean wholeSite = site.has("nodes") || site.has(StorageConfig.PATH);
     JobChecks jobs = new JobChecks(site);
     site.nodes().forEach(node -> items.add(node(node)));
     add(new StorageChecks(site)::all);
     items.addAll(guests);
-    add(firewall::datacenter); add(jobs::backups);
+    add(firewall::datacenter);
+    add(jobs::backups);
     add(() -> jobs.replications(guests));
     add(jobs::syncs);
     if (wholeSite || site.has(RealmFile.PATH)) {
@@ -120,11 +123,8 @@ public final class Preflight {
   private Item node(NodeName node) {
     Item.Draft draft = new Item.Draft();
     draft.check(Topic.NETWORK, () -> network.check(node, draft));
-    draft.check(
-        Topic.FIREWALL,
-        () ->
-firewall.check(FirewallPath.host(node), true, draft));
-draft.check(Topic.ACME, () -> new AcmeCheck(site).check(node, draft));
+    draft.check(Topic.FIREWALL, () -> firewall.check(FirewallPath.host(node), true, draft));
+    draft.check(Topic.ACME, () -> new AcmeCheck(site).check(node, draft));
     return draft.item(Item.Kind.NODE, node, "");
   }
 

@@ -99,6 +99,7 @@ public final class ApiDaemon implements AutoCloseable {
     GuestWiring guest = new GuestWiring(node, storage.storages());
     Guests guests = guest.guests();
     guests.filterWith(firewall.forGuests());
+    guests.migrateWith(firewall.connections());
     HostWiring host = new HostWiring(node, guests);
     ClusterWiring cluster = new ClusterWiring(node, configs, access.users());
     AcmeWiring acme = new AcmeWiring(node, cluster.module().certificates());

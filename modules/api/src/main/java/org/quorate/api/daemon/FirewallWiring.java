@@ -18,6 +18,7 @@ import org.quorate.firewall.node.NftKernel;
 import org.quorate.firewall.node.NoKernel;
 import org.quorate.firewall.node.NodeFirewall;
 import org.quorate.firewall.overview.FirewallOverview;
+import org.quorate.guest.firewall.GuestConnections;
 import org.quorate.guest.firewall.GuestFirewall;
 import org.quorate.model.tree.Quorum;
 import org.quorate.model.tree.Tree;
@@ -29,6 +30,7 @@ final class FirewallWiring implements AutoCloseable {
 
   private final NodeContext node;
   private final NodeFirewall firewall;
+  private final MigratedConnections connections;
 
   FirewallWiring(NodeContext node) throws IOException {
     this.node = node;
@@ -55,6 +57,10 @@ final class FirewallWiring implements AutoCloseable {
             managesHost() ? new NftKernel(node.runDirectory(), log) : new NoKernel(),
             log,
             System::nanoTime);
+    connections = new MigratedConnections(node.scheduler());
+    if (managesHost()) {
+      firewall.onLoaded(connections::follow);
+    }
   }
 
   /** False in tests and in the AOT training, whose files say nothing about this machine. */
@@ -78,6 +84,10 @@ final class FirewallWiring implements AutoCloseable {
             new FirewallStore(node.tree(), node.lock()),
             new RemoteFirewalls(node.cluster(), node.https())),
         new LockoutGuard(node.name(), firewall, HostAddress::ofThisHost));
+  }
+
+  GuestConnections connections() {
+    return connections;
   }
 
   void schedule() {

@@ -13,6 +13,7 @@ import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.clusterfs.client.status.PublishedStatus;
+import org.quorate.firewall.node.FirewallReport;
 import org.quorate.guest.blocks.Exports;
 import org.quorate.guest.migration.nodes.Cidr;
 import org.quorate.guest.migration.nodes.Cluster;
@@ -94,7 +95,7 @@ public final class MigrationCluster implements Cluster {
   @Override
   public boolean lacksFirewall(NodeName node) {
     return cluster.published(node, PublishedStatus.NODE).isPresent()
-        && cluster.published(node, PublishedStatus.FILTERS_GUESTS).isEmpty();
+        && cluster.published(node, FirewallReport.KEY).isEmpty();
   }
 
   @Override

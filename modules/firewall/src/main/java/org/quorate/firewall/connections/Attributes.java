@@ -3,15 +3,14 @@ package org.quorate.firewall.connections;
 import java.io.ByteArrayOutputStream;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.stream.Stream;
+import org.quorate.model.kernel.NetfilterMessage;
 
-/** A sequence of netlink attributes. Headers are in the host's byte order, values big-endian. */
+/** Nested and numeric netlink attributes. Numbers are big-endian. */
 final class Attributes {
-  private static final int HEADER = 4;
+
   private static final int NESTED = 0x8000;
-  private static final int TYPE_MASK = 0x3fff;
 
   private Attributes() {}
 
@@ -25,15 +24,13 @@ final class Attributes {
   }
 
   private static byte[] child(byte[] sequence, int type) {
-    ByteBuffer headers = ByteBuffer.wrap(sequence).order(ByteOrder.nativeOrder());
-    for (int at = 0; at + HEADER <= sequence.length; ) {
-      int length = Math.max(HEADER, headers.getChar(at));
-      if ((headers.getChar(at + 2) & TYPE_MASK) == type) {
-        return Arrays.copyOfRange(sequence, at + HEADER, at + length);
-      }
-      at += aligned(length);
-    }
-    return new byte[0];
+    ByteBuffer value =
+        new NetfilterMessage(0, 0, 0, 0, sequence)
+            .value(type)
+            .orElseGet(() -> ByteBuffer.allocate(0));
+    byte[] bytes = new byte[value.remaining()];
+    value.get(bytes);
+    return bytes;
   }
 
   /** As {@link #find}; 0 if there is none. */
@@ -42,13 +39,7 @@ final class Attributes {
   }
 
   static byte[] of(int type, byte[] value) {
-    int length = HEADER + value.length;
-    return ByteBuffer.allocate(aligned(length))
-        .order(ByteOrder.nativeOrder())
-        .putShort((short) length)
-        .putShort((short) type)
-        .put(value)
-        .array();
+    return NetfilterMessage.attribute(type, value);
   }
 
   static byte[] of(int type, int bytes, long value) {
@@ -68,9 +59,5 @@ final class Attributes {
     ByteArrayOutputStream all = new ByteArrayOutputStream();
     Stream.of(attributes).forEach(all::writeBytes);
     return all.toByteArray();
-  }
-
-  private static int aligned(int length) {
-    return Math.ceilDiv(length, HEADER) * HEADER;
   }
 }

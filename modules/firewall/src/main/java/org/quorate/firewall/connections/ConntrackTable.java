@@ -17,10 +17,7 @@ import org.quorate.model.kernel.NetfilterSocket;
 final class ConntrackTable {
   private static final int CT_NEW = 0x100;
   private static final int CT_GET = 0x101;
-  private static final int NLM_F_REQUEST = 1;
-  private static final int NLM_F_ACK = 4;
   private static final int NLM_F_EXCL = 0x200;
-  private static final int NLM_F_DUMP = 0x300;
   private static final int NLM_F_CREATE = 0x400;
   private static final int AF_INET = 2;
   private static final int AF_INET6 = 10;
@@ -55,7 +52,7 @@ final class ConntrackTable {
   static void forEach(Consumer<ConntrackEntry> visitor) throws IOException {
     try (NetfilterSocket socket = NetfilterSocket.open()) {
       socket.request(
-          new NetfilterMessage(CT_GET, NLM_F_REQUEST | NLM_F_DUMP, 0, 0, new byte[0]),
+          new NetfilterMessage(CT_GET, NetfilterMessage.DUMP, 0, 0, new byte[0]),
           answer -> entry(answer).ifPresent(visitor));
     }
   }
@@ -113,7 +110,7 @@ final class ConntrackTable {
   private static NetfilterMessage message(Connection one) {
     return new NetfilterMessage(
         CT_NEW,
-        NLM_F_REQUEST | NLM_F_ACK | NLM_F_CREATE | (one.replied() ? 0 : NLM_F_EXCL),
+        NLM_F_CREATE | (one.replied() ? 0 : NLM_F_EXCL),
         one.client().address().family() == Family.IPV4 ? AF_INET : AF_INET6,
         0,
         Attributes.join(

@@ -8,6 +8,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -36,6 +37,7 @@ final class NetworkActor implements AutoCloseable {
         new ProcessBuilder(
                 "unshare",
                 "--net",
+                "--mount",
                 System.getProperty("java.home") + "/bin/java",
                 "--enable-native-access=ALL-UNNAMED",
                 "-XX:TieredStopAtLevel=1",
@@ -45,7 +47,9 @@ final class NetworkActor implements AutoCloseable {
                 Inside.class.getName())
             .redirectError(ProcessBuilder.Redirect.INHERIT)
             .start();
-    ask("sh ip link set lo up; echo 0 >/proc/sys/net/ipv6/conf/default/accept_dad");
+    ask(
+        "sh mount -t tmpfs run /run; ip link set lo up; echo 0"
+            + " >/proc/sys/net/ipv6/conf/default/accept_dad");
   }
 
   long pid() {
@@ -72,7 +76,7 @@ final class NetworkActor implements AutoCloseable {
   static final class Inside {
     private static final int PATIENCE_MS = 60_000;
     private final ConnectionState state = new ConnectionState();
-    private final KernelRuleset kernel = new KernelRuleset();
+    private final KernelRuleset kernel = new KernelRuleset(Path.of("/run/rules.nft"));
     private final Map<String, ServerSocket> listeners = new HashMap<>();
     private final Map<String, Socket> streams = new HashMap<>();
     private final Map<String, DatagramSocket> datagrams = new HashMap<>();

@@ -50,9 +50,6 @@ public final class PublishedStatus {
   /** Present if the node migrates emulated VMs in a single pass where their memory requires it. */
   public static final String SINGLE_PASS = "quorate-single-pass";
 
-  /** Present if the node has a firewall; 0.3.0 has none. */
-  public static final String FILTERS_GUESTS = "quorate-filters-guests";
-
   private static final JsonMapper JSON = JsonMapper.shared();
 
   private final BiFunction<NodeName, String, Optional<byte[]>> values;
