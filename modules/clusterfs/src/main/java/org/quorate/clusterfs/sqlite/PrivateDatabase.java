@@ -1,5 +1,6 @@
 package org.quorate.clusterfs.sqlite;
 
+import org.quorate.model.kernel.FileSystemSpace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +17,12 @@ import org.sqlite.SQLiteOpenMode;
 
 /** Opens this program's own databases: only root may read them, and readers never block. */
 public final class PrivateDatabase {
-  private PrivateDatabase() {}
+  private static final int PAGE_BYTES = 4096;
+
+/** Several times the index of the largest log. */
+private static final int INDEX_SPACE_BYTES = 256 << 10;
+
+private PrivateDatabase() {}
 
   /**
    * Opens the file, or makes it with mode 0600.
@@ -31,7 +37,8 @@ public final class PrivateDatabase {
       Files.createFile(
           file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
     }
-    SQLiteConfig config = new SQLiteConfig();
+    requireSpaceForIndex(file);
+SQLiteConfig config = new SQLiteConfig();
     config.setJournalMode(JournalMode.WAL);
     config.setSynchronous(synchronous);
     config.setBusyTimeout(busyMillis);
@@ -39,7 +46,12 @@ public final class PrivateDatabase {
     return config.createConnection("jdbc:sqlite:" + file);
   }
 
-  /** Opens an existing file for this connection alone, which needs no index file. */
+  /** SQLite allocates its mapped index by writing one byte to each page. With smaller blocks that leaves holes, and a write to one raises SIGBUS on a full disk. */
+private static void requireSpaceForIndex(Path file) throws IOException, SQLException {
+ if (FileSystemSpace.of(file).usableBytes() < INDEX_SPACE_BYTES && Files.getFileStore(file).getBlockSize() < PAGE_BYTES) {
+ throw new SQLiteException("no space for the index of " + file, SQLiteErrorCode.SQLITE_IOERR_SHMSIZE); } }
+
+/** Opens an existing file for this connection alone, which needs no index file. */
   static Connection openExclusively(Path file, SynchronousMode synchronous, int busyMillis)
       throws SQLException {
     SQLiteConfig config = new SQLiteConfig();
