@@ -1,7 +1,7 @@
 // Firewall rules as text, and as the values of a form.
 import type { FirewallRule } from '../api/answers';
 import type { Values } from '../api/edit';
-import { translated } from '../ui/messages';
+import { translated, type Coded } from '../ui/messages';
 import { capital, t } from '../ui/words';
 
 export type Rule = FirewallRule;
@@ -23,7 +23,7 @@ export const lineOf = (rule: Rule) =>
 
 /** Each error is listed twice: as English text, and coded. */
 export const errorsOf = ({ errors = {} }: Rule) =>
-  Object.values(errors).flatMap(error => (typeof error === 'string' ? [] : [capital(translated(error))]));
+  Object.values(errors).flatMap(error => (typeof error === 'string' ? [] : [capital(translated(error as Coded))]));
 
 export const isIcmp = (protocol: string) => /icmp|^(?:1|58)$/i.test(protocol.trim());
 

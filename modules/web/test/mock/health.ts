@@ -60,7 +60,7 @@ const PASSED: Record<string, Result> = {
   'guests': { summary: message('health.guests.ok', '11 running guests, none paused by an error', { count: 11 }) },
   'backups': { summary: joined('; ', message('health.backups.current', '3 of 13 guests with a current backup', { all: 13, current: 3 }), message('health.backups.uncovered', '10 in no backup job', { count: 10 })), partial: 1 },
   'replication': { summary: joined('; ', JOBS, OLDEST) },
-  'firewall': { summary: message('health.firewall.ok', 'no guest or host relies on firewall rules') },
+  'firewall': { summary: message('health.firewall.enforced', 'the rules of 3 hosts and 1 guest are loaded', { hosts: 3, guests: 1 }) },
   'configuration': { summary: message('health.configuration.ok', 'no line of the configuration is ignored') },
   'references': { summary: message('health.references.ok', 'all objects that the configuration refers to exist') },
   'notifications': { summary: message('health.notifications.no-target', 'no target is set up, so events reach only the cluster log') },
