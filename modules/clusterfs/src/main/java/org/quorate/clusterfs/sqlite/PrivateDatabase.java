@@ -1,6 +1,5 @@
 package org.quorate.clusterfs.sqlite;
 
-import org.quorate.model.kernel.FileSystemSpace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -8,6 +7,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import org.quorate.model.kernel.FileSystemSpace;
 import org.sqlite.SQLiteConfig;
 import org.sqlite.SQLiteConfig.JournalMode;
 import org.sqlite.SQLiteConfig.SynchronousMode;
@@ -19,10 +19,10 @@ import org.sqlite.SQLiteOpenMode;
 public final class PrivateDatabase {
   private static final int PAGE_BYTES = 4096;
 
-/** Several times the index of the largest log. */
-private static final int INDEX_SPACE_BYTES = 256 << 10;
+  /** Several times the index of the largest log. */
+  private static final int INDEX_SPACE_BYTES = 256 << 10;
 
-private PrivateDatabase() {}
+  private PrivateDatabase() {}
 
   /**
    * Opens the file, or makes it with mode 0600.
@@ -38,7 +38,7 @@ private PrivateDatabase() {}
           file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
     }
     requireSpaceForIndex(file);
-SQLiteConfig config = new SQLiteConfig();
+    SQLiteConfig config = new SQLiteConfig();
     config.setJournalMode(JournalMode.WAL);
     config.setSynchronous(synchronous);
     config.setBusyTimeout(busyMillis);
@@ -46,12 +46,19 @@ SQLiteConfig config = new SQLiteConfig();
     return config.createConnection("jdbc:sqlite:" + file);
   }
 
-  /** SQLite allocates its mapped index by writing one byte to each page. With smaller blocks that leaves holes, and a write to one raises SIGBUS on a full disk. */
-private static void requireSpaceForIndex(Path file) throws IOException, SQLException {
- if (FileSystemSpace.of(file).usableBytes() < INDEX_SPACE_BYTES && Files.getFileStore(file).getBlockSize() < PAGE_BYTES) {
- throw new SQLiteException("no space for the index of " + file, SQLiteErrorCode.SQLITE_IOERR_SHMSIZE); } }
+  /**
+   * SQLite allocates its mapped index by writing one byte to each page. With smaller blocks that
+   * leaves holes, and a write to one raises SIGBUS on a full disk.
+   */
+  private static void requireSpaceForIndex(Path file) throws IOException, SQLException {
+    if (FileSystemSpace.of(file).usableBytes() < INDEX_SPACE_BYTES
+        && Files.getFileStore(file).getBlockSize() < PAGE_BYTES) {
+      throw new SQLiteException(
+          "no space for the index of " + file, SQLiteErrorCode.SQLITE_IOERR_SHMSIZE);
+    }
+  }
 
-/** Opens an existing file for this connection alone, which needs no index file. */
+  /** Opens an existing file for this connection alone, which needs no index file. */
   static Connection openExclusively(Path file, SynchronousMode synchronous, int busyMillis)
       throws SQLException {
     SQLiteConfig config = new SQLiteConfig();
