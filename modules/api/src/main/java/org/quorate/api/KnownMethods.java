@@ -24,6 +24,11 @@ public final class KnownMethods {
                   "Quorate does not support Proxmox Backup Server; it writes full backups to"
                       + " storages")),
           Map.entry(
+              "dbus-vmstate",
+              Message.of(
+                  "unsupported.dbus-vmstate",
+                  "Quorate migrates connection state without a D-Bus helper")),
+          Map.entry(
               "other-clusters",
               Message.of(
                   "unsupported.remote-vm-migration",
