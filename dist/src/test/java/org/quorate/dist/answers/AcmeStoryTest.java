@@ -99,7 +99,7 @@ class AcmeStoryTest {
     assertThat(run("pvenode acme account info")).contains(ca.url()).doesNotContain("PRIVATE");
 
     run("pvenode config set --acmedomain0 localhost,plugin=own");
-    assertThat(findings()).contains("certificates/node1:acme-settings");
+    await().until(() -> findings().contains("certificates/node1:acme-settings"));
     String add =
         "pvenode acme plugin add dns own --api test --validation-delay 0 --data "
             + Files.writeString(directory.resolve("data"), "Token=hunter2\n");
@@ -119,7 +119,7 @@ class AcmeStoryTest {
     run(
         "pvenode cert set %1$s/pve-ssl.pem %1$s/pve-ssl.key"
             .formatted(directory.resolve("pve/nodes/node1")));
-    assertThat(findings()).contains("certificates/node1:acme-unmanaged");
+    await().until(() -> findings().contains("certificates/node1:acme-unmanaged"));
   }
 
   private void story(Pebble ca) throws Exception {

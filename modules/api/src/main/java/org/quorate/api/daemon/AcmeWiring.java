@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import org.quorate.api.MethodSet;
 import org.quorate.api.acme.AcmeAccountMethods;
 import org.quorate.api.acme.AcmeCertificateMethods;
@@ -19,7 +18,10 @@ import org.quorate.cluster.acme.challenge.DnsHooks;
 import org.quorate.cluster.acme.client.CaNetwork;
 import org.quorate.cluster.acme.config.PluginEditor;
 import org.quorate.cluster.pki.NodeCertificates;
+import org.quorate.firewall.rules.NodeRules;
+import org.quorate.firewall.simulate.PublicPort;
 import org.quorate.health.events.RenewalMessages;
+import org.quorate.host.network.HostAddresses;
 import org.quorate.model.config.FileNotice;
 import org.quorate.notifications.Notifier;
 
@@ -30,13 +32,19 @@ final class AcmeWiring {
   private final AcmeHost host;
   private final AcmeCertificates certificates;
 
+  /** The firewall rules in effect; see {@link #rulesLoaded}. */
+  private volatile NodeRules rules = NodeRules.NONE;
+
   AcmeWiring(NodeContext node, NodeCertificates installed) {
     this.node = node;
     files = new AcmeNode(node.tree(), node.name());
     host =
         new AcmeHost(
             new CaNetwork(node.tree(), etc(node).resolve("ssl/certs"), CaNetwork.LIMIT),
-            new ChallengePort(new InetSocketAddress(ChallengePort.HTTP), Optional::empty),
+            new ChallengePort(
+                new InetSocketAddress(ChallengePort.HTTP),
+                () ->
+                    PublicPort.obstacle(rules, HostAddresses.withInterfaces(), ChallengePort.HTTP)),
             DnsHooks.below(etc(node)),
             node.settings().state().resolve("acme"),
             () -> !node.members().quorate().isEmpty(),
@@ -51,6 +59,10 @@ final class AcmeWiring {
 
   static List<FileNotice> hookNotices(NodeContext node) throws IOException {
     return new AcmeNode(node.tree(), node.name()).hookNotices(DnsHooks.below(etc(node)));
+  }
+
+  void rulesLoaded(NodeRules loaded) {
+    rules = loaded;
   }
 
   List<MethodSet> methods() {

@@ -103,6 +103,7 @@ public final class ApiDaemon implements AutoCloseable {
     HostWiring host = new HostWiring(node, guests);
     ClusterWiring cluster = new ClusterWiring(node, configs, access.users());
     AcmeWiring acme = new AcmeWiring(node, cluster.module().certificates());
+    firewall.firewall().onLoaded(acme::rulesLoaded);
     metrics = new MetricsWiring(node, guests, cluster.resources(), host.status());
     PublishedMachines machines = new PublishedMachines(node.cluster());
     HaWiring ha =

@@ -4,10 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.Verb;
 import org.quorate.api.local.CommandSession;
+import org.quorate.cli.output.Rows;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.FormatOptions;
@@ -24,7 +27,6 @@ final class AcmeCommands {
   private static final String PLUGINS = "/cluster/acme/plugins";
   private static final String CERTIFICATE = "/nodes/{node}/certificates/acme/certificate";
 
-  /** Without the data, which has secrets. */
   private static final List<String> PLUGIN_COLUMNS =
       List.of("plugin", "type", "api", "nodes", "disable", "validation-delay");
 
@@ -94,9 +96,7 @@ final class AcmeCommands {
             .converted("data", AcmeCommands::data)
             .example("pvenode acme plugin add dns ns1 --api nsupdate --data nsupdate.txt"),
         ApiCommand.of("list", Verb.GET, PLUGINS)
-            .table(
-                (here, answer, parsed) ->
-                    FormatOptions.of(parsed, PLUGIN_COLUMNS).show(here, answer, parsed))
+            .table(AcmeCommands::plugins)
             .example("pvenode acme plugin list"),
         ApiCommand.of("config", Verb.GET, one)
             .arguments("id")
@@ -110,6 +110,14 @@ final class AcmeCommands {
             .arguments("id")
             .example("pvenode acme plugin remove ns1"));
     return plugin;
+  }
+
+  /** Without the data, which has secrets. */
+  private static int plugins(CommandSession session, @Nullable Object answer, ParseResult parsed)
+      throws Exception {
+    List<Map<?, ?>> rows = Rows.of(answer).stream().<Map<?, ?>>map(HashMap::new).toList();
+    rows.forEach(row -> row.remove("data"));
+    return FormatOptions.of(parsed, PLUGIN_COLUMNS).show(session, rows, parsed);
   }
 
   private static String data(CommandSession session, String file) throws IOException {

@@ -30,7 +30,7 @@ public final class ChallengeResponse implements AutoCloseable {
 
   /** Answers http-01. The firewall only causes a warning, because the CA's address is unknown. */
   public void serve(String token, String response) throws IOException {
-    obstacle = port.filter().get();
+    obstacle = port.filter().obstacle();
     obstacle.ifPresent(why -> log.line("WARN: " + why));
     responder = new HttpResponder(port.address(), token, response);
     log.line("listening on port " + port.address().getPort());
