@@ -271,7 +271,7 @@ class ManualPagesTest {
           sent.add(new Sent(verb, path, new TreeMap<>(parameters)));
           return path.endsWith("/vzdump")
               ? UPID
-              : path.matches(".*/(log|qemu|certificate)") ? List.of(ROW) : ROW;
+              : path.matches(".*/(log|qemu|certificate|plugins)") ? List.of(ROW) : ROW;
         };
     return new CapturedSession(new NodeName("node1"), methods, answers) {
       @Override

@@ -36,14 +36,16 @@ public final class PluginFile {
     return section.type().equals(AcmePlugin.DNS) ? DNS_OPTIONS : COMMON_OPTIONS;
   }
 
+  private static boolean isPlugin(Section section) {
+    return List.of(AcmePlugin.DNS, AcmePlugin.STANDALONE).contains(section.type());
+  }
+
   private List<Section> sections() {
     SectionConfig all =
         config.section(AcmePlugin.STANDALONE).isPresent()
             ? config
             : config.with(Section.of(AcmePlugin.STANDALONE, AcmePlugin.STANDALONE));
-    return all.sections().stream()
-        .filter(section -> List.of(AcmePlugin.DNS, AcmePlugin.STANDALONE).contains(section.type()))
-        .toList();
+    return all.sections().stream().filter(PluginFile::isPlugin).toList();
   }
 
   Section section(String id) {
@@ -81,8 +83,18 @@ public final class PluginFile {
 
   /** The lines and plugins that have no effect. */
   public List<FileNotice> notices() {
-    List<FileNotice> notices =
-        new ArrayList<>(config.notices(PATH, AcmePlugin.DNS, AcmePlugin.STANDALONE));
+    List<FileNotice> notices = new ArrayList<>();
+    config.problems().forEach(problem -> notices.add(problem.unquoted().in(PATH)));
+    config.sections().stream()
+        .filter(section -> !isPlugin(section))
+        .forEach(
+            section ->
+                notices.add(
+                    section.notice(
+                        PATH,
+                        Message.of(
+                            "acme.plugin-type",
+                            "this section has no effect: use the type dns or standalone"))));
     for (Section section : sections()) {
       notices.addAll(KnownOptions.of(optionsOf(section)).discreetNotices(PATH, section));
       try {
