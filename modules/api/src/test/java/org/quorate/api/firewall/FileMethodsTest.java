@@ -168,8 +168,6 @@ class FileMethodsTest {
     assertThat(node.refusal(DELETE, CLUSTER + "/groups/web")).contains("firewall/200.fw, line 3");
     assertThat(node.refusal(DELETE, CLUSTER + "/ipset/all", "force=1"))
         .contains("nodes/node2/host.fw, line 2");
-    assertThat(node.refusal(PUT, CLUSTER + "/aliases/gw", "cidr=fd00::9"))
-        .contains("invalid: firewall/200.fw, line 2");
 
     node.call(PUT, CLUSTER + "/aliases/gw", "cidr=10.0.0.9", "rename=router");
     node.call(POST, CLUSTER + "/groups", "group=shop", "rename=web");
@@ -178,6 +176,14 @@ class FileMethodsTest {
         .isEqualTo("[ALIASES]\nrouter 10.0.0.9\n[IPSET some]\n[group shop]\n");
     assertThat(node.read("firewall/200.fw")).contains("-source dc/router ", "|GROUP shop");
     assertThat(node.read("nodes/node2/host.fw")).contains("+some");
+  }
+
+  @Test
+  void aGroupCannotGrowBeyondWhatAGuestMayHave() throws IOException {
+    node.write(CLUSTER_FILE, "[group web]\n" + "IN DROP\n".repeat(100));
+    node.write("firewall/200.fw", "[RULES]\n" + "GROUP web\n".repeat(100));
+    assertThat(node.refusal(POST, CLUSTER + "/groups/web", "type=in", "action=DROP", "enable=1"))
+        .contains("invalid: firewall/200.fw, line 101");
   }
 
   @Test

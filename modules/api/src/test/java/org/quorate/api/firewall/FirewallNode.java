@@ -1,8 +1,12 @@
 package org.quorate.api.firewall;
 
+import static org.awaitility.Awaitility.await;
+
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -166,6 +170,13 @@ final class FirewallNode implements AutoCloseable {
     scheduler.close();
     firewall.close();
     tree.close();
+    // An interrupted job may still be writing a file, which would fail JUnit's own removal.
+    await().pollDelay(Duration.ZERO).until(() -> remove(pve.getParent().toFile()));
+  }
+
+  private static boolean remove(File file) {
+    Stream.ofNullable(file.listFiles()).flatMap(Stream::of).forEach(FirewallNode::remove);
+    return file.delete();
   }
 
   private final class Peers implements FirewallCluster, FirewallNodes {
