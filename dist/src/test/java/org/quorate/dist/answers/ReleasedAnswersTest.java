@@ -84,7 +84,8 @@ class ReleasedAnswersTest {
           new Change(
               "0.2.0",
               "a fence device counts only once it is verified",
-              "lines ha-manager status: line fencing armed \\(watchdog and fence devices\\) is gone"),
+              "lines ha-manager status: line fencing armed \\(watchdog and fence devices\\) is"
+                  + " gone"),
           new Change(
               "0.3.0",
               "lists have the columns of Proxmox VE first",
@@ -171,6 +172,9 @@ class ReleasedAnswersTest {
 
     missing.removeAll(answered(recorded(release)));
     notRecorded().forEach(missing::remove);
+    if (release.equals("0.3.0")) { // it had no such objects, and could only report them as missing
+      missing.removeIf(path -> path.matches(".*/(acme|firewall)/.*}"));
+    }
 
     assertThat(missing).isEmpty();
   }

@@ -25,6 +25,7 @@ public final class ClassPreloader {
           "clusterfs.jar",
           "corosync.jar",
           "fencing.jar",
+          "firewall.jar",
           "guest.jar",
           "ha.jar",
           "health.jar",
