@@ -103,6 +103,12 @@ class FirewallLabTest {
     open.create(FIRST);
     LAB.guest().create(SECOND);
     CONTAINER.create(SECOND);
+    LAB.run(
+        SECOND,
+        "sed",
+        "-i",
+        "1a /bin/busybox ip link set eth0 up",
+        HeartbeatContainer.WITNESS + "/init");
     type(FIRST, "qm set 101 --net0 virtio,bridge=vmbr0,firewall=1");
     type(SECOND, "qm set 100 --net0 virtio,bridge=vmbr0,firewall=1");
     type(SECOND, "pct set 200 --net0 name=eth0,bridge=vmbr0,firewall=1");
