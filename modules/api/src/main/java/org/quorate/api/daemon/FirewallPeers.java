@@ -68,7 +68,13 @@ final class FirewallPeers implements FirewallCluster {
           .node(node)
           .map(ClusterNode::ip)
           .flatMap(Address::parse)
-          .flatMap(networks::of);
+          .flatMap(
+              address ->
+                  node.equals(self)
+                      ? networks.of(address)
+                      : networks
+                          .of(address)
+                          .or(() -> Optional.of(AddressSet.of(List.of(AddressRange.of(address))))));
     } catch (Refused unavailable) {
       return Optional.empty();
     }

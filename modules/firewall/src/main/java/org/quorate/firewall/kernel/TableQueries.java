@@ -3,6 +3,7 @@ package org.quorate.firewall.kernel;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.quorate.firewall.nft.ObjectName;
 import org.quorate.firewall.nft.ObjectName.Kind;
 import org.quorate.firewall.nft.Table;
@@ -19,13 +20,16 @@ final class TableQueries {
   private static final int GETGEN = 16;
   private static final int GETOBJ = 19;
   private static final int NFPROTO_INET = 1;
+  private static final int NFPROTO_IPV4 = 2;
   private static final int NFPROTO_BRIDGE = 7;
+  private static final int NFPROTO_IPV6 = 10;
 
   /** The same attribute in the messages about a table and about anything in it. */
   private static final int TABLE_NAME = 1;
 
   private static final int GEN_ID = 1;
   private static final int CHAIN_NAME = 3;
+  private static final int CHAIN_HOOK = 4;
   private static final int SET_NAME = 2;
   private static final int SET_FLAGS = 3;
   private static final int OBJ_NAME = 2;
@@ -41,6 +45,17 @@ final class TableQueries {
 
   static boolean tablesExist() throws KernelException {
     return !dump(GETTABLE).isEmpty();
+  }
+
+  /** Whether another table has a chain on a hook of IPv4 or IPv6. */
+  static boolean otherBaseChainsExist() throws KernelException {
+    for (int family : List.of(NFPROTO_INET, NFPROTO_IPV4, NFPROTO_IPV6)) {
+      if (!dump(GETCHAIN, family, chain -> !isOurs(chain) && chain.value(CHAIN_HOOK).isPresent())
+          .isEmpty()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Each transaction on any table increments it. */
@@ -76,16 +91,21 @@ final class TableQueries {
   }
 
   private static List<NetfilterMessage> dump(int type) throws KernelException {
-    List<NetfilterMessage> ours = new ArrayList<>();
+    return dump(type, 0, TableQueries::isOurs);
+  }
+
+  private static List<NetfilterMessage> dump(
+      int type, int family, Predicate<NetfilterMessage> wanted) throws KernelException {
+    List<NetfilterMessage> found = new ArrayList<>();
     try (NetfilterSocket socket = NetfilterSocket.open()) {
       socket.request(
-          new NetfilterMessage(SUBSYSTEM | type, NetfilterMessage.DUMP, 0, 0, new byte[0]),
+          new NetfilterMessage(SUBSYSTEM | type, NetfilterMessage.DUMP, family, 0, new byte[0]),
           answer -> {
-            if (isOurs(answer)) {
-              ours.add(answer);
+            if (wanted.test(answer)) {
+              found.add(answer);
             }
           });
     }
-    return ours;
+    return found;
   }
 }

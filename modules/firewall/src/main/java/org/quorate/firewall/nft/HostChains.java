@@ -3,6 +3,7 @@ package org.quorate.firewall.nft;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -32,6 +33,7 @@ final class HostChains {
           new PortRange(60000, 60050));
   private static final Service COROSYNC = service(Service.UDP, new PortRange(5405, 5412));
   private static final String SYN = "tcp flags & (fin|syn|rst|ack) == syn ";
+  private static final String NOT_OPENING = "tcp flags & (syn|ack) != syn ";
   private static final List<String> ILLEGAL_FLAGS =
       List.of(
           "tcp flags & (fin|syn|rst|psh|ack|urg) == fin|psh|urg ",
@@ -101,6 +103,7 @@ final class HostChains {
     List<String> rules = new ArrayList<>();
     rules.add(Marks.IS_BRIDGED + "accept");
     rules.add("ct state established,related accept");
+    rules.addAll(Matches.then(betweenPeers(), "accept"));
     rules.addAll(invalid());
     rules.addAll(Matches.then(matches.from(node.blacklist()), "drop"));
     rules.addAll(configured(Direction.FORWARD));
@@ -120,22 +123,46 @@ final class HostChains {
       if (traffic.direction() == direction) {
         all.addAll(withPeers(direction, traffic.peers(), service));
       } else if (service.protocol() == Service.TCP) {
-        Service reply =
-            new Service(
-                Service.TCP,
-                service.destinationPorts(),
-                service.sourcePorts(),
-                OptionalInt.empty(),
-                OptionalInt.empty());
         all.addAll(
-            Matches.then(
-                withPeers(direction, traffic.peers(), reply), "tcp flags & (syn|ack) != syn "));
+            Matches.then(withPeers(direction, traffic.peers(), reply(service)), NOT_OPENING));
       }
       if (traffic.peers().included().stream().anyMatch(range -> range.family() == Family.IPV6)) {
         all.add("meta nfproto ipv6 icmpv6 type { 130, 131, 132, 135, 136, 143 } ");
       }
     }
     return List.copyOf(all);
+  }
+
+  /** In a routed mesh, a node forwards its peers' traffic, and may see only one direction of it. */
+  private List<String> betweenPeers() {
+    Set<String> all = new LinkedHashSet<>();
+    for (RequiredTraffic in : node.required()) {
+      for (RequiredTraffic out : node.required()) {
+        if (in.direction() == Direction.IN
+            && out.direction() == Direction.OUT
+            && in.purpose().equals(out.purpose())
+            && in.service().equals(out.service())) {
+          Optional<AddressSet> clients = Optional.of(in.peers());
+          Optional<AddressSet> servers = Optional.of(out.peers());
+          all.addAll(matches.of(clients, servers, List.of(in.service())));
+          if (in.service().protocol() == Service.TCP) {
+            all.addAll(
+                Matches.then(
+                    matches.of(servers, clients, List.of(reply(in.service()))), NOT_OPENING));
+          }
+        }
+      }
+    }
+    return List.copyOf(all);
+  }
+
+  private static Service reply(Service service) {
+    return new Service(
+        Service.TCP,
+        service.destinationPorts(),
+        service.sourcePorts(),
+        OptionalInt.empty(),
+        OptionalInt.empty());
   }
 
   private List<String> withPeers(Direction direction, AddressSet peers, Service service) {

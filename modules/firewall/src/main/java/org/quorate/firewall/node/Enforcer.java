@@ -99,7 +99,7 @@ final class Enforcer {
       return false;
     }
     if (loaded.verified()) {
-      LOG.warn("another program has changed the firewall's tables: loading them again");
+      LOG.warn("another program has changed the ruleset: loading the firewall's tables again");
     }
     var unused = enforce(false);
     return true;

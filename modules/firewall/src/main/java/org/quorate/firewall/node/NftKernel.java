@@ -4,11 +4,15 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
+import org.quorate.firewall.kernel.ConntrackUsage;
 import org.quorate.firewall.kernel.KernelRuleset;
+import org.quorate.firewall.kernel.OtherFirewalls;
 import org.quorate.firewall.log.FirewallLog;
 import org.quorate.firewall.nft.Ruleset;
 import org.quorate.firewall.rules.NodeRules;
+import org.quorate.firewall.rules.RequiredTraffic;
 import org.quorate.model.Message;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.io.ExplainedIOException;
@@ -21,6 +25,10 @@ public final class NftKernel implements FirewallKernel {
 
   private final KernelRuleset tables;
   private final FirewallLog log;
+  private final OtherFirewalls others = new OtherFirewalls();
+
+  /** Set by each successful load. */
+  private volatile NodeRules loaded = NodeRules.NONE;
 
   /** Of the last load. */
   private volatile List<Message> warnings = List.of();
@@ -40,9 +48,12 @@ public final class NftKernel implements FirewallKernel {
     try {
       if (rules.filtersNothing()) {
         tables.remove();
+        loaded = NodeRules.NONE;
       } else {
-        Ruleset ruleset = compile(rules);
+        NodeRules adapted = besideOthers(rules);
+        Ruleset ruleset = compile(adapted);
         found.addAll(loadVerified(ruleset));
+        loaded = adapted;
         logs = ruleset.logs();
       }
     } catch (KernelRuleset.Rejected rejected) {
@@ -67,7 +78,8 @@ public final class NftKernel implements FirewallKernel {
 
   @Override
   public boolean isIntact() {
-    return tables.isIntact();
+    return tables.isIntact()
+        && !(loaded.required().stream().anyMatch(RequiredTraffic::untracked) && others.mayExist());
   }
 
   @Override
@@ -77,7 +89,11 @@ public final class NftKernel implements FirewallKernel {
 
   @Override
   public String script(NodeRules rules) throws IOException, InterruptedException {
-    return compile(rules).script();
+    return compile(besideOthers(rules)).script();
+  }
+
+  private NodeRules besideOthers(NodeRules rules) {
+    return others.mayExist() ? rules.allTracked() : rules;
   }
 
   private Ruleset compile(NodeRules rules) throws IOException, InterruptedException {
@@ -106,7 +122,10 @@ public final class NftKernel implements FirewallKernel {
 
   @Override
   public List<Message> warnings() {
-    return Stream.concat(warnings.stream(), log.problem().stream()).distinct().toList();
+    Optional<Message> usage = loaded.filtersNothing() ? Optional.empty() : ConntrackUsage.warning();
+    return Stream.concat(warnings.stream(), Stream.concat(log.problem().stream(), usage.stream()))
+        .distinct()
+        .toList();
   }
 
   @Override

@@ -35,6 +35,9 @@ public final class NodeFirewall implements AutoCloseable {
   /** Between a start's attempts while the membership forms. */
   private static final Duration RETRY = Duration.ofMillis(200);
 
+  /** A token opens the API to a joining node. */
+  private static final String JOIN_TOKENS = "priv/quorate-join-tokens";
+
   private final FirewallSettings settings;
   private final FirewallCluster cluster;
   private final FirewallKernel kernel;
@@ -97,7 +100,8 @@ public final class NodeFirewall implements AutoCloseable {
       files.changed(path);
       jobs.wake();
     } else if (path.equals(UpgradeGate.AUTHORITY)
-        || (!jobs.isDisabled() && (path.endsWith(".conf") || path.endsWith(".cfg")))) {
+        || (!jobs.isDisabled()
+            && (path.endsWith(".conf") || path.endsWith(".cfg") || path.equals(JOIN_TOKENS)))) {
       jobs.wake();
     }
   }

@@ -21,12 +21,16 @@ public final class NodeNetworks {
 
   private final Map<Address, Found> found = new ConcurrentHashMap<>();
 
-  /** The address alone if it is in none of this host's networks; empty if those are unknown. */
+  /** Empty if it is in none of this host's networks, as during a restart of the network. */
   public Optional<AddressSet> of(Address address) {
     Found known = found.get(address);
     if (known == null || System.nanoTime() - known.atNs() >= LIFETIME.toNanos()) {
       try {
-        known = new Found(search(address), System.nanoTime());
+        Optional<AddressRange> network = search(address);
+        if (network.isEmpty()) {
+          return Optional.empty();
+        }
+        known = new Found(network.get(), System.nanoTime());
       } catch (SocketException unknown) {
         return Optional.empty();
       }
@@ -35,7 +39,8 @@ public final class NodeNetworks {
     return Optional.of(AddressSet.of(List.of(known.network())));
   }
 
-  private static AddressRange search(Address address) throws SocketException {
+  /** The smallest network, but the address alone only if there is no other. */
+  private static Optional<AddressRange> search(Address address) throws SocketException {
     return NetworkInterface.networkInterfaces()
         .flatMap(device -> device.getInterfaceAddresses().stream())
         .filter(own -> own.getNetworkPrefixLength() > 0)
@@ -43,8 +48,9 @@ public final class NodeNetworks {
             own ->
                 AddressRange.network(
                     Address.of(own.getAddress().getAddress()), own.getNetworkPrefixLength()))
-        .filter(network -> network.contains(address) && !network.equals(AddressRange.of(address)))
-        .min(Comparator.comparing(AddressRange::size))
-        .orElse(AddressRange.of(address));
+        .filter(network -> network.contains(address))
+        .min(
+            Comparator.<AddressRange, Boolean>comparing(AddressRange.of(address)::equals)
+                .thenComparing(AddressRange::size));
   }
 }

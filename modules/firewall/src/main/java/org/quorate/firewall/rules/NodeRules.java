@@ -21,4 +21,23 @@ public record NodeRules(
   public boolean filtersNothing() {
     return host.isEmpty() && guests.isEmpty();
   }
+
+  /** The same rules without exemptions from connection tracking. */
+  public NodeRules allTracked() {
+    return new NodeRules(
+        host,
+        required.stream()
+            .map(
+                traffic ->
+                    new RequiredTraffic(
+                        traffic.purpose(),
+                        traffic.direction(),
+                        traffic.peers(),
+                        traffic.service(),
+                        false))
+            .toList(),
+        guests,
+        blacklist,
+        logLimit);
+  }
 }

@@ -50,7 +50,8 @@ record HostSteps(
         .forward()
         .map(
             policy ->
-                connectionState()
+                required()
+                    .or(this::connectionState)
                     .or(this::blacklist)
                     .or(this::rules)
                     .orElseGet(() -> StepResult.of(policy)))
@@ -63,7 +64,7 @@ record HostSteps(
 
   private Optional<StepResult> required() {
     return host.rules().required().stream()
-        .filter(this::isNeededBy)
+        .filter(direction == Direction.FORWARD ? this::isRelayedFor : this::isNeededBy)
         .findFirst()
         .map(traffic -> accept(Step.REQUIRED).because(Message.verbatim(traffic.purpose())));
   }
@@ -77,6 +78,24 @@ record HostSteps(
         && (traffic.direction() == direction
             ? Matching.matches(traffic.service(), packet)
             : isTcpReplyTo(traffic.service()));
+  }
+
+  private boolean isRelayedFor(RequiredTraffic traffic) {
+    return traffic.direction() == Direction.IN
+        && ((Matching.matches(traffic.service(), packet)
+                && connects(traffic, packet.source(), packet.destination()))
+            || (isTcpReplyTo(traffic.service())
+                && connects(traffic, packet.destination(), packet.source())));
+  }
+
+  /** Whether the host serves the client, and itself needs the same service of the server. */
+  private boolean connects(RequiredTraffic served, Address client, Address server) {
+    return Matching.contains(served.peers(), client)
+        && host.rules().required().stream()
+            .filter(used -> used.direction() == Direction.OUT)
+            .filter(used -> used.purpose().equals(served.purpose()))
+            .filter(used -> used.service().equals(served.service()))
+            .anyMatch(used -> Matching.contains(used.peers(), server));
   }
 
   private boolean isTcpReplyTo(Service service) {

@@ -253,7 +253,14 @@ record FileGenerator(Dice dice) {
     boolean onlyIpv4 = dice.percent(50);
     Supplier<AddressSet> peers =
         () -> AddressSet.of(dice.some(3, () -> range(onlyIpv4 ? Family.IPV4 : family())));
-    AddressSet nodes = peers.get();
+    Family meshFamily = onlyIpv4 ? Family.IPV4 : family();
+    AddressSet routedMesh =
+        AddressSet.of(
+            Stream.of(Station.values())
+                .filter(_ -> dice.percent(85))
+                .map(station -> AddressRange.of(station.address(meshFamily)))
+                .toList());
+    AddressSet nodes = dice.percent(50) ? routedMesh : peers.get();
     for (Direction direction : List.of(Direction.IN, Direction.OUT)) {
       required.add(
           new RequiredTraffic(

@@ -43,7 +43,7 @@ record PacketGenerator(Dice dice, NodeRules rules, Route route, Family family) {
           rule.destination(),
           rule.services().isEmpty() ? anyService() : dice.of(rule.services()));
     }
-    if (!rules.required().isEmpty() && dice.percent(route.has(Station.HOST) ? 20 : 5)) {
+    if (!rules.required().isEmpty() && dice.percent(route.isBridged() ? 5 : 20)) {
       RequiredTraffic traffic = dice.of(rules.required());
       Service service = traffic.service();
       return packet(

@@ -61,7 +61,7 @@ final class ProbeGenerator {
 
   private static boolean hasReply(Route route, Packet packet) {
     boolean untracked =
-        route.has(Station.HOST)
+        !route.isBridged()
             && packet.header() instanceof Packet.Ports(int from, int to, _)
             && (from == FileGenerator.COROSYNC_PORT || to == FileGenerator.COROSYNC_PORT);
     return Tracking.opensConnection(packet)

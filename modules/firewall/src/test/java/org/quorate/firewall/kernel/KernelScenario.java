@@ -31,9 +31,14 @@ import java.util.stream.Stream;
 import org.quorate.firewall.log.FirewallLog;
 import org.quorate.firewall.nft.Ruleset;
 import org.quorate.firewall.nft.SampleRules;
+import org.quorate.firewall.node.NftKernel;
+import org.quorate.firewall.node.NodeNetworks;
+import org.quorate.firewall.rules.Address;
+import org.quorate.firewall.rules.AddressRange;
 import org.quorate.firewall.rules.AddressSet;
 import org.quorate.firewall.rules.NodeRules;
 import org.quorate.firewall.rules.RateLimit;
+import org.quorate.firewall.rules.RequiredTraffic;
 import org.quorate.model.kernel.ChangeWatch;
 import org.quorate.testing.Patience;
 
@@ -193,8 +198,80 @@ enum KernelScenario {
       assertPasses(host, peer, 5000);
       listingAfter("add rule inet other in drop\n");
       assertDropped(peer, host, 1);
+      host.close();
+      peer.close();
     }
   },
+  COROSYNC_IS_TRACKED_BESIDE_ANOTHER_FIREWALL {
+    @Override
+    void run() throws Exception {
+      NftKernel kernel = new NftKernel(Path.of("/run"), new FirewallLog(Path.of("/run")));
+      NodeRules rules = SampleRules.of("enable: 0", "");
+      try (DatagramSocket host = udp(HOST, 5405);
+          DatagramSocket peer = udp(101, 5405)) {
+        for (String family : List.of("inet", "ip")) {
+          listingAfter("flush ruleset; table " + family + " other { chain unhooked { drop; }; }\n");
+          kernel.load(rules);
+          assertThat(kernel.isIntact()).isTrue();
+          listingAfter(
+              "table "
+                  + family
+                  + " other { chain in { type filter hook input priority 0; policy drop;"
+                  + " ct state new,established accept; }; }\n");
+          assertDropped(peer, host, 1);
+          assertThat(kernel.isIntact()).isFalse();
+          kernel.load(rules);
+          assertPasses(peer, host, 1);
+          assertThat(kernel.isIntact()).isTrue();
+          assertThat(kernel.warnings()).isEmpty();
+        }
+      }
+    }
+  },
+
+  A_MESH_ROUTES_ONLY_THE_TRAFFIC_OF_ITS_NODES {
+    @Override
+    void run() throws Exception {
+      shell(
+          "echo 1 > /proc/sys/net/ipv4/ip_forward; echo 0 | tee"
+              + " /proc/sys/net/ipv4/conf/*/send_redirects; ip -n 101 route add 192.0.2.100 via"
+              + " 192.0.2.1");
+      NodeRules rules = SampleRules.of("nftables: 1\n[RULES]\nFORWARD DROP");
+      AddressSet nodes = AddressSet.of(List.of(AddressRange.parse("192.0.2.100/31").orElseThrow()));
+      List<RequiredTraffic> mesh =
+          rules.required().stream()
+              .map(
+                  link ->
+                      new RequiredTraffic(
+                          link.purpose(), link.direction(), nodes, link.service(), true))
+              .toList();
+      DatagramSocket sender = udp(101, 0);
+      DatagramSocket corosync = udp(100, 5405);
+      KERNEL.load(KERNEL.compile(rules));
+      assertDropped(sender, corosync, 1);
+      KERNEL.load(
+          KERNEL.compile(new NodeRules(rules.host(), mesh, List.of(), nodes, Optional.empty())));
+      assertPasses(sender, corosync, 1);
+      assertDropped(sender, udp(100, 0), 1);
+      shell("ip -n 101 route delete 192.0.2.100");
+    }
+  },
+
+  AN_ADDRESS_THAT_IS_MISSING_FOR_A_MOMENT_KEEPS_ITS_NETWORK {
+    @Override
+    void run() throws Exception {
+      NodeNetworks networks = new NodeNetworks();
+      Address own = Address.parse("198.51.100.1").orElseThrow();
+      assertThat(networks.of(own)).isEmpty();
+      shell("ip address add 198.51.100.1/32 dev vmbr0");
+      assertThat(new NodeNetworks().of(own).orElseThrow().included())
+          .containsExactly(AddressRange.of(own));
+      shell("ip address add 198.51.100.2/24 dev vmbr0");
+      assertThat(networks.of(own).orElseThrow().included())
+          .containsExactly(AddressRange.network(own, 24));
+    }
+  },
+
   A_MARK_FROM_OUTSIDE_IS_NO_CONNECTION {
     @Override
     void run() throws Exception {

@@ -51,6 +51,15 @@ class NodeFirewallTest extends ClusterFixture {
   }
 
   @Test
+  void aJoinTokenStartsARound() throws Exception {
+    enable();
+    // Unlike a periodic round, one that an event has started reads the guests again.
+    put("nodes/one/qemu-server/100.conf", NET.replace("net0", "net1"));
+    one.firewall.changed("priv/quorate-join-tokens");
+    TestNode.eventually(() -> one.ports().contains("tap100i1"));
+  }
+
+  @Test
   void aStartDoesNotWaitForTheWatch() throws Exception {
     enable();
     put(GUEST, accepting(80));

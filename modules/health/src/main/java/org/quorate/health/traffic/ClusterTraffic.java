@@ -44,6 +44,9 @@ public final class ClusterTraffic implements RequiredTrafficSource {
   /** Set while the state file is behind, because it cannot be written. */
   private boolean unsaved;
 
+  /** Set while {@link #save} is pending, so that there is one writer. */
+  private boolean saving;
+
   public ClusterTraffic(Tree tree, ClusterView cluster, Path stateFile, TrafficHost host) {
     this.tree = tree;
     this.cluster = cluster;
@@ -65,8 +68,8 @@ public final class ClusterTraffic implements RequiredTrafficSource {
       traffic = TrafficTable.of(needs, need -> topology.peers(need, now));
     }
     known = now;
-    if (unsaved || !now.equals(before)) {
-      save(now);
+    if (!saving && (unsaved || !now.equals(before))) {
+      startSaving(now);
     }
     return traffic;
   }
@@ -106,15 +109,33 @@ public final class ClusterTraffic implements RequiredTrafficSource {
     return needs;
   }
 
-  private void save(KnownTraffic now) {
+  private void startSaving(KnownTraffic state) {
+    saving = true;
+    host.background().execute(() -> save(state));
+  }
+
+  private void save(KnownTraffic state) {
     try {
-      now.save(stateFile);
-      unsaved = false;
-    } catch (IOException failed) {
-      if (!unsaved) {
-        LOG.warn("cannot write {}: {}", stateFile, ErrorText.describe(failed));
-      }
-      unsaved = true;
+      state.save(stateFile);
+      saved(state);
+    } catch (IOException | RuntimeException failed) {
+      notSaved(failed);
     }
+  }
+
+  private synchronized void saved(KnownTraffic state) {
+    saving = false;
+    unsaved = false;
+    if (known != null && !known.equals(state)) {
+      startSaving(known);
+    }
+  }
+
+  private synchronized void notSaved(Exception failure) {
+    if (!unsaved) {
+      LOG.warn("cannot write {}: {}", stateFile, ErrorText.describe(failure));
+    }
+    saving = false;
+    unsaved = true;
   }
 }

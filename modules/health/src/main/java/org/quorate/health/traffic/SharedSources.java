@@ -6,6 +6,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import org.quorate.cluster.join.JoinTokens;
 import org.quorate.corosync.conf.ConfKeys;
@@ -36,6 +37,8 @@ record SharedSources(Tree tree, Path root, InstantSource clock) {
   /** A heuristic of corosync-qdevice(8) that ends with the host that it pings. */
   private static final Pattern PING =
       Pattern.compile("(?m)^\\h*exec_[\\w-]+\\h*:\\h*\\S*ping6?\\h(?:.*\\h)?([\\w.:-]+)\\h*$");
+
+  private static final Pattern CEPH_STORAGE = Pattern.compile("(?m)^(?:rbd|cephfs)\\b");
 
   /** All but {@code corosync.conf}, the most important first. */
   void readInto(Readings readings) {
@@ -77,21 +80,28 @@ record SharedSources(Tree tree, Path root, InstantSource clock) {
     return new Reading(needs, links, !links.isEmpty());
   }
 
+  /** Ceph's daemons and clients outlive the file, so its absence counts only without a storage. */
   private Reading ceph() throws IOException {
-    return tree.read("ceph.conf")
-        .map(CephConfig::parse)
-        .map(
-            config ->
-                new Reading(
-                    Need.between("Ceph", CephServers.ofCluster(config, Need.NODES)),
-                    List.of(),
-                    config.notices().isEmpty() && !config.sections().isEmpty()))
-        .orElse(Reading.NOTHING);
+    Optional<String> text = tree.read("ceph.conf");
+    if (text.isEmpty()) {
+      String storages = text(StorageConfig.PATH);
+      return storages.isBlank() || CEPH_STORAGE.matcher(storages).find()
+          ? Reading.UNKNOWN
+          : Reading.NOTHING;
+    }
+    CephConfig config = CephConfig.parse(text.get());
+    return new Reading(
+        Need.between("Ceph", CephServers.ofCluster(config, Need.NODES)),
+        List.of(),
+        config.notices().isEmpty() && !config.sections().isEmpty());
   }
 
   /** A running guest keeps using a storage that has been disabled or limited to other nodes. */
   private Reading storages() throws IOException {
     String text = text(StorageConfig.PATH);
+    if (text.isBlank()) {
+      return Reading.UNKNOWN; // as after a failed save, or during one
+    }
     StorageConfig config = StorageConfig.parse(text);
     boolean complete = config.skipped().isEmpty() && SectionConfig.parse(text).problems().isEmpty();
     List<Need> needs = new ArrayList<>();

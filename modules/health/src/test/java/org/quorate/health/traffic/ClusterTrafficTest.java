@@ -9,10 +9,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -91,6 +93,7 @@ class ClusterTrafficTest {
   @TempDir Path root;
   private Tree tree;
   private ClusterTraffic traffic;
+  private Executor background = Runnable::run;
   private final AtomicLong seconds = new AtomicLong();
   private volatile Function<String, List<String>> dns = _ -> List.of();
   private Optional<String> published = Optional.of("5413 10.2.0.2");
@@ -153,7 +156,8 @@ class ClusterTrafficTest {
                 new Surroundings(),
                 name -> dns.apply(name),
                 () -> Instant.ofEpochSecond(seconds.get()),
-                () -> TimeUnit.SECONDS.toNanos(seconds.get())));
+                () -> TimeUnit.SECONDS.toNanos(seconds.get()),
+                work -> background.execute(work)));
   }
 
   /** {@code >} begins an indented line, and {@code ;;} any other. */
@@ -289,12 +293,44 @@ class ClusterTrafficTest {
   }
 
   @Test
+  void anEmptiedOrMissingFileKeepsTheStoragesOpen() throws IOException {
+    write("storage.cfg", "nfs: nas > server 10.5.0.1 > export /x;;;;rbd: pool > pool x");
+    write("ceph.conf", "[global] > public_network = 10.6.0.0/24");
+    List<String> packets = List.of("OUT tcp 10.5.0.1 2049", "IN tcp 10.6.0.9 6800");
+    assertThat(packets).allMatch(this::passes);
+    Files.delete(root.resolve("etc/pve/ceph.conf"));
+    assertThat(packets).allMatch(this::passes);
+    write("storage.cfg", "");
+    assertThat(packets).allMatch(this::passes);
+    Files.delete(root.resolve("etc/pve/storage.cfg"));
+    restart();
+    assertThat(packets).allMatch(this::passes);
+    write("storage.cfg", "# none");
+    assertThat(packets).noneMatch(this::passes);
+  }
+
+  @Test
+  void aStalledDiskDelaysNoAnswerAndThenGetsTheNewestState() throws IOException {
+    List<Runnable> writes = new ArrayList<>();
+    background = writes::add;
+    for (String server : List.of("10.5.0.1", "10.5.0.2")) {
+      write("storage.cfg", "nfs: nas > server " + server + " > export /x");
+      assertThat(passes("OUT tcp " + server + " 2049")).isTrue();
+    }
+    assertThat(root.resolve("state.json")).doesNotExist();
+    assertThat(writes).hasSize(1);
+    background = Runnable::run;
+    writes.getFirst().run();
+    assertThat(root.resolve("state.json")).content().contains("10.5.0.2");
+  }
+
+  @Test
   void whatIsRemovedIsClosed() throws IOException {
     write("corosync.conf", COROSYNC);
     write("storage.cfg", "nfs: nas > server 10.5.0.1 > export /x");
     List<String> packets = List.of("OUT tcp 10.5.0.1 2049", "IN tcp 10.2.0.2 22");
     assertThat(packets).allMatch(this::passes);
-    write("storage.cfg", "");
+    write("storage.cfg", "dir: local > path /x");
     published = Optional.empty();
     nodes = List.of(new ClusterNode(SELF, 1, true, true, "10.1.0.1"));
     assertThat(packets).noneMatch(this::passes);
