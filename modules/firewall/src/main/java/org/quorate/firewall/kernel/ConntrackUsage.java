@@ -30,8 +30,7 @@ public final class ConntrackUsage {
       return Optional.of(
           Message.of(
               "nftables.conntrack-filling",
-              "the conntrack table is at least {percent} % full. At {max} entries, new connections"
-                  + " fail, also to fence devices and storages: raise nf_conntrack_max",
+              "at least {percent} % of the {max} conntrack entries are in use",
               WARNING_PERCENT,
               max));
     } catch (IOException unreadable) {

@@ -2,6 +2,7 @@ package org.quorate.firewall.node;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import org.quorate.firewall.rules.NodeRules;
 import org.quorate.model.Message;
 import org.quorate.model.io.ErrorText;
@@ -47,4 +48,9 @@ public interface FirewallKernel extends AutoCloseable {
   /** Leaves the rules in the kernel. */
   @Override
   void close();
+
+  /** Present while the connection table is nearly full. */
+  default Optional<Message> conntrackWarning() {
+    return Optional.empty();
+  }
 }

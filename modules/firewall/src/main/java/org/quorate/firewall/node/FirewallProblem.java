@@ -23,6 +23,8 @@ public record FirewallProblem(Kind kind, String subject, int line, Message text)
     INVALID,
     /** The last valid version, or the ruleset for the next boot, could not be written. */
     NOT_SAVED,
+    /** The connection table is nearly full. */
+    CONNTRACK_FILLING,
     NO_EFFECT
   }
 

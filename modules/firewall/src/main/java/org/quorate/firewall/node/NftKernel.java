@@ -122,10 +122,12 @@ public final class NftKernel implements FirewallKernel {
 
   @Override
   public List<Message> warnings() {
-    Optional<Message> usage = loaded.filtersNothing() ? Optional.empty() : ConntrackUsage.warning();
-    return Stream.concat(warnings.stream(), Stream.concat(log.problem().stream(), usage.stream()))
-        .distinct()
-        .toList();
+    return Stream.concat(warnings.stream(), log.problem().stream()).distinct().toList();
+  }
+
+  @Override
+  public Optional<Message> conntrackWarning() {
+    return loaded.filtersNothing() ? Optional.empty() : ConntrackUsage.warning();
   }
 
   @Override

@@ -236,7 +236,7 @@ public final class NodeFirewall implements AutoCloseable {
   /** Compares the kernel with the files first. */
   public FirewallStatus status() {
     return command(() -> jobs.await(settings.waitLimit()))
-        .map(round -> round.status(saver.failure(), kernel.warnings()))
+        .map(round -> round.status(saver.failure(), kernel.warnings(), kernel.conntrackWarning()))
         .orElseGet(
             () ->
                 new FirewallStatus(
@@ -360,7 +360,7 @@ public final class NodeFirewall implements AutoCloseable {
   private void publish(Round round) throws IOException {
     cluster.publish(
         FirewallReport.of(
-            round.status(saver.failure(), kernel.warnings()),
+            round.status(saver.failure(), kernel.warnings(), kernel.conntrackWarning()),
             gate.isUpgraded(),
             round.intent().plan().network()));
   }

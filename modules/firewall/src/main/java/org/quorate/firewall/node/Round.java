@@ -31,12 +31,14 @@ record Round(Intent intent, Enforcer.Loaded loaded, List<FirewallProblem> reject
       List<FirewallProblem> problems,
       boolean provisional) {}
 
-  FirewallStatus status(Optional<Message> notSaved, List<Message> warnings) {
+  FirewallStatus status(
+      Optional<Message> notSaved, List<Message> warnings, Optional<Message> conntrack) {
     List<FirewallProblem> problems = new ArrayList<>();
     loaded.failure().ifPresent(why -> problems.add(FirewallProblem.ofNode(Kind.NOT_LOADED, why)));
     problems.addAll(rejected);
     problems.addAll(intent.problems());
     notSaved.ifPresent(why -> problems.add(FirewallProblem.ofNode(Kind.NOT_SAVED, why)));
+    conntrack.ifPresent(why -> problems.add(FirewallProblem.ofNode(Kind.CONNTRACK_FILLING, why)));
     if (!warnings.isEmpty()) {
       problems.add(FirewallProblem.ofNode(Kind.NO_EFFECT, Message.joined("; ", warnings)));
     }

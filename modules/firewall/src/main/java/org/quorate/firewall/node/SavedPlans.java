@@ -103,7 +103,7 @@ final class SavedPlans {
     if (rules.filtersNothing()) {
       Files.deleteIfExists(settings.untilReboot(RULESET));
     } else if (!rules.equals(forReload)) {
-      DurableFile.writeUnsynced(settings.untilReboot(RULESET), kernel.script(rules));
+      DurableFile.writeUnsynced(settings.untilReboot(RULESET), script(rules));
     }
     forReload = rules;
   }
@@ -122,11 +122,16 @@ final class SavedPlans {
         DurableFile.sync(settings.persistent(""));
       }
     } else {
-      String script = kernel.script(new PlanResolver(settings.node()).resolve(boot));
+      String script = script(new PlanResolver(settings.node()).resolve(boot));
       DurableFile.write(settings.persistent(RULESET), script.getBytes(UTF_8));
       DurableFile.write(settings.persistent(PLAN), json(boot).getBytes(UTF_8));
     }
     forBoot = boot;
+  }
+
+  /** Another firewall may be loaded with it, and drop untracked packets. */
+  private String script(NodeRules rules) throws IOException, InterruptedException {
+    return kernel.script(rules.allTracked());
   }
 
   private static String json(NodePlan plan) {

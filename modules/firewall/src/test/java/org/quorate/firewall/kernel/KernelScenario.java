@@ -223,7 +223,7 @@ enum KernelScenario {
           kernel.load(rules);
           assertPasses(peer, host, 1);
           assertThat(kernel.isIntact()).isTrue();
-          assertThat(kernel.warnings()).isEmpty();
+          assertThat(kernel.conntrackWarning()).isEmpty();
         }
       }
     }

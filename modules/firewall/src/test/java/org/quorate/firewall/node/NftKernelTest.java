@@ -93,10 +93,10 @@ class NftKernelTest {
       run("nft", "flush ruleset; add table inet other");
       write(GUEST, INVALID);
       loadFirewall("");
-      assertThat(ruleset()).contains("4001", "0.0.0.0/0").doesNotContain("tap100");
+      assertThat(ruleset()).contains("4001", "0.0.0.0/0").doesNotContain("tap100", "notrack");
       startDaemon();
       loadFirewall("");
-      assertThat(ruleset()).contains("4001", "4002").doesNotContain("0.0.0.0/0");
+      assertThat(ruleset()).contains("4001", "4002", "notrack").doesNotContain("0.0.0.0/0");
 
       stopNodes();
       loadFirewall("remove");

@@ -159,6 +159,18 @@ final class FirewallFindings {
                   "remedy.firewall.not-saved",
                   "Check the free space in /var/lib/quorate, /run and /etc/pve. Until then, a"
                       + " reboot or an invalid file may bring back older rules."));
+      case CONNTRACK_FILLING ->
+          Finding.warning(
+              "firewall/conntrack:" + where,
+              Message.of(
+                  "finding.firewall.conntrack",
+                  "node {node} may drop new connections, also to fence devices and storages:"
+                      + " {problem}",
+                  node,
+                  text),
+              Message.of(
+                  "remedy.firewall.conntrack",
+                  "Raise nf_conntrack_max, or find the guest that opens the connections."));
       case NO_EFFECT ->
           Finding.warning(
                   "firewall/no-effect:" + where,
