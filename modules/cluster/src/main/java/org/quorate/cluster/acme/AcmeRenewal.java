@@ -53,6 +53,9 @@ public final class AcmeRenewal {
   private final Tasks tasks;
   private final Consumer<Failure> failures;
 
+  /** The day of the last {@link #reportObstacle}; only the job uses it. */
+  private long obstacleDay = -1;
+
   public AcmeRenewal(
       AcmeNode node,
       AcmeCertificates certificates,
@@ -73,6 +76,34 @@ public final class AcmeRenewal {
 
   /** Returns the delay before the next run. */
   Duration run() throws IOException, InterruptedException {
+    try {
+      return renewIfDue();
+    } catch (IOException | RuntimeException failed) {
+      try {
+        reportObstacle(ErrorText.message(failed));
+      } catch (IOException unavailable) {
+        failed.addSuppressed(unavailable);
+      }
+      throw failed;
+    }
+  }
+
+  /** A failure outside the task, such as a full /etc/pve, prevents a renewal too. */
+  private void reportObstacle(Message cause) throws IOException {
+    Instant now = host.clock().instant();
+    long day = now.getEpochSecond() / DAY_SECONDS;
+    Optional<ManagedCertificate> due =
+        node.managed().filter(managed -> !now.isBefore(managed.schedule().due()));
+    if (due.isPresent() && day != obstacleDay) {
+      RenewalSchedule schedule = due.get().schedule();
+      RenewalAttempt failed = node.lastAttempt(due.get()).failedAt(now, cause);
+      failures.accept(new Failure(now, cause, schedule.notAfter(), schedule.next(failed, now)));
+      obstacleDay = day;
+      node.record(failed);
+    }
+  }
+
+  private Duration renewIfDue() throws IOException, InterruptedException {
     if (!host.quorate().getAsBoolean() || !certificates.recover(DAEMON_LOG)) {
       return RETRY_INTERVAL;
     }

@@ -3,11 +3,13 @@ package org.quorate.cluster.acme;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -47,7 +49,14 @@ class KnotUpdatesTest {
       assertThatThrownBy(node::order).hasMessageContaining("BADKEY");
 
       key("acme", SECRET);
+      List<String> published = new ArrayList<>();
+      node.whilePublished = () -> published.addAll(assertDoesNotThrow(this::records));
       node.order();
+      assertThat(published)
+          .as("no cache has the first value when the second is validated")
+          .filteredOn(line -> !line.contains("another node"))
+          .hasSize(2)
+          .allMatch(line -> line.contains(" 5 TXT "));
       assertThat(CertificateNames.of(node.certificate()))
           .containsOnly("a.b.example.test", "*.a.b.example.test");
       assertThat(records()).singleElement().asString().contains("another node");

@@ -56,6 +56,9 @@ final class OrderingNode implements Progress, AutoCloseable {
   /** Runs between the validation and the issuance. */
   FileLock.Edit beforeIssuance = () -> {};
 
+  /** Runs while a TXT record is published. */
+  FileLock.Edit whilePublished = () -> {};
+
   OrderingNode(Path directory, Pebble ca) throws Exception {
     this.directory = directory;
     this.ca = ca;
@@ -123,6 +126,10 @@ final class OrderingNode implements Progress, AutoCloseable {
   }
 
   void runJob() throws Exception {
+    job().run();
+  }
+
+  AcmeRenewal job() {
     Tasks atOnce =
         (type, id, user, body) -> {
           renewals++;
@@ -133,7 +140,7 @@ final class OrderingNode implements Progress, AutoCloseable {
           }
           return Upid.parse("UPID:node1:00000001:00000001:5F000000:acmerenew::root@pam:");
         };
-    new AcmeRenewal(files, certificates(), host(), atOnce, notified::add).run();
+    return new AcmeRenewal(files, certificates(), host(), atOnce, notified::add);
   }
 
   @Override
@@ -141,6 +148,8 @@ final class OrderingNode implements Progress, AutoCloseable {
     log.add(text);
     if (text.equals("requesting the certificate")) {
       LOCK.edit("", beforeIssuance);
+    } else if (text.endsWith("to propagate")) {
+      LOCK.edit("", whilePublished);
     }
   }
 

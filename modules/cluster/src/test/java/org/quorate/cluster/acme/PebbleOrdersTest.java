@@ -262,6 +262,31 @@ class PebbleOrdersTest {
   }
 
   @Test
+  void aRenewedCertificateThatCannotBeInstalledIsReportedDaily() throws Exception {
+    node.order();
+    Path key = directory.resolve("pve/nodes/node1/pveproxy-ssl.key");
+    Files.delete(key);
+    Path obstacle = Files.createDirectories(key.resolve("obstacle"));
+    node.now = node.now.plus(Duration.ofDays(70));
+    AcmeRenewal job = node.job();
+    job.run();
+
+    for (int day = 1; day <= 2; day++) {
+      assertThatThrownBy(job::run).isInstanceOf(IOException.class);
+      assertThatThrownBy(job::run).isInstanceOf(IOException.class);
+      assertThat(node.notified).hasSize(day);
+      assertThat(node.certificates().status().failures()).isEqualTo(day);
+      node.now = node.now.plus(Duration.ofDays(1));
+    }
+
+    Files.delete(obstacle);
+    Files.delete(key);
+    job.run();
+    assertThat(node.installed.customFault()).isEmpty();
+    assertThat(node.certificates().status().failures()).isZero();
+  }
+
+  @Test
   void aRevocationCanBeRepeatedAfterACrash() throws Exception {
     node.order();
     node.host().network().client(ca.url()).revoke(node.files.plan().account(), node.certificate());

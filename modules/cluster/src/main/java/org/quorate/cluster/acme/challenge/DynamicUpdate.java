@@ -27,7 +27,8 @@ import org.xbill.DNS.Update;
  * @param limit for one exchange
  */
 record DynamicUpdate(UpdateSettings settings, Duration limit) implements DnsProvider {
-  private static final int TTL_SECONDS = 60;
+  /** Below the validation delay: a domain and its wildcard use the same name in turn. */
+  private static final int TTL_SECONDS = 5;
 
   @Override
   public void apply(DnsProvider.Change change, String name, String value, Progress log)
