@@ -73,6 +73,9 @@ final class FirewallNode implements AutoCloseable {
   /** Whether the node has quorum, without which it gets no lock. */
   volatile boolean quorate = true;
 
+  /** Passes besides the API calls of node2. */
+  volatile List<RequiredTraffic> exceptions = List.of();
+
   private final Path pve;
   private final Tree tree;
   private final NodeFirewall firewall;
@@ -192,7 +195,8 @@ final class FirewallNode implements AutoCloseable {
 
     @Override
     public List<RequiredTraffic> required(NodeName node) {
-      return List.of(
+      List<RequiredTraffic> all = new ArrayList<>(exceptions);
+      all.add(
           new RequiredTraffic(
               "API",
               Direction.IN,
@@ -204,6 +208,7 @@ final class FirewallNode implements AutoCloseable {
                   OptionalInt.empty(),
                   OptionalInt.empty()),
               false));
+      return all;
     }
 
     @Override

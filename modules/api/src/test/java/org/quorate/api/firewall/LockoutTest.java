@@ -30,6 +30,10 @@ import org.quorate.api.Request;
 import org.quorate.api.bulk.BatchMethods;
 import org.quorate.api.rest.TestNode;
 import org.quorate.firewall.lockout.ClientConnection;
+import org.quorate.firewall.required.ClusterNeeds;
+import org.quorate.firewall.required.TrafficTable;
+import org.quorate.firewall.rules.AddressRange;
+import org.quorate.firewall.rules.Direction;
 
 /** A change that would block its caller is refused unless it is forced. */
 class LockoutTest {
@@ -169,5 +173,30 @@ class LockoutTest {
       assertThat(String.valueOf(server.others.ask(server.name, batch)))
           .contains("/127.0.0.1:" + server.port());
     }
+  }
+
+  @Test
+  void theExceptionOfAJoinTokenDoesNotCount() throws IOException {
+    node.exceptions =
+        TrafficTable.of(
+            ClusterNeeds.joiningNode(Direction.IN),
+            _ -> AddressRange.parse("10.0.0.0/24").stream().toList());
+    node.write(CLUSTER_FILE, ENABLED);
+    connect("10.0.0.9 40000 10.0.0.1 8006");
+
+    assertThat(node.refusal(POST, HOST + "/rules", "type=in", "action=DROP", "enable=1"))
+        .contains("would block");
+  }
+
+  @Test
+  void aHostThatIsAboutToBeFilteredIsGuarded() throws IOException {
+    node.write("nodes/node1/host.fw", "[OPTIONS]\nenable: 0\n");
+    node.write(CLUSTER_FILE, ENABLED);
+    node.call(POST, HOST + "/restart");
+    connect("10.0.0.9 40000 10.0.0.1 8006");
+    node.call(PUT, HOST + "/options", "delete=enable");
+
+    assertThat(node.refusal(POST, CLUSTER + "/rules", "type=in", "action=DROP", "enable=1"))
+        .contains("would block");
   }
 }

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.quorate.firewall.edit.ChangeGuard;
 import org.quorate.firewall.node.NodeFirewall;
+import org.quorate.firewall.required.ClusterNeeds;
 import org.quorate.firewall.rules.Action;
 import org.quorate.firewall.rules.Address;
 import org.quorate.firewall.rules.Family;
@@ -62,8 +63,17 @@ public record LockoutGuard(NodeName node, NodeFirewall firewall, HostAddress.Sou
     return !firewall.isStopped() && !firewall.awaitsEnforcement();
   }
 
+  /** Without the exception of a join token, which would only postpone the lockout. */
   private NodeRules rules(Map<String, String> replaced) throws IOException {
-    return firewall.hostRulesOf(node, replaced);
+    NodeRules all = firewall.hostRulesOf(node, replaced);
+    return new NodeRules(
+        all.host(),
+        all.required().stream()
+            .filter(traffic -> !traffic.purpose().equals(ClusterNeeds.JOINING_NODE))
+            .toList(),
+        all.guests(),
+        all.blacklist(),
+        all.logLimit());
   }
 
   private void require(

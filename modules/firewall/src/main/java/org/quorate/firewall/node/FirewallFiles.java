@@ -127,6 +127,9 @@ final class FirewallFiles {
         return new FileVersions(path, Optional.of(replaced.get(name)), lastValid, true);
       }
       Optional<String> text = watched.read(name);
+      if (!replaced.isEmpty()) { // a planned change outlasts the other files' settling
+        return new FileVersions(path, text, lastValid, true);
+      }
       if (text.equals(lastValid) || lastValid.isEmpty()) {
         seen.remove(name);
         return new FileVersions(path, text, lastValid, true);

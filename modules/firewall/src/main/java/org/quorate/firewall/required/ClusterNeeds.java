@@ -13,6 +13,9 @@ import org.quorate.model.io.ServerPorts;
 
 /** The protocols and ports of the cluster's own services. */
 public final class ClusterNeeds {
+  /** The purpose of the exception that ends with the last join token. */
+  public static final String JOINING_NODE = "joining node";
+
   /** The purpose of the traffic between all addresses of the nodes. */
   static final String NODES = "cluster nodes";
 
@@ -132,7 +135,7 @@ public final class ClusterNeeds {
   public static List<Need> joiningNode(Direction direction) {
     return List.of(
         new Need(
-            "joining node",
+            JOINING_NODE,
             direction,
             Need.LINK_NETWORKS,
             Need.ports(Service.TCP, List.of(), List.of(PortRange.of(API))),
