@@ -9,7 +9,7 @@ import org.quorate.firewall.lockout.ClientConnection;
 /** The parameters that several methods of the firewall have. */
 final class FirewallParameters {
   static final String FORCE = "force";
-  static final Type NAME = Type.text(100);
+  static final Type NAME = Type.text(128);
   static final Type LINE = Type.text(4096);
 
   private FirewallParameters() {}

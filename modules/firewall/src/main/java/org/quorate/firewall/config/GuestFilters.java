@@ -9,6 +9,8 @@ import org.quorate.firewall.rules.AddressRange;
 import org.quorate.firewall.rules.AddressSet;
 import org.quorate.firewall.rules.GuestFilter;
 import org.quorate.firewall.rules.GuestInterface;
+import org.quorate.firewall.rules.Rule;
+import org.quorate.model.Message;
 import org.quorate.model.VmId;
 
 /** Combines {@code VMID.fw} and a guest's interfaces. */
@@ -29,6 +31,28 @@ final class GuestFilters {
         options.isOn("ndp"),
         options.isOn("dhcp"),
         options.isOn("radv"));
+  }
+
+  /** Each interface and service repeats a rule, so a small file could exhaust the node's heap. */
+  static Optional<FileProblem> excess(FirewallFile file, GuestFilter filter) {
+    long count = 0;
+    for (Rule rule : filter.rules()) {
+      long interfaces = rule.device().isPresent() ? 1 : filter.ports().size();
+      count += interfaces * Math.max(1, rule.services().size());
+    }
+    if (count <= RuleReader.RULES_MAX) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new FileProblem(
+            FileProblem.Severity.ERROR,
+            file.origin(file.lines(RuleList.MAIN).getLast()),
+            Message.of(
+                "firewall-file.guest-too-large",
+                "the guest has more than {max} rules, counted for each interface, protocol and ICMP"
+                    + " type: limit rules to one interface with -i, or combine addresses in IP"
+                    + " sets",
+                RuleReader.RULES_MAX)));
   }
 
   private static Optional<AddressSet> sources(FileContents guest, GuestInterface device) {

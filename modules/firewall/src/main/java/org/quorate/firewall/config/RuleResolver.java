@@ -97,7 +97,11 @@ public final class RuleResolver {
    * @param devices its interfaces with {@code firewall=1}
    */
   public Resolved<GuestFilter> guest(VmId vmid, FirewallFile file, List<GuestInterface> devices) {
-    return resolve(file, !devices.isEmpty(), guest -> GuestFilters.of(vmid, guest, devices));
+    Resolved<GuestFilter> resolved =
+        resolve(file, !devices.isEmpty(), guest -> GuestFilters.of(vmid, guest, devices));
+    Optional<FileProblem> excess =
+        resolved.filter().flatMap(filter -> GuestFilters.excess(file, filter));
+    return excess.isEmpty() ? resolved : new Resolved<>(Optional.empty(), List.of(excess.get()));
   }
 
   /**

@@ -11,7 +11,7 @@ import org.quorate.model.Refused;
 /** The words of a line, and the checks that keep an edit's text from becoming syntax. */
 final class Words {
   /** Far above any real name or comment; they bound what one request adds to a shared file. */
-  private static final int NAME_MAX = 100;
+  private static final int NAME_MAX = 128;
 
   private static final int TEXT_MAX = 4096;
 
@@ -69,24 +69,28 @@ final class Words {
     return text.isEmpty() ? OptionalInt.empty() : OptionalInt.of((int) value);
   }
 
-  /** A name begins with a letter, which tells it from an address. */
+  /**
+   * A letter or {@code _} tells a name from an IPv4 address or range. A leading {@code -} would
+   * read as an option, and a leading dot as a relative path in a URL.
+   */
   static boolean isName(String text) {
+    boolean hasLetter = false;
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
-      boolean letter = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
-      boolean inner = (c >= '0' && c <= '9') || c == '-' || c == '_';
-      if (!letter && !(inner && i > 0)) {
+      if ((c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_') {
+        hasLetter = true;
+      } else if (!(c >= '0' && c <= '9') && !(i > 0 && (c == '-' || c == '.'))) {
         return false;
       }
     }
-    return !text.isEmpty() && text.length() <= NAME_MAX;
+    return hasLetter && text.length() <= NAME_MAX;
   }
 
   static Message notAName(String text) {
     return Message.of(
         "firewall-file.name",
-        "'{value}' is not a name: use a letter, then letters, digits, '-' and '_', up to {max} in"
-            + " all",
+        "'{value}' is not a name: use up to {max} letters, digits, '_', '.' and '-', with at least"
+            + " one letter or '_', and no '.' or '-' first",
         Quoted.of(text),
         NAME_MAX);
   }

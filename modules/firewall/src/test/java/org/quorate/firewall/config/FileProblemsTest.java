@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.quorate.firewall.config.Samples.file;
 
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.firewall.rules.GuestInterface;
 
 /** Which lines make a file invalid, and which only have no effect. */
 class FileProblemsTest {
@@ -139,5 +141,45 @@ class FileProblemsTest {
     assertThat(large.check(file(FileKind.GUEST, "[RULES];;" + "GROUP big;;".repeat(5000))))
         .singleElement()
         .matches(problem -> problem.isError() && problem.origin().line() == 12);
+  }
+
+  @Test
+  void interfacesAndServicesCannotMultiplyWithoutBound() {
+    List<GuestInterface> devices =
+        IntStream.range(0, 32)
+            .mapToObj(i -> new GuestInterface(i, "tap100i" + i, Samples.NET0.mac(), List.of()))
+            .toList();
+    String rule = "IN DROP -log info -p icmp -icmp-type 1,2,3,4,5,6,7,8,9,10";
+    FirewallFile all = file(FileKind.GUEST, Samples.ON + "[RULES];;" + (rule + ";;").repeat(1000));
+    FirewallFile one =
+        file(FileKind.GUEST, Samples.ON + "[RULES];;" + (rule + " -i net3;;").repeat(1000));
+
+    assertThat(resolver.guest(Samples.VM, all, List.of(Samples.NET0)).filter()).isPresent();
+    assertThat(resolver.guest(Samples.VM, one, devices).filter()).isPresent();
+    Resolved<?> multiplied = resolver.guest(Samples.VM, all, devices);
+    assertThat(multiplied.errors()).singleElement().asString().contains("each interface");
+    assertThat(multiplied.filter()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a", "_", "1st-floor", "www.example.org", "10.0.0.0_8"})
+  void aNameIsDefinedAndUsed(String name) {
+    String text =
+        "[ALIASES];;@ 10.0.0.1;;[IPSET @];;!@;;[group @];;IN DROP -source @ -dest"
+            + " +dc/@;;[RULES];;GROUP @";
+
+    assertThat(resolver.check(file(FileKind.CLUSTER, text.replace("@", name)))).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"10.0.0.1", "10.0.0.1-10.0.0.9", "fe80::a", "-p", "+a", ".a", "a/b", "a,b"})
+  void whatReadsAsOtherSyntaxIsNoName(String name) {
+    aProblemNamesItsLine(
+        FileKind.GUEST,
+        "[ALIASES];;" + name + " 10.0.0.1",
+        FileProblem.Severity.ERROR,
+        2,
+        "not a name");
   }
 }
