@@ -33,6 +33,15 @@ record FilteredGuests(NodeFirewall firewall) implements GuestFirewall {
   }
 
   @Override
+  public void readmit(VmId vmid, List<Port> ports) throws IOException, InterruptedException {
+    try {
+      firewall.readmit(vmid, ports.stream().map(FilteredGuests::device).toList());
+    } catch (Refused refused) {
+      throw new ExplainedIOException(refused.message(), refused);
+    }
+  }
+
+  @Override
   public void release(VmId vmid, String port) {
     firewall.release(vmid, port::equals);
   }

@@ -94,7 +94,12 @@ final class FirewallPeers implements FirewallCluster {
             node ->
                 report(node)
                     .map(FirewallReport::upgraded)
-                    .orElseGet(() -> cluster.published(node, PublishedStatus.NODE).isPresent()));
+                    .orElseGet(
+                        () ->
+                            cluster.published(node, PublishedStatus.NODE).isPresent()
+                                && cluster
+                                    .published(node, PublishedStatus.HAS_FIREWALL)
+                                    .isEmpty()));
   }
 
   @Override

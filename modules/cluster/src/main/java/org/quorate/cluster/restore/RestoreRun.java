@@ -270,6 +270,11 @@ final class RestoreRun {
     if (path.equals("ha/fence.cfg")) {
       notes.add("check with 'quorate fence list' that these are the devices of the present hosts");
     }
+    if (path.equals("firewall/cluster.fw") && !mode.undo() && !copy.has("firewall/enforced")) {
+      notes.add(
+          "if it enables the firewall, its rules can take effect at once, although Quorate did not"
+              + " enforce them when the copy was made");
+    }
     if (kind == FileKind.KEY) {
       notes.add(
           "a removed node may know an old key; if the members reject each other now, run 'pvecm"

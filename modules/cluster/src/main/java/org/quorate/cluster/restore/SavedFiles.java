@@ -103,6 +103,10 @@ public final class SavedFiles {
     return files;
   }
 
+  boolean has(String path) {
+    return files.containsKey(path);
+  }
+
   byte[] content(String path) {
     return Objects.requireNonNull(files.get(path));
   }

@@ -163,6 +163,7 @@ public final class StatusPublisher {
     // Everything is read first, so that its history is recorded even while publishing fails.
     Map<String, byte[]> state = new LinkedHashMap<>(guestValues(sources.guests()));
     state.put(PublishedStatus.SINGLE_PASS, JSON.writeValueAsBytes(true));
+    state.put(PublishedStatus.HAS_FIREWALL, JSON.writeValueAsBytes(true));
     List<TaskSummary> tasks = sources.tasks().get();
     if (!tasks.equals(lastTasks)) {
       lastTasksValue = encoded(tasks);

@@ -304,4 +304,12 @@ groups | group: first>nodes node1 | CT 101
     assertThat(restore()).contains("its guest was not restored");
     assertThat(pve.resolve("firewall/100.fw")).hasContent("its own");
   }
+
+  @Test
+  void firewallRulesThatWereNeverEnforcedAreAnnounced() throws IOException {
+    put(copy, "firewall/cluster.fw", "[OPTIONS]\nenable: 1\n");
+    assertThat(run(true, false)).contains("take effect at once");
+    put(copy, "firewall/enforced", "yes");
+    assertThat(run(true, false)).contains("cluster.fw").doesNotContain("take effect");
+  }
 }

@@ -13,6 +13,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.quorate.clusterfs.client.ClusterDaemon;
+import org.quorate.clusterfs.client.status.PublishedStatus;
 import org.quorate.model.VmId;
 import org.quorate.operations.schedule.Scheduler;
 import org.quorate.operations.tasks.TaskSummary;
@@ -26,6 +27,7 @@ class PublisherRoundsTest implements GuestStates {
   private boolean monitored;
   private boolean failing;
   private int readings;
+  private final List<Object> keys = new ArrayList<>();
   private StatusPublisher publisher;
 
   @Override
@@ -48,7 +50,8 @@ class PublisherRoundsTest implements GuestStates {
             Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {ClusterDaemon.class},
-                (_, _, _) -> {
+                (_, _, arguments) -> {
+                  keys.add(arguments[0]);
                   if (failing) {
                     throw new IOException("no daemon");
                   }
@@ -120,5 +123,11 @@ class PublisherRoundsTest implements GuestStates {
     assertThatThrownBy(publisher::publish).hasMessage("no daemon");
     failing = false;
     assertPublishes(true);
+  }
+
+  @Test
+  void aNodeNeverLooksLikeAReleaseWithoutAFirewall() {
+    assertThat(keys.stream().distinct())
+        .containsSubsequence(PublishedStatus.HAS_FIREWALL, PublishedStatus.NODE);
   }
 }

@@ -28,8 +28,13 @@ public final class ConnectionState {
   /** The filtered tap interfaces; replaced by {@link #follow}. */
   private volatile Set<String> ports = Set.of();
 
-  /** Those that the kernel watches; set by {@link #apply}, and guarded by this object. */
-  private Set<String> watched = Set.of();
+  /**
+   * Counts the loads that concern VMs. Any may follow a flush, which also removes the addresses.
+   */
+  private final AtomicInteger loads = new AtomicInteger();
+
+  /** The last of them that {@link #apply} has followed; guarded by this object. */
+  private int applied;
 
   public ConnectionState() {
     this(LIMIT);
@@ -52,17 +57,19 @@ public final class ConnectionState {
             .map(port -> port.device().port())
             .filter(name -> name.startsWith("tap"))
             .collect(Collectors.toUnmodifiableSet());
-    return !ports.equals(before);
+    if (ports.isEmpty() && before.isEmpty()) {
+      return false;
+    }
+    loads.incrementAndGet();
+    return true;
   }
 
-  /**
-   * Makes the kernel collect the addresses of these VMs. It runs no program unless they changed.
-   */
+  /** Makes the kernel collect the addresses of these VMs. It runs nft once for each load. */
   public synchronized void apply() throws IOException, InterruptedException {
-    Set<String> wanted = ports;
-    if (!wanted.equals(watched)) {
-      GuestAddresses.watch(wanted);
-      watched = wanted;
+    int due = loads.get();
+    if (due != applied) {
+      GuestAddresses.watch(ports);
+      applied = due;
     }
   }
 
@@ -73,7 +80,9 @@ public final class ConnectionState {
 
   /** If the VM's addresses are unknown, it includes the established connections of all guests. */
   public Export export(VmId vmid) throws IOException, InterruptedException {
-    Optional<Set<Address>> own = GuestAddresses.of(vmid);
+    // A filtered VM without addresses may have been silent since the table was last removed.
+    Optional<Set<Address>> own =
+        GuestAddresses.of(vmid).filter(known -> !known.isEmpty() || !isTracked(vmid));
     Set<Address> host = own.isPresent() ? Set.of() : hostAddresses();
     List<String> lasting = new ArrayList<>();
     List<String> others = new ArrayList<>();

@@ -24,7 +24,7 @@ public final class KernelRuleset implements AutoCloseable {
   /** The rules of 1,000 guests take about 2 s on a slow machine. */
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
-  /** The events of a longer script would slow it, and overflow their queue. */
+  /** The events of a longer script slow it, so they are read only on a busy host. */
   private static final int WATCHED_SCRIPT_CHARS = 256 << 10;
 
   /** nft quotes the rule, and repeats an error for everything that depends on it. */
@@ -45,6 +45,9 @@ public final class KernelRuleset implements AutoCloseable {
 
   /** What the kernel had at the last event that was read; null if that is unknown. */
   private @Nullable Ruleset loaded;
+
+  /** Set for good when another transaction has coincided with one whose events were not read. */
+  private boolean busy;
 
   /** Set by the first conclusive probe. */
   private volatile @Nullable BridgeTracking tracking;
@@ -172,7 +175,7 @@ public final class KernelRuleset implements AutoCloseable {
     loaded = null;
     int generation = TableQueries.generation();
     boolean undisturbed = events.sawExactly(0);
-    if (script.length() > WATCHED_SCRIPT_CHARS) {
+    if (script.length() > WATCHED_SCRIPT_CHARS && !busy) {
       events.close();
     }
     try {
@@ -191,7 +194,9 @@ public final class KernelRuleset implements AutoCloseable {
       return true;
     }
     events.restart();
-    return TableQueries.generation() == generation + transactions;
+    boolean alone = TableQueries.generation() == generation + transactions;
+    busy |= !alone;
+    return alone;
   }
 
   private void run(String script, String options) throws IOException, InterruptedException {

@@ -14,11 +14,11 @@ final class TableEvents implements AutoCloseable {
   /** The last event of each transaction. */
   private static final int NEWGEN = TableQueries.SUBSYSTEM | 15;
 
-  /** Enough for the events of some thousand rules; only queued events take memory. */
-  private static final int QUEUE_BYTES = 4 << 20;
+  /** Enough for the events of some thousand guests; only queued events take memory. */
+  private static final int QUEUE_BYTES = 64 << 20;
 
   /** Bounds one call while another program changes its tables without a pause. */
-  private static final int DATAGRAMS_MAX = 10_000;
+  private static final int DATAGRAMS_MAX = 100_000;
 
   /** Null while not subscribed. */
   private @Nullable NetfilterSocket socket;

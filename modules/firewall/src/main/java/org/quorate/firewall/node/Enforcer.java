@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.quorate.firewall.rules.NodeRules;
@@ -50,6 +51,8 @@ final class Enforcer {
   /** Set before the first load. Until then the kernel has no tables, and nft is never run. */
   private volatile boolean used;
 
+  private final AtomicLong loads = new AtomicLong();
+
   /** Replaced by each attempt. */
   private volatile Loaded loaded;
 
@@ -77,6 +80,11 @@ final class Enforcer {
 
   Loaded loaded() {
     return loaded;
+  }
+
+  /** How often rules were loaded. A repair counts too. */
+  long loads() {
+    return loads.get();
   }
 
   boolean wasUsed() {
@@ -174,6 +182,7 @@ final class Enforcer {
       }
       if (used && !(intact && rules.equals(loaded.rules()))) {
         kernel.load(rules);
+        loads.incrementAndGet();
       }
       resolver.retain(plan);
     }

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.quorate.firewall.config.FirewallFile;
 import org.quorate.firewall.config.FirewallPath;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
@@ -20,6 +21,7 @@ final class FirewallFiles {
 
   private record Seen(Optional<String> text, long sinceNs) {}
 
+  private final UpgradeGate gate;
   private final WatchedFiles watched;
   private final LastValidCopies copies;
   private final LongSupplier nanos;
@@ -30,7 +32,8 @@ final class FirewallFiles {
   /** Replaced when {@code cluster.fw} or its saved versions change. */
   private volatile @Nullable VersionChooser shared;
 
-  FirewallFiles(Tree tree, LongSupplier nanos) {
+  FirewallFiles(Tree tree, UpgradeGate gate, LongSupplier nanos) {
+    this.gate = gate;
     this.nanos = nanos;
     watched = new WatchedFiles(tree, nanos);
     copies = new LastValidCopies(tree, watched);
@@ -79,13 +82,14 @@ final class FirewallFiles {
       watched.reread(FirewallPath.CLUSTER.path());
       FileVersions cluster = versions(FirewallPath.CLUSTER, history.stream().findFirst());
       VersionChooser last = shared;
-      chooser =
+      VersionChooser found =
           last != null && last.isFor(cluster, history)
               ? last
               : new VersionChooser(cluster, history);
       if (replaced.isEmpty()) {
-        shared = chooser;
+        shared = found;
       }
+      chooser = found.hasUnknownSwitch() && gate.wasAlwaysOff() ? found.afterOff() : found;
     }
 
     VersionChooser chooser() {
@@ -110,14 +114,16 @@ final class FirewallFiles {
         watched.reread(path.path());
         watched.reread(copyPath);
       }
-      Optional<String> lastValid =
-          Optional.of(copies.read(copyPath))
-              .filter(
-                  copy ->
-                      !copy.text().isBlank()
-                          && identity.continues(new GuestIdentity(copy.identity())))
-              .map(LastValidCopies.Copy::text);
-      return chooser.choose(versions(path, lastValid));
+      LastValidCopies.Copy copy = copies.read(copyPath);
+      boolean own = identity.continues(new GuestIdentity(copy.identity()));
+      FileVersions versions =
+          versions(path, Optional.of(copy.text()).filter(text -> own && !text.isBlank()));
+      // The copy may still be this guest's, from before a change of its MAC address or UUID.
+      return !own
+              && versions.text().filter(String::isBlank).isPresent()
+              && FirewallFile.parse(path, copy.text()).enabled()
+          ? VersionChooser.emptiedWithoutCopy(path)
+          : chooser.choose(versions);
     }
 
     private FileVersions versions(FirewallPath path, Optional<String> lastValid)

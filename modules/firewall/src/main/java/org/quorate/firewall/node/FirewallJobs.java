@@ -73,6 +73,9 @@ final class FirewallJobs {
   /** What the listeners were last told; null before that. */
   private @Nullable NodeRules announced;
 
+  /** {@link Enforcer#loads} at that time. */
+  private long announcedLoads;
+
   /** Whether the last round was provisional, so that the next one reads the files again. */
   private boolean unsettled;
 
@@ -185,9 +188,11 @@ final class FirewallJobs {
   }
 
   private boolean announce(Enforcer.Loaded loaded) {
-    if (!loaded.verified() || loaded.rules().equals(announced)) {
+    long loads = enforcer.loads();
+    if (!loaded.verified() || (loads == announcedLoads && loaded.rules().equals(announced))) {
       return false;
     }
+    announcedLoads = loads;
     announced = loaded.rules();
 
     listeners.forEach(listener -> listener.accept(loaded.rules()));

@@ -93,11 +93,14 @@ final class LastValidCopies {
 
   /** Notes the file's text if it is valid. */
   void keep(String path, Choice choice, GuestIdentity identity) throws IOException {
-    if (choice.source().isEmpty() || choice.basis() == Choice.Basis.UNSETTLED) {
+    if (choice.source().isEmpty()) {
       return;
     }
     String text = choice.source().get().text();
     Copy before = read(path);
+    if (choice.basis() == Choice.Basis.UNSETTLED && !text.equals(before.text())) {
+      return; // only the identity of its copy may change
+    }
     Copy copy =
         text.isBlank()
             ? Copy.NONE

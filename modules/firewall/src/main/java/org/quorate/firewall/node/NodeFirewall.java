@@ -65,9 +65,9 @@ public final class NodeFirewall implements AutoCloseable {
     this.settings = settings;
     this.cluster = cluster;
     this.kernel = kernel;
-    files = new FirewallFiles(tree, nanos);
     planner = new Planner(tree, cluster);
     gate = new UpgradeGate(settings, tree, cluster, nanos);
+    files = new FirewallFiles(tree, gate, nanos);
     admitted = new AdmittedPorts(settings.untilReboot("ports"));
     SavedPlans plans = new SavedPlans(settings, kernel);
     enforcer = new Enforcer(settings, kernel, plans, nanos);
@@ -83,7 +83,7 @@ public final class NodeFirewall implements AutoCloseable {
   }
 
   /**
-   * The listener gets the rules at start-up and after each change. Add it before {@link #schedule}.
+   * The listener gets the rules at start-up and after each load. Add it before {@link #schedule}.
    */
   public void onLoaded(Consumer<NodeRules> listener) {
     jobs.listen(listener);
@@ -124,7 +124,7 @@ public final class NodeFirewall implements AutoCloseable {
     }
     List<GuestInterface> replaced = admitted.add(vmid, ports);
     try {
-      if (enabledChoice(vmid).isPresent() || filters(vmid)) {
+      if (guards(vmid) || filters(vmid)) {
         awaitRules(vmid, ports);
       }
     } catch (IOException | InterruptedException | RuntimeException failed) {
@@ -132,6 +132,16 @@ public final class NodeFirewall implements AutoCloseable {
         jobs.wake();
       }
       throw failed;
+    }
+  }
+
+  /** As {@link #admit} for a running guest, whose loaded rules suffice even without quorum. */
+  public void readmit(VmId vmid, List<GuestInterface> ports)
+      throws IOException, InterruptedException {
+    Enforcer.Loaded loaded = enforcer.loaded();
+    if (!loaded.isInEffect()
+        || loaded.plan().guest(vmid).filter(guest -> guest.ports().containsAll(ports)).isEmpty()) {
+      admit(vmid, ports);
     }
   }
 
@@ -391,6 +401,7 @@ public final class NodeFirewall implements AutoCloseable {
   /** Leaves the rules in the kernel. */
   @Override
   public void close() {
+    saver.finish();
     kernel.close();
   }
 }

@@ -82,7 +82,12 @@ record Planner(Tree tree, FirewallCluster cluster) {
               earlier.map(NodePlan.Guest::ports).orElse(List.of()),
               presence.interfaces());
       GuestIdentity identity = identity(stored).or(ports);
+      boolean runs = ports.stream().anyMatch(port -> presence.interfaces().contains(port.port()));
       Choice choice = files.guest(vmid, identity);
+      if (choice.source().isEmpty() && runs && earlier.isPresent()) {
+        // A running guest stays the same guest with a new MAC address or UUID.
+        choice = files.guest(vmid, earlier.get().identity());
+      }
       choices.put(vmid, new GuestChoice(identity, local, choice));
       if (local) {
         problems.addAll(choice.problems());
@@ -100,7 +105,6 @@ record Planner(Tree tree, FirewallCluster cluster) {
                               why)));
         }
       }
-      boolean runs = ports.stream().anyMatch(port -> presence.interfaces().contains(port.port()));
       Optional<RuleSource> source =
           choice.lacksRules()
               ? earlier

@@ -100,10 +100,10 @@ final class SavedPlans {
   }
 
   void saveForReload(NodeRules rules) throws IOException, InterruptedException {
-    if (rules.filtersNothing()) {
-      Files.deleteIfExists(settings.untilReboot(RULESET));
-    } else if (!rules.equals(forReload)) {
-      DurableFile.writeUnsynced(settings.untilReboot(RULESET), script(rules));
+    if (!rules.equals(forReload)) {
+      // An empty file keeps load-firewall from using the ruleset for the boot.
+      DurableFile.writeUnsynced(
+          settings.untilReboot(RULESET), rules.filtersNothing() ? "" : script(rules));
     }
     forReload = rules;
   }

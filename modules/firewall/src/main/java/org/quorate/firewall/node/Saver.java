@@ -85,17 +85,39 @@ final class Saver {
   }
 
   private Optional<Message> saveLocally(boolean due) throws InterruptedException {
+    Optional<Message> reload =
+        due || enforcer.loaded().rules().filtersNothing() ? saveForReload() : Optional.empty();
     Enforcer.Loaded loaded = enforcer.loaded();
     try {
       if (loaded.verified()) {
         plans.saveForBoot(loaded.plan());
-        if (due || loaded.rules().filtersNothing()) {
-          plans.saveForReload(loaded.rules());
-        }
       }
-      return Optional.empty();
+      return reload;
     } catch (IOException failed) {
       return Optional.of(ErrorText.message(failed));
+    }
+  }
+
+  /** Saves what {@link #DELAY} has postponed. It does not wait for a run, whose disk may hang. */
+  void finish() {
+    try {
+      saveForReload().ifPresent(why -> LOG.warn("cannot save the firewall's rules: {}", why));
+    } catch (InterruptedException stopped) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private Optional<Message> saveForReload() throws InterruptedException {
+    synchronized (plans) {
+      Enforcer.Loaded loaded = enforcer.loaded();
+      try {
+        if (loaded.verified() && enforcer.wasUsed()) {
+          plans.saveForReload(loaded.rules());
+        }
+        return Optional.empty();
+      } catch (IOException failed) {
+        return Optional.of(ErrorText.message(failed));
+      }
     }
   }
 

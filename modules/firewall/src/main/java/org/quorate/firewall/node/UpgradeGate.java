@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -42,14 +43,19 @@ final class UpgradeGate {
   /** It identifies the cluster: a join replaces it. */
   static final String AUTHORITY = "pve-root-ca.pem";
 
-  /** Only quorate-api writes these. 0.3.0 recorded its firewall findings in the first. */
+  /**
+   * 0.3.0 recorded its firewall findings here. This release may create it before its first round.
+   */
+  private static final String HEALTH = "priv/health";
+
+  /** Only quorate-api writes these. */
   private static final List<String> TRACES =
-      List.of(
-          "priv/health", "priv/vmid-claims", "priv/quorate-join-tokens", "priv/quorate-token.cfg");
+      List.of("priv/vmid-claims", "priv/quorate-join-tokens", "priv/quorate-token.cfg");
 
   private final Tree tree;
   private final FirewallCluster cluster;
   private final Path clearedFile;
+  private final Path marker;
   private final boolean upgraded;
   private final LongSupplier nanos;
 
@@ -66,7 +72,7 @@ final class UpgradeGate {
     this.cluster = cluster;
     clearedFile = settings.persistent("cleared");
     cleared = LocalFiles.text(clearedFile);
-    Path marker = settings.persistent("new-installation");
+    marker = settings.persistent("new-installation");
     boolean marked = Files.exists(marker);
     upgraded = !marked && Files.exists(settings.state().resolve("rrd"));
     if (!marked && !upgraded) {
@@ -87,13 +93,33 @@ final class UpgradeGate {
 
   /** Only meaningful while the cluster's switch is on. Writes nothing. */
   boolean isOpen() throws IOException {
-    if (tree.exists(ENFORCED) || (cleared.isPresent() && cleared.equals(clusterIdentity()))) {
+    if (tree.exists(ENFORCED) || isCleared()) {
       return true;
     }
     return !(tree.exists(WAITING) || upgraded || cluster.hasUpgradingPeer() || hasTraces());
   }
 
+  /** Whether this node has seen the cluster's firewall off, and no node has enforced it. */
+  boolean wasAlwaysOff() throws IOException {
+    return isCleared() && !tree.exists(ENFORCED);
+  }
+
+  private boolean isCleared() throws IOException {
+    return cleared.isPresent() && cleared.equals(clusterIdentity());
+  }
+
+  /** A time in the future shows a wrong clock, and so proves nothing. */
+  private boolean isSinceInstallation(Instant time) throws IOException {
+    return Files.exists(marker)
+        && time.getEpochSecond() >= Files.getLastModifiedTime(marker).toInstant().getEpochSecond()
+        && !time.isAfter(Instant.now());
+  }
+
   private boolean hasTraces() throws IOException {
+    Optional<Instant> health = tree.modified(HEALTH);
+    if (health.isPresent() && !isSinceInstallation(health.get())) {
+      return true;
+    }
     for (String trace : TRACES) {
       if (tree.exists(trace)) {
         return true;
@@ -107,13 +133,13 @@ final class UpgradeGate {
   boolean pass(Optional<String> identity) throws IOException {
     offSinceNs = OptionalLong.empty();
     boolean open = isOpen();
-    if (open) {
-      clear(identity);
-    }
     try {
       mark(open);
     } catch (IOException notNow) {
       LOG.warn("cannot record whether the firewall is enforced: {}", ErrorText.describe(notNow));
+    }
+    if (open) {
+      clear(identity);
     }
     return open;
   }

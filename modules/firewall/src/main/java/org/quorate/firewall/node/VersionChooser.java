@@ -1,5 +1,6 @@
 package org.quorate.firewall.node;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -67,6 +68,24 @@ final class VersionChooser {
     return !history.isEmpty();
   }
 
+  /** Whether {@code cluster.fw} counts as enabled only because its switch cannot be read. */
+  boolean hasUnknownSwitch() {
+    return !hasHistory()
+        && cluster.lacksRules()
+        && !"1".equals(current(clusterVersions).options().get("enable"));
+  }
+
+  /** With a last valid version that is off. A cluster that has never filtered saves none. */
+  VersionChooser afterOff() {
+    return new VersionChooser(
+        new FileVersions(
+            FirewallPath.CLUSTER,
+            clusterVersions.text(),
+            Optional.of("[OPTIONS]\nenable: 0\n"),
+            true),
+        history);
+  }
+
   /** For a host or guest. Without a valid {@code cluster.fw}, no version of theirs is valid. */
   Choice choose(FileVersions versions) {
     Chosen before = chosen.get(versions.path());
@@ -128,7 +147,9 @@ final class VersionChooser {
               unsettled ? Basis.UNSETTLED : Basis.LAST_VALID,
               source,
               last.enabled(),
-              emptied && !unsettled ? List.of(empty(versions.path())) : as(Kind.INVALID, errors));
+              emptied && !unsettled
+                  ? List.of(empty(Kind.INVALID, versions.path()))
+                  : invalid(file, last, errors));
         }
       }
     }
@@ -170,9 +191,28 @@ final class VersionChooser {
     return problems.stream().limit(PROBLEMS_MAX).map(one -> FirewallProblem.of(kind, one)).toList();
   }
 
-  private static FirewallProblem empty(FirewallPath path) {
+  private static List<FirewallProblem> invalid(
+      FirewallFile file, FirewallFile last, List<FileProblem> errors) {
+    List<FirewallProblem> problems = new ArrayList<>(as(Kind.INVALID, errors));
+    if (last.enabled() && "0".equals(file.options().get("enable"))) {
+      problems.add(
+          new FirewallProblem(
+              Kind.NO_EFFECT,
+              file.path().path(),
+              0,
+              Message.of(
+                  "firewall.node.still-on", "'enable: 0' has no effect until the file is valid")));
+    }
+    return List.copyOf(problems);
+  }
+
+  static Choice emptiedWithoutCopy(FirewallPath path) {
+    return new Choice(Basis.NONE, Optional.empty(), true, List.of(empty(Kind.NEVER_VALID, path)));
+  }
+
+  private static FirewallProblem empty(Kind kind, FirewallPath path) {
     return new FirewallProblem(
-        Kind.INVALID,
+        kind,
         path.path(),
         0,
         Message.of(

@@ -131,4 +131,13 @@ class ConnectionStateTest {
     migrate(first, second);
     exchangeAll(remote, guest);
   }
+
+  @Test
+  void theAddressesAreCollectedAgainAndASilentGuestLosesNoConnection() throws IOException {
+    first.ask("sh ip link set tap100i0 nomaster; nft delete table bridge quorate_addresses");
+    first.ask("policy DROP");
+    assertThat(first.ask("sh nft list set bridge quorate_addresses ports")).contains("tap100i0");
+    migrate(first, second);
+    exchangeAll(remote, guest);
+  }
 }

@@ -19,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.FutureTask;
@@ -101,6 +102,36 @@ enum KernelScenario {
       assertThat(shell("nft list tables")).isEqualTo("table inet other\n");
     }
   },
+  A_LARGE_LOAD_IS_VERIFIED_WHILE_ANOTHER_TABLE_CHANGES {
+    @Override
+    void run() throws Exception {
+      String rules =
+          IntStream.rangeClosed(1, 20)
+              .mapToObj(
+                  port -> "IN ACCEPT -p tcp -source 10.0.0.%d -dport %d\n".formatted(port, port))
+              .collect(Collectors.joining("", "[RULES]\n", ""));
+      Ruleset large =
+          KERNEL.compile(
+              SampleRules.of("", Collections.nCopies(1000, rules).toArray(String[]::new)));
+      AtomicBoolean done = new AtomicBoolean();
+      FutureTask<Boolean> other =
+          new FutureTask<>(
+              () -> {
+                while (!done.get()) {
+                  shell("nft 'add table inet other; delete table inet other'; sleep 0.1");
+                }
+                return true;
+              });
+      Thread.ofPlatform().daemon().start(other);
+      for (int attempt = 0; attempt < 2; attempt++) {
+        assertThat(KERNEL.load(large)).isEmpty();
+      }
+      done.set(true);
+      other.get();
+      assertThat(KERNEL.isIntact()).isTrue();
+    }
+  },
+
   A_REJECTED_RULESET_CHANGES_NOTHING {
     @Override
     void run() throws Exception {

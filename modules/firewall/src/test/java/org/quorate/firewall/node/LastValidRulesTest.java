@@ -147,4 +147,51 @@ class LastValidRulesTest extends ClusterFixture {
     write(CLUSTER, INVALID);
     assertThat(one.kernel.rules.filtersNothing()).isTrue();
   }
+
+  @Test
+  void aTypoDoesNotSwitchOnAFirewallThatWasAlwaysOff() throws Exception {
+    write(CLUSTER, OFF);
+    write(GUEST, accepting(22));
+    one.start();
+    for (String typo : List.of("[OPTIONS\nenable: 0\n", "[OPTIONS]\nenable: 0x\n")) {
+      write(CLUSTER, typo);
+      one.start().firewall.admit(VM, port(100, 0));
+      assertThat(one.firewall.obstacle(VM)).isEmpty();
+      assertThat(one.sync().problems())
+          .extracting(FirewallProblem::kind)
+          .containsOnly(FirewallProblem.Kind.INVALID);
+    }
+    write(CLUSTER, INVALID);
+    assertThat(one.firewall.obstacle(VM)).as("with 'enable: 1'").isPresent();
+  }
+
+  @Test
+  void aRunningGuestKeepsThemWithANewMacAddress() throws Exception {
+    enable();
+    one.plug("tap100i0");
+    write(GUEST, "");
+    write(CONFIG, NET.replace(MAC, "02:00:00:00:00:02"));
+    assertThat(one.open(100)).containsExactly(22);
+    one.powerOff();
+    moveToSecondNode();
+    assertThat(two.start().open(100)).containsExactly(22);
+  }
+
+  @Test
+  void anEmptiedFileDoesNotOpenAStoppedGuestWithANewMacAddress() throws Exception {
+    enable();
+    write(GUEST, "");
+    write(CONFIG, NET.replace(MAC, "02:00:00:00:00:02"));
+    assertThatThrownBy(() -> one.firewall.admit(VM, port(100, 0))).hasMessageContaining("is empty");
+    remove(GUEST);
+    one.firewall.admit(VM, port(100, 0));
+  }
+
+  @Test
+  void anIgnoredSwitchIsReported() throws Exception {
+    enable();
+    write(CLUSTER, INVALID.replace(ON, OFF));
+    assertThat(one.sync().problems())
+        .anyMatch(problem -> problem.text().text().contains("'enable: 0' has no effect"));
+  }
 }

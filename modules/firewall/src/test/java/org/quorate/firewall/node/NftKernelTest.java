@@ -89,6 +89,11 @@ class NftKernelTest {
       loadFirewall("");
       assertThat(ruleset()).contains("4001", "tap100i1");
 
+      Files.delete(one.root.resolve("run/quorate/firewall/ruleset.nft"));
+      run("nft", "flush ruleset");
+      loadFirewall("");
+      assertThat(ruleset()).as("the rules for the boot").contains("4001");
+
       one.powerOff();
       run("nft", "flush ruleset; add table inet other");
       write(GUEST, INVALID);

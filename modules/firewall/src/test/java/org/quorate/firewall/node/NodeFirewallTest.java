@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -287,5 +288,44 @@ class NodeFirewallTest extends ClusterFixture {
     assertThat(one.firewall.hostRulesOf(one.name, Map.of(CLUSTER, OFF))).isEqualTo(NodeRules.NONE);
     one.sync();
     assertThat(one.kernel.loads).containsExactly(two.firewall.rulesOf(one.name, Map.of()));
+  }
+
+  @Test
+  void loadedRulesSufficeToReconnectWithoutQuorum() throws Exception {
+    enable();
+    one.quorum = Quorum.State.MISSING;
+    one.start().firewall.readmit(VM, port(100, 0));
+    assertThatThrownBy(() -> one.firewall.readmit(VM, port(100, 1)))
+        .hasMessageContaining("no quorum");
+    one.firewall.stop();
+    assertThatThrownBy(() -> one.firewall.readmit(VM, port(100, 0)))
+        .hasMessageContaining("no quorum");
+  }
+
+  @Test
+  void theRulesForAReloadAreSavedWithoutTheRootDiskAndAtTheEnd() throws Exception {
+    Files.createDirectories(one.root.resolve("var/lib/quorate/firewall/ruleset.nft/unwritable"));
+    Path saved = one.root.resolve("run/quorate/firewall/ruleset.nft");
+    enable();
+    assertThat(one.pass(Saver.DELAY).problems())
+        .extracting(FirewallProblem::kind)
+        .contains(FirewallProblem.Kind.NOT_SAVED);
+    assertThat(saved).content().contains("tap100i0");
+    one.firewall.admit(VM, port(100, 1));
+    one.close();
+    assertThat(saved).content().contains("tap100i1");
+    write(CLUSTER, OFF);
+    one.start();
+    assertThat(saved).isEmptyFile();
+  }
+
+  @Test
+  void listenersLearnOfARepair() throws Exception {
+    enable();
+    one.sync();
+    CountDownLatch told = new CountDownLatch(1);
+    one.firewall.onLoaded(_ -> told.countDown());
+    one.kernel.flush();
+    TestNode.eventually(() -> told.getCount() == 0);
   }
 }

@@ -3,8 +3,10 @@ package org.quorate.firewall.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.time.Instant;
 import org.junit.jupiter.api.Test;
 import org.quorate.firewall.node.FirewallStatus.State;
+import org.quorate.model.tree.Quorum;
 
 /** Which clusters need {@code pve-firewall enforce}. */
 class UpgradeGateTest extends ClusterFixture {
@@ -42,6 +44,7 @@ class UpgradeGateTest extends ClusterFixture {
   @Test
   void theDatabaseAloneRevealsAnUpgrade() throws Exception {
     write("priv/health/alerts.json", "{}");
+    tree.touch("priv/health", Instant.EPOCH);
     enable();
     assertThat(one.sync().state()).isEqualTo(State.WAITING);
   }
@@ -75,5 +78,23 @@ class UpgradeGateTest extends ClusterFixture {
     write("ha/ledger/one.json", "{}");
     write(CLUSTER, ON);
     assertThat(two.start().sync().state()).isEqualTo(State.RUNNING);
+  }
+
+  @Test
+  void aWaitingClusterReconnectsGuestsWithoutQuorum() throws Exception {
+    one.storeMetrics();
+    enable();
+    one.quorum = Quorum.State.MISSING;
+    one.firewall.readmit(VM, port(100, 0));
+    assertThat(one.kernel.loads).isEmpty();
+  }
+
+  @Test
+  void aNewNodesOwnHealthRecordsAreNoUpgrade() throws Exception {
+    one.quorum = Quorum.State.MISSING;
+    enable();
+    write("priv/health/alerts.json", "{}");
+    one.quorum = Quorum.State.PRESENT;
+    assertThat(one.sync().state()).isEqualTo(State.RUNNING);
   }
 }

@@ -54,6 +54,11 @@ public interface GuestFirewall {
    */
   void admit(VmId vmid, List<Port> ports) throws IOException, InterruptedException;
 
+  /** As {@link #admit}, to reconnect a running guest: the rules that are loaded suffice. */
+  default void readmit(VmId vmid, List<Port> ports) throws IOException, InterruptedException {
+    admit(vmid, ports);
+  }
+
   /** The port is gone or has lost its flag. Neither waits nor fails, also for an unknown port. */
   void release(VmId vmid, String port);
 

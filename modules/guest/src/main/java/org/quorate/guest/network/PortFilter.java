@@ -37,6 +37,12 @@ public final class PortFilter {
     }
   }
 
+  void readmit(VmId vmid, List<GuestFirewall.Port> ports) throws IOException, InterruptedException {
+    if (!ports.isEmpty()) {
+      firewall.readmit(vmid, ports);
+    }
+  }
+
   /** Applies the flag {@code firewall} of a running VM's network device. */
   public void update(VmId vmid, Net card) throws IOException, InterruptedException {
     update(

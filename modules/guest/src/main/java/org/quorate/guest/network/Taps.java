@@ -276,7 +276,7 @@ public final class Taps {
   /** Admits those of a running guest's ports that have lost their bridge. */
   void admitDetached(VmId vmid, Uninterruptible.Work<List<GuestFirewall.Port>> ports)
       throws IOException, InterruptedException {
-    filter.admit(vmid, exclusively(() -> ports.run().stream().filter(Taps::isDetached).toList()));
+    filter.readmit(vmid, exclusively(() -> ports.run().stream().filter(Taps::isDetached).toList()));
   }
 
   private static boolean isDetached(GuestFirewall.Port port) {

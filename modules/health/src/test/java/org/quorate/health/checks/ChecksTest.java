@@ -1509,6 +1509,23 @@ class ChecksTest {
   }
 
   @Test
+  void aProxmoxVeNodeEnforcesTheFirewallOfItsGuests() throws Exception {
+    cluster.write("firewall/cluster.fw", "[OPTIONS]\nenable: 1\n");
+    cluster.guest("net0: virtio=02:00:00:00:00:01,bridge=vmbr0,firewall=1\n");
+    cluster.write("firewall/100.fw", "[OPTIONS]\nenable: 1\n");
+    firewalls(FirewallStatus.State.RUNNING);
+    cluster.unpublish(2, FirewallReport.KEY);
+    is("firewall", CRITICAL);
+    cluster.host(2).reports = false;
+    cluster.unpublish(2, NodeReport.KEY);
+    cluster.unpublish(2, PublishedStatus.NODE);
+    assertThat(outcome("firewall").unchecked()).containsExactly(name(2));
+    cluster.foreign = true;
+    is("firewall", OK);
+    assertThat(outcome("firewall").unchecked()).isEmpty();
+  }
+
+  @Test
   void theFirewallOfANodeThatHasStoppedReportingIsUnknown() throws Exception {
     cluster.write("firewall/cluster.fw", "[OPTIONS]\nenable: 1\n");
     firewalls(FirewallStatus.State.RUNNING);

@@ -109,6 +109,7 @@ final class TestCluster implements ClusterView, AutoCloseable {
   Instant now = Instant.now();
   Map<String, Optional<List<String>>> archives = Map.of("nas", Optional.empty());
   boolean quorate;
+  boolean foreign;
   Callable<Optional<List<Health>>> ceph = Optional::empty;
   private final Map<String, byte[]> values = new HashMap<>();
 
@@ -386,7 +387,7 @@ final class TestCluster implements ClusterView, AutoCloseable {
         true,
         quorate,
         true,
-        false,
+        foreign,
         "test",
         1,
         1,

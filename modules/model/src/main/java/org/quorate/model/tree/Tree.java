@@ -270,6 +270,15 @@ public final class Tree implements AutoCloseable {
         });
   }
 
+  /** Empty if there is no such entry. In /etc/pve, a directory keeps the second of its creation. */
+  public Optional<Instant> modified(String path) throws IOException {
+    return limit.call(
+        "checking " + path,
+        () ->
+            Mount.read(mountPoint, root.resolve(path), Files::getLastModifiedTime)
+                .map(FileTime::toInstant));
+  }
+
   public void touch(String path, Instant time) throws IOException {
     limit.call(
         "touching " + path,

@@ -50,6 +50,9 @@ public final class PublishedStatus {
   /** Present if the node migrates emulated VMs in a single pass where their memory requires it. */
   public static final String SINGLE_PASS = "quorate-single-pass";
 
+  /** Present, before {@link #NODE}, if the node's release has a firewall; 0.3.0 has none. */
+  public static final String HAS_FIREWALL = "quorate-has-firewall";
+
   private static final JsonMapper JSON = JsonMapper.shared();
 
   private final BiFunction<NodeName, String, Optional<byte[]>> values;
