@@ -101,6 +101,7 @@ class ApiBoundaryTest {
           "daemon.FirewallPeers",
           "daemon.LocalGuestStates",
           "daemon.LocalGuests",
+          "daemon.MigratedConnections",
           "daemon.NodeState",
           "guests.FirstStart",
           "guests.GuestRegistrations",

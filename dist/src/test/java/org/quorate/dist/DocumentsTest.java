@@ -65,7 +65,7 @@ class DocumentsTest {
 
   /** File extensions, which look like the last part of a package. */
   private static final Set<String> FILE_ENDINGS =
-      Set.of("cfg", "conf", "db", "json", "log", "md", "service", "sh", "sock", "txt", "xml");
+      Set.of("fw", "cfg", "conf", "db", "json", "log", "md", "service", "sh", "sock", "txt", "xml");
 
   /** A Git hash, or its beginning; not a number, and not part of a UUID, a WWN or an address. */
   private static final Pattern COMMIT =

@@ -18,7 +18,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.quorate.guest.files.ReplicaCatalogs;
-import org.quorate.guest.firewall.RulesFile;
+import org.quorate.guest.files.RulesFile;
 import org.quorate.model.GuestType;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;

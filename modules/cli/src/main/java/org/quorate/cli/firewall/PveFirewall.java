@@ -38,7 +38,8 @@ public final class PveFirewall implements Program {
                 Options.option(
                     "debug",
                     new Type.NotHere(
-                        Message.verbatim(
+                        Message.of(
+                            "firewall.no-foreground",
                             "the firewall runs inside quorate-api, not in the foreground: see"
                                 + " 'journalctl -u quorate-api'")),
                     ""))

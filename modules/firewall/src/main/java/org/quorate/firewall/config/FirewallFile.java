@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.quorate.firewall.rules.Origin;
 import org.quorate.model.config.FileText;
+import org.quorate.model.config.Flag;
 
 /**
  * A {@code .fw} file with all its bytes. The views show what is written, valid or not; {@link
@@ -54,7 +55,7 @@ public final class FirewallFile {
   public boolean enabled() {
     String value = options().get("enable");
     if (value != null) {
-      return !value.equals("0");
+      return !Flag.isOff(value);
     }
     return path.kind() == FileKind.HOST || sections.stream().anyMatch(StrayLines::mayHideSwitch);
   }

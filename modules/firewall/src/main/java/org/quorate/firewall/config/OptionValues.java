@@ -70,7 +70,7 @@ final class OptionValues {
   }
 
   boolean isOn(String name) {
-    return !text(name).equals("0");
+    return !Flag.isOff(text(name));
   }
 
   int number(String name) {

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import org.quorate.guest.BackupOptions;
 import org.quorate.guest.blocks.CompressedCopy;
-import org.quorate.guest.firewall.RulesFile;
+import org.quorate.guest.files.RulesFile;
 import org.quorate.guest.volume.DiskCopy;
 import org.quorate.model.Progress;
 import org.quorate.model.config.FileText;

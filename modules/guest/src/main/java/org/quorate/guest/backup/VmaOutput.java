@@ -11,7 +11,7 @@ import java.util.UUID;
 import org.quorate.guest.BackupOptions;
 import org.quorate.guest.blocks.StreamedCopy;
 import org.quorate.guest.compression.Compression;
-import org.quorate.guest.firewall.RulesFile;
+import org.quorate.guest.files.RulesFile;
 import org.quorate.guest.volume.DiskCopy;
 import org.quorate.model.Progress;
 import org.quorate.model.io.ErrorText;

@@ -5,7 +5,7 @@ import java.util.Base64;
 import java.util.Optional;
 import java.util.UUID;
 import org.quorate.guest.GuestConfig;
-import org.quorate.guest.firewall.RulesFile;
+import org.quorate.guest.files.RulesFile;
 import org.quorate.guest.volume.RecordedVolumes;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;

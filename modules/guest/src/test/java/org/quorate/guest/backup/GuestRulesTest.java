@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.guest.StoppedGuests;
 import org.quorate.guest.clone.GuestClones;
 import org.quorate.guest.config.VmConfig;
-import org.quorate.guest.firewall.RulesFile;
+import org.quorate.guest.files.RulesFile;
 import org.quorate.guest.recovery.NextDaemon;
 import org.quorate.guest.recovery.Restarts;
 import org.quorate.guest.vm.Guests;

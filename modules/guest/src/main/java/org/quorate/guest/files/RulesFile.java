@@ -1,4 +1,4 @@
-package org.quorate.guest.firewall;
+package org.quorate.guest.files;
 
 import java.io.IOException;
 import java.nio.file.Files;
