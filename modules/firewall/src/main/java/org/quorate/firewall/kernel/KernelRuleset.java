@@ -46,7 +46,7 @@ public final class KernelRuleset implements AutoCloseable {
   /** What the kernel had at the last event that was read; null if that is unknown. */
   private @Nullable Ruleset loaded;
 
-  /** Set for good when another transaction has coincided with one whose events were not read. */
+  /** Set permanently when another transaction has coincided with one whose events were not read. */
   private boolean busy;
 
   /** Set by the first conclusive probe. */

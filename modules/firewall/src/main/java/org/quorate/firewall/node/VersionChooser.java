@@ -15,6 +15,7 @@ import org.quorate.firewall.node.Choice.Basis;
 import org.quorate.firewall.node.FirewallProblem.Kind;
 import org.quorate.firewall.rules.AddressSet;
 import org.quorate.model.Message;
+import org.quorate.model.config.Flag;
 
 /**
  * Decides, for one state of {@code cluster.fw}, which version of each file applies. It does no I/O,
@@ -72,7 +73,7 @@ final class VersionChooser {
   boolean hasUnknownSwitch() {
     return !hasHistory()
         && cluster.lacksRules()
-        && !"1".equals(current(clusterVersions).options().get("enable"));
+        && !Flag.isOn(current(clusterVersions).options().getOrDefault("enable", ""));
   }
 
   /** With a last valid version that is off. A cluster that has never filtered saves none. */
@@ -194,7 +195,7 @@ final class VersionChooser {
   private static List<FirewallProblem> invalid(
       FirewallFile file, FirewallFile last, List<FileProblem> errors) {
     List<FirewallProblem> problems = new ArrayList<>(as(Kind.INVALID, errors));
-    if (last.enabled() && "0".equals(file.options().get("enable"))) {
+    if (last.enabled() && Flag.isOff(file.options().getOrDefault("enable", "1"))) {
       problems.add(
           new FirewallProblem(
               Kind.NO_EFFECT,
