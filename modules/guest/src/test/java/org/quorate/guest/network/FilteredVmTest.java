@@ -160,8 +160,8 @@ class FilteredVmTest extends TwoNodes {
         .hasMessageContaining("would not enforce");
     nodesWithoutFirewall = false;
     there.broken = true;
-    sh("ip link set tap100i0 down; ip link set tap100i0 name leaving"); // both nodes share a
-    // namespace
+    // Both nodes share a namespace.
+    sh("ip link set tap100i0 down; ip link set tap100i0 name leaving");
     assertThatThrownBy(() -> source.migrationConditions().check(VM, NODE2, false))
         .hasMessageContaining(RecordingFirewall.FAILURE);
     assertThatThrownBy(() -> source.liveMigration().migrate(VM, NODE2, TERMS, false, progress))

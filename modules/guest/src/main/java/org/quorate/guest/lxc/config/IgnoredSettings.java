@@ -8,6 +8,7 @@ import org.quorate.guest.config.RawLine;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.Quoted;
+import org.quorate.model.config.Flag;
 import org.quorate.model.config.PropertyString;
 
 /**
@@ -60,7 +61,8 @@ public final class IgnoredSettings {
       return List.of(
           Message.of(
               "guest-file.env-option",
-              "option 'env' has no effect in the file: set it with 'pct set', or write lines '{key}: NAME=value'",
+              "option 'env' has no effect in the file: set it with 'pct set', or write lines"
+                  + " '{key}: NAME=value'",
               Environment.RAW_KEY));
     }
     if (ContainerOption.of(key).isEmpty() && !OF_SNAPSHOTS.contains(key)) {
@@ -78,6 +80,13 @@ public final class IgnoredSettings {
               "{key}: unknown property '{property}' has no effect: correct or remove it",
               key,
               Quoted.of(property)));
+    }
+    if (ContainerNet.isKey(key) && isFilteredWithoutBridge(value)) {
+      found.add(
+          Message.of(
+              "guest-file.firewall-needs-bridge",
+              "{key}: 'firewall' has no effect without a bridge",
+              key));
     }
     if (MountPoint.isKey(key) && COMMENT.matcher(value).find()) {
       found.add(
@@ -108,5 +117,14 @@ public final class IgnoredSettings {
 
   private static List<String> unknown(PropertyString given, List<String> known) {
     return given.asMap().keySet().stream().filter(name -> !known.contains(name)).toList();
+  }
+
+  private static boolean isFilteredWithoutBridge(String value) {
+    try {
+      PropertyString device = PropertyString.parse(value, "name");
+      return Flag.guards(device.get("firewall")) && device.get("bridge").isEmpty();
+    } catch (InvalidInput invalid) {
+      return false; // ContainerConfig.invalidOptions names it
+    }
   }
 }

@@ -180,4 +180,13 @@ class ContainerConfigTest {
   Generator<String> damaged() {
     return Generators.randoms().map(random -> Damage.to(Samples.EVERYTHING, random));
   }
+
+  @Test
+  void aFirewallWithoutABridgeIsReported() {
+    assertThat(IgnoredSettings.inOption("net0", "name=eth0,firewall=1"))
+        .singleElement()
+        .asString()
+        .contains("without a bridge");
+    assertThat(IgnoredSettings.inOption("net0", "name=eth0,bridge=vmbr0,firewall=1")).isEmpty();
+  }
 }
