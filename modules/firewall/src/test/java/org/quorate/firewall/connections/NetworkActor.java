@@ -30,6 +30,11 @@ import org.quorate.model.process.Uninterruptible;
 /** A node, guest or remote host: a JVM in a network namespace of its own, driven line by line. */
 final class NetworkActor implements AutoCloseable {
   private static final VmId VM = new VmId(100);
+
+  /** A JVM that starts without any IPv6 address does not use IPv6. */
+  private static final String PREPARATION =
+      "mount -t tmpfs run /run; ip link set lo up; exec \"$@\"";
+
   private final Process process;
 
   NetworkActor() throws IOException {
@@ -38,6 +43,10 @@ final class NetworkActor implements AutoCloseable {
                 "unshare",
                 "--net",
                 "--mount",
+                "sh",
+                "-ec",
+                PREPARATION,
+                "sh",
                 System.getProperty("java.home") + "/bin/java",
                 "--enable-native-access=ALL-UNNAMED",
                 "-XX:TieredStopAtLevel=1",
@@ -47,9 +56,7 @@ final class NetworkActor implements AutoCloseable {
                 Inside.class.getName())
             .redirectError(ProcessBuilder.Redirect.INHERIT)
             .start();
-    ask(
-        "sh mount -t tmpfs run /run; ip link set lo up; echo 0"
-            + " >/proc/sys/net/ipv6/conf/default/accept_dad");
+    ask("sh echo 0 >/proc/sys/net/ipv6/conf/default/accept_dad");
   }
 
   long pid() {

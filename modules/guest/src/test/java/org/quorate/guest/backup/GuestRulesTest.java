@@ -70,7 +70,11 @@ class GuestRulesTest {
                 new VmConfigStore(nodes, name) {
                   @Override
                   public void write(VmId vmid, VmConfig config) throws IOException {
-                    Uninterruptible.run(step);
+                    try {
+                      step.run();
+                    } catch (InterruptedException unexpected) {
+                      throw new AssertionError(unexpected);
+                    }
                     super.write(vmid, config);
                   }
                 })

@@ -9,6 +9,8 @@ import java.time.LocalDateTime;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -18,8 +20,10 @@ import org.quorate.guest.ConfigChange;
 import org.quorate.guest.StartObstacle;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.TwoNodes;
+import org.quorate.guest.firewall.GuestConnections;
 import org.quorate.guest.firewall.RecordingFirewall;
 import org.quorate.model.StorageId;
+import org.quorate.model.VmId;
 import org.quorate.model.process.Program;
 import org.quorate.testing.Suite;
 
@@ -86,6 +90,7 @@ class FilteredVmTest extends TwoNodes {
     joinedAfter("-tap100i0 +tap100i0");
     assertThat(firewall.admitted.get(TAP).mac()).endsWith("02");
     source.snapshots().rollback(VM, "memory", progress);
+    start();
     joinedAfter("-tap100i0 +tap100i0");
     assertThat(firewall.admitted.get(TAP).mac()).endsWith("01");
   }
@@ -169,9 +174,18 @@ class FilteredVmTest extends TwoNodes {
     assertThat(state(source)).isEqualTo("running");
 
     there.broken = false;
+    BusyConnections leaving = new BusyConnections();
+    BusyConnections arriving = new BusyConnections();
+    source.migrateWith(leaving);
+    destination.migrateWith(arriving);
     source.liveMigration().migrate(VM, NODE2, TERMS, false, progress);
     assertThat(there.take()).isEqualTo("+tap100i0");
     assertThat(firewall.admitted).isEmpty();
+    assertThat(arriving.adopted).contains("entry 1", "entry " + leaving.exports);
+    assertThat(log)
+        .contains(
+            "conntrack entries copied before the switchover: 1",
+            "conntrack entries copied after the switchover: 1");
     sh("ip link delete leaving");
   }
 
@@ -183,5 +197,26 @@ class FilteredVmTest extends TwoNodes {
         .hasMessageContaining("would not enforce");
     set("net0", CARD);
     source.offlineMigration().handOver(VM, NODE2, false, progress);
+  }
+
+  /** Has a new connection at each export. */
+  private static final class BusyConnections implements GuestConnections {
+    private final AtomicInteger exports = new AtomicInteger();
+    private final List<String> adopted = new CopyOnWriteArrayList<>();
+
+    @Override
+    public boolean areTracked(VmId vmid) {
+      return true;
+    }
+
+    @Override
+    public Exported export(VmId vmid) {
+      return new Exported(List.of("entry " + exports.incrementAndGet()), 0);
+    }
+
+    @Override
+    public void adopt(VmId vmid, List<String> connections) {
+      adopted.addAll(connections);
+    }
   }
 }
