@@ -1,5 +1,6 @@
 package org.quorate.firewall.connections;
 
+import java.nio.file.Files;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -138,7 +139,9 @@ final class NetworkActor implements AutoCloseable {
           new NodeRules(
               Optional.empty(), List.of(), List.of(guest), AddressSet.EMPTY, Optional.empty());
       kernel.load(kernel.compile(rules));
-      state.follow(rules);
+      // A UDP flow would otherwise expire after 30 s on a slow machine.
+for (String timeout : List.of("udp_timeout", "udp_timeout_stream")) { Files.writeString(Path.of("/proc/sys/net/netfilter/nf_conntrack_" + timeout), "3000"); }
+state.follow(rules);
       state.apply();
     }
 
