@@ -1,6 +1,5 @@
 package org.quorate.firewall.connections;
 
-import java.nio.file.Files;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -9,6 +8,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -140,8 +140,10 @@ final class NetworkActor implements AutoCloseable {
               Optional.empty(), List.of(), List.of(guest), AddressSet.EMPTY, Optional.empty());
       kernel.load(kernel.compile(rules));
       // A UDP flow would otherwise expire after 30 s on a slow machine.
-for (String timeout : List.of("udp_timeout", "udp_timeout_stream")) { Files.writeString(Path.of("/proc/sys/net/netfilter/nf_conntrack_" + timeout), "3000"); }
-state.follow(rules);
+      for (String timeout : List.of("udp_timeout", "udp_timeout_stream")) {
+        Files.writeString(Path.of("/proc/sys/net/netfilter/nf_conntrack_" + timeout), "3000");
+      }
+      state.follow(rules);
       state.apply();
     }
 
