@@ -14,6 +14,10 @@ import org.xbill.DNS.TSIG;
 final class TsigKeyFile {
   private static final ReadLimit LIMIT = ReadLimit.kibibytes(16);
 
+  /** Base64 may contain {@code //}, so strings and unquoted secrets match first, as group 1. */
+  private static final Pattern VALUE_OR_COMMENT =
+      Pattern.compile("(\"[^\"]*+\"|\\bsecret\\s++[\\w+/=]++\\h*+;)|(?:#|//).*|/\\*(?s:.*?)\\*/");
+
   private TsigKeyFile() {}
 
   /** The refusal quotes neither the file nor its path, which may be a secret given by mistake. */
@@ -26,7 +30,7 @@ final class TsigKeyFile {
   }
 
   static TSIG parse(String text) {
-    String code = text.replaceAll("(?m)^\\h*(#|//).*", "");
+    String code = VALUE_OR_COMMENT.matcher(text).replaceAll("$1 ");
     try {
       return new TSIG(value(code, "algorithm"), value(code, "key"), value(code, "secret"));
     } catch (IllegalArgumentException unusable) {

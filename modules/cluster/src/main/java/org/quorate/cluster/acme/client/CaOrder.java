@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.security.KeyPair;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -49,8 +50,12 @@ record CaOrder(OrderPlan plan, Supplier<ChallengeResponse> responses, Progress l
   /** RFC 5280, ub-common-name. */
   private static final int COMMON_NAME_MAX = 64;
 
-  private interface Reading {
-    void run() throws AcmeException;
+  private interface Reading<T> {
+    T run() throws AcmeException;
+  }
+
+  interface Pause {
+    void sleep(Duration time) throws InterruptedException;
   }
 
   /** A text from the CA, fit for a message. */
@@ -82,8 +87,11 @@ record CaOrder(OrderPlan plan, Supplier<ChallengeResponse> responses, Progress l
               "the CA did not issue the certificate: {cause}",
               reason(order.getError(), order.getStatus())));
     }
-    read(order.getCertificate()::download);
-    return order.getCertificate().getCertificateChain();
+    return read(
+        () -> {
+          order.getCertificate().download();
+          return order.getCertificate().getCertificateChain();
+        });
   }
 
   private void validate(Authorization authorization)
@@ -155,29 +163,37 @@ record CaOrder(OrderPlan plan, Supplier<ChallengeResponse> responses, Progress l
                     status.name().toLowerCase(Locale.ROOT)));
   }
 
-  /** Returns the first other status, or the last one within the limit. */
   private static Status waitWhile(PollableResource resource, Set<Status> unfinished)
+      throws AcmeException, InterruptedException {
+    return waitWhile(resource, unfinished, Thread::sleep);
+  }
+
+  /**
+   * Returns the first other status, or the last one within the limit. The CA's {@code Retry-After}
+   * lengthens a pause, at most to the end of the limit.
+   */
+  static Status waitWhile(PollableResource resource, Set<Status> unfinished, Pause pause)
       throws AcmeException, InterruptedException {
     long start = System.nanoTime();
     for (long pauseMs = PAUSE_MIN_MS; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MAX_MS)) {
-      read(resource::fetch);
-      if (!unfinished.contains(resource.getStatus())
-          || System.nanoTime() - start > WAIT_LIMIT.toNanos()) {
+      Optional<Instant> retryAfter = read(resource::fetch);
+      Duration left = WAIT_LIMIT.minusNanos(System.nanoTime() - start);
+      if (!unfinished.contains(resource.getStatus()) || left.isNegative()) {
         return resource.getStatus();
       }
-      Thread.sleep(pauseMs);
+      long askedMs = retryAfter.map(time -> Instant.now().until(time).toMillis()).orElse(0L);
+      pause.sleep(Duration.ofMillis(Math.max(pauseMs, Math.min(askedMs, left.toMillis()))));
     }
   }
 
-  private static void read(Reading reading) throws AcmeException, InterruptedException {
+  private static <T> T read(Reading<T> reading) throws AcmeException, InterruptedException {
     for (int attempt = 1; attempt < READ_ATTEMPTS; attempt++) {
       try {
-        reading.run();
-        return;
+        return reading.run();
       } catch (AcmeNetworkException lost) {
         Thread.sleep(Duration.ofSeconds(attempt));
       }
     }
-    reading.run();
+    return reading.run();
   }
 }

@@ -27,6 +27,12 @@ import org.quorate.testing.Patience;
 import org.quorate.testing.acme.LoopbackServer;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Property;
+import org.xbill.DNS.Message;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.Rcode;
+import org.xbill.DNS.Section;
+import org.xbill.DNS.TSIG;
+import org.xbill.DNS.Update;
 
 class ChallengesTest implements Progress {
   @TempDir private Path directory;
@@ -114,6 +120,28 @@ class ChallengesTest implements Progress {
       TsigKeyFile.parse(text.insert(Math.floorMod(position, text.length()), damage).toString());
     } catch (Refused refused) {
       assertThat(refused).hasNoCause().hasMessageNotContaining("hunter");
+    }
+  }
+
+  @Test
+  void aKeyFileMayHaveCommentsBetweenItsStatements() throws IOException {
+    for (String secret : List.of("\"//8A//8A\"", "//8A//8A")) {
+      String text =
+          """
+          key "acme" { # the "old one; secret "AAAA";
+            algorithm /* not
+              md5; */ hmac-sha256; // see ns1; secret "BBBB";
+            secret %s; # rotated
+          };
+          """
+              .formatted(secret);
+      var update = new Update(Name.root);
+      var signature =
+          TsigKeyFile.parse(text).generate(update, update.toWire(), Rcode.NOERROR, null);
+      update.addRecord(signature, Section.ADDITIONAL);
+      byte[] wire = update.toWire();
+      assertThat(new TSIG("hmac-sha256", "acme", "//8A//8A").verify(new Message(wire), wire, null))
+          .isEqualTo(Rcode.NOERROR);
     }
   }
 
