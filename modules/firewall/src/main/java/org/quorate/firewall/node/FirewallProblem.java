@@ -24,7 +24,7 @@ public record FirewallProblem(Kind kind, String subject, int line, Message text)
     /** The last valid version, or the ruleset for the next boot, could not be written. */
     NOT_SAVED,
     /** The connection table is nearly full. */
-    CONNTRACK_FILLING,
+    CONNTRACK,
     NO_EFFECT
   }
 

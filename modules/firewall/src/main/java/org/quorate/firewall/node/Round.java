@@ -38,7 +38,7 @@ record Round(Intent intent, Enforcer.Loaded loaded, List<FirewallProblem> reject
     problems.addAll(rejected);
     problems.addAll(intent.problems());
     notSaved.ifPresent(why -> problems.add(FirewallProblem.ofNode(Kind.NOT_SAVED, why)));
-    conntrack.ifPresent(why -> problems.add(FirewallProblem.ofNode(Kind.CONNTRACK_FILLING, why)));
+    conntrack.ifPresent(why -> problems.add(FirewallProblem.ofNode(Kind.CONNTRACK, why)));
     if (!warnings.isEmpty()) {
       problems.add(FirewallProblem.ofNode(Kind.NO_EFFECT, Message.joined("; ", warnings)));
     }

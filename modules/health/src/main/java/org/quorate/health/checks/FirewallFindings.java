@@ -159,7 +159,7 @@ final class FirewallFindings {
                   "remedy.firewall.not-saved",
                   "Check the free space in /var/lib/quorate, /run and /etc/pve. Until then, a"
                       + " reboot or an invalid file may bring back older rules."));
-      case CONNTRACK_FILLING ->
+      case CONNTRACK ->
           Finding.warning(
               "firewall/conntrack:" + where,
               Message.of(
