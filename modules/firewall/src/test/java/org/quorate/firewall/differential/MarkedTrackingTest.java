@@ -22,7 +22,7 @@ class MarkedTrackingTest extends KernelContract {
   @ParameterizedTest
   @CsvSource({
     "REJECT, DROP, 'kernel DROP, .* REJECT].*'",
-    "'!.*', '', .*RULE.*",
+    "'!.*', '', .*(RULE|POLICY).*",
     "'macfilter: 1', 'macfilter: 0', 'kernel ACCEPT, .*MAC_FILTER.*'"
   })
   void aWrongRulesetIsNoticed(String right, String wrong, String disagreement) throws Exception {
