@@ -84,8 +84,7 @@ class ReleasedAnswersTest {
           new Change(
               "0.2.0",
               "a fence device counts only once it is verified",
-              "lines ha-manager status: line fencing armed \\(watchdog and fence devices\\) is"
-                  + " gone"),
+              "lines ha-manager status: line fencing armed \\(watchdog and fence devices\\) is gone"),
           new Change(
               "0.3.0",
               "lists have the columns of Proxmox VE first",

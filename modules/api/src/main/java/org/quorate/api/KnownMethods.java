@@ -21,8 +21,7 @@ public final class KnownMethods {
               "backup-server",
               Message.of(
                   "unsupported.backup-server",
-                  "Quorate does not support Proxmox Backup Server; it writes full backups to"
-                      + " storages")),
+                  "Quorate does not support Proxmox Backup Server; it writes full backups to storages")),
           Map.entry(
               "dbus-vmstate",
               Message.of(
@@ -32,14 +31,12 @@ public final class KnownMethods {
               "other-clusters",
               Message.of(
                   "unsupported.remote-vm-migration",
-                  "Quorate migrates VMs only within a cluster; use backup and restore between"
-                      + " clusters")),
+                  "Quorate migrates VMs only within a cluster; use backup and restore between clusters")),
           Map.entry(
               "lxc-other-clusters",
               Message.of(
                   "unsupported.remote-container-migration",
-                  "Quorate migrates containers only within a cluster; use backup and restore"
-                      + " between clusters")),
+                  "Quorate migrates containers only within a cluster; use backup and restore between clusters")),
           Map.entry(
               "lxc-screens",
               Message.of(
@@ -49,8 +46,7 @@ public final class KnownMethods {
               "pictures",
               Message.of(
                   "unsupported.graph-images",
-                  "Quorate does not render graph images; use 'rrddata' for the metrics, or the web"
-                      + " console for charts")),
+                  "Quorate does not render graph images; use 'rrddata' for the metrics, or the web console for charts")),
           Map.entry(
               "screens",
               Message.of(
@@ -71,8 +67,7 @@ public final class KnownMethods {
               "templates",
               Message.of(
                   "unsupported.oci-registry",
-                  "Quorate does not pull from OCI registries; export the image as an archive and"
-                      + " upload it")));
+                  "Quorate does not pull from OCI registries; export the image as an archive and upload it")));
 
   private static final List<Known> ALL = read();
 

@@ -360,8 +360,7 @@ public class ConfigStore<C extends GuestConfig> {
         throw Refused.missing(
             Message.of(
                 "guest.other-type",
-                "{guest} does not exist: the ID belongs to {other} on node '{owner}'. See"
-                    + " '{command}'",
+                "{guest} does not exist: the ID belongs to {other} on node '{owner}'. See '{command}'",
                 type.label(vmid),
                 other.label(vmid),
                 owner,

@@ -68,8 +68,7 @@ public enum ObjectKind {
       case HA_RESOURCE ->
           Message.of(
               "missing.ha-resource",
-              "no such resource '{name}': the guest is not under HA management, so the resource"
-                  + " does not exist",
+              "no such resource '{name}': the guest is not under HA management, so the resource does not exist",
               quoted);
       case HA_RULE ->
           Message.of("missing.ha-rule", "no such ha rule '{name}': it does not exist", quoted);

@@ -148,14 +148,7 @@ class PreflightTest {
   void aStorageWithoutADriverKeepsItsGuestsAndJobs() throws IOException {
     file(
         "storage.cfg",
-        "pbs: local\n"
-            + "\tserver pbs\n"
-            + "\tdatastore a\n\n"
-            + "zfs: ceph\n"
-            + "\tpool tank\n\n"
-            + "nfs: nas\n"
-            + "\tserver a\n\n"
-            + "dir: broken\n");
+        "pbs: local\n\tserver pbs\n\tdatastore a\n\nzfs: ceph\n\tpool tank\n\nnfs: nas\n\tserver a\n\ndir: broken\n");
     is("local", MUST_STAY, Topic.BACKUP_SERVER, "Proxmox Backup Server");
     is("daily", MUST_STAY, Topic.BACKUP_SERVER, "back up to a directory");
     for (String id : List.of("ceph", "100", "200")) {
@@ -251,13 +244,7 @@ class PreflightTest {
   void aJobsScriptAndDirectoryAreNotLookedForOnThisMachine() throws IOException {
     file(
         "jobs.cfg",
-        "vzdump: daily\n"
-            + "\tschedule 02:00\n"
-            + "\tall 1\n"
-            + "\tscript /absent/hook\n"
-            + "\tdumpdir /absent/dump\n"
-            + "\tionice 5\n"
-            + "\tlockwait 1\n");
+        "vzdump: daily\n\tschedule 02:00\n\tall 1\n\tscript /absent/hook\n\tdumpdir /absent/dump\n\tionice 5\n\tlockwait 1\n");
     works("daily");
     Item job = item(report("13"), "daily");
     assertThat(String.join(" ", job.unchecked())).contains("/absent/hook", "/absent/dump");

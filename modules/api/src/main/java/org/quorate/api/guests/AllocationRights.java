@@ -134,8 +134,7 @@ public record AllocationRights(
         throw ApiException.denied(
             Message.of(
                 "allocation.foreign-disks",
-                "{path}, {privilege}: storage '{storage}' has disks of this VMID that are not"
-                    + " yours. Choose another one",
+                "{path}, {privilege}: storage '{storage}' has disks of this VMID that are not yours. Choose another one",
                 guest,
                 ALLOCATE,
                 disk.storage()));

@@ -74,8 +74,7 @@ record OptionRights(Call call, VmId vmid, String path) {
                     403,
                     Message.of(
                         "container.foreign-image-root-only",
-                        "{key}: only root@pam may attach '{volume}', an image that the container"
-                            + " does not have: use STORAGE:SIZE for a new one",
+                        "{key}: only root@pam may attach '{volume}', an image that the container does not have: use STORAGE:SIZE for a new one",
                         key,
                         volume));
               }
@@ -222,8 +221,7 @@ record OptionRights(Call call, VmId vmid, String path) {
           403,
           Message.of(
               "container.host-access-root-only",
-              "only root@pam may set, copy or remove what gives a container access to its host:"
-                  + " {reserved}",
+              "only root@pam may set, copy or remove what gives a container access to its host: {reserved}",
               reserved));
     }
   }

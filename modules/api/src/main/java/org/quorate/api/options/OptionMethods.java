@@ -166,8 +166,8 @@ public final class OptionMethods implements MethodSet {
             "Get the datacenter options that differ from their defaults.",
             Parameters.none(),
             Permission.partial(
-                "the options console, keyboard, language and tag-style, or all options if the"
-                    + " caller has Sys.Audit on /"),
+                "the options console, keyboard, language and tag-style, or all options if the caller"
+                    + " has Sys.Audit on /"),
             Answering.with(OPTIONS, this::datacenter)),
         new Method(
             Verb.PUT,

@@ -216,8 +216,7 @@ final class NoticeSources {
                 0,
                 Message.of(
                     "notice.not-a-node",
-                    "this is not a node's name, so the guests in it are ignored: move it out of"
-                        + " /etc/pve")));
+                    "this is not a node's name, so the guests in it are ignored: move it out of /etc/pve")));
       }
     }
     List<String> paths = new ArrayList<>();

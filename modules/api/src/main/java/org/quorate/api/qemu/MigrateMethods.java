@@ -59,20 +59,17 @@ record MigrateMethods(Guests guests, HaRequests ha, Supplier<String> datacenter)
         new Method(
             Verb.GET,
             QemuMethods.GUEST + "/quorate/obstacles",
-            "List the VM's requirements that this node does not meet. The VM may be on another"
-                + " node.",
+            "List the VM's requirements that this node does not meet. The VM may be on another node.",
             HardwareParameters.details(
                     Parameters.builder()
                         .optional(
                             "running",
                             Type.BOOLEAN,
-                            "The VM is running, so its memory must be available on this node"
-                                + " immediately")
+                            "The VM is running, so its memory must be available on this node immediately")
                         .optional(
                             HardwareParameters.MACHINE,
                             Type.text(40),
-                            "Machine type of the running VM: check its live migration instead of"
-                                + " its next start")
+                            "Machine type of the running VM: check its live migration instead of its next start")
                         .optional("kvm", Type.BOOLEAN, "Whether the running VM uses KVM")
                         .optional(
                             "memory",
@@ -123,15 +120,15 @@ record MigrateMethods(Guests guests, HaRequests ha, Supplier<String> datacenter)
                 .optional(
                     TYPE,
                     Type.oneOf("secure", "insecure"),
-                    "Migration type: secure (encrypted) or insecure (unencrypted, root only);"
-                        + " default: the setting in datacenter.cfg, else secure")
+                    "Migration type: secure (encrypted) or insecure (unencrypted, root only); default:"
+                        + " the setting in datacenter.cfg, else secure")
                 .optional(
                     "compressed", Type.BOOLEAN, "Compress the memory stream, for slow networks")
                 .optional(
                     "auto-converge",
                     Type.BOOLEAN,
-                    "Auto-converge: throttle a VM that dirties its memory faster than it is"
-                        + " transferred (default: 1)")
+                    "Auto-converge: throttle a VM that dirties its memory faster than it is transferred"
+                        + " (default: 1)")
                 .optional(
                     "post-copy",
                     Type.BOOLEAN,
@@ -141,9 +138,8 @@ record MigrateMethods(Guests guests, HaRequests ha, Supplier<String> datacenter)
                 .optional(
                     "targetstorage",
                     Type.text(1024),
-                    "Target storages for local disks: a list of SOURCE:TARGET pairs, one storage ID"
-                        + " for all disks, or 1 to use the same storage IDs as on the source"
-                        + " (default)")
+                    "Target storages for local disks: a list of SOURCE:TARGET pairs, one storage ID for"
+                        + " all disks, or 1 to use the same storage IDs as on the source (default)")
                 .noEffect("force", Type.BOOLEAN, "a VM with a local device is never migrated")
                 .optional(
                     CONNTRACK,
@@ -157,8 +153,7 @@ record MigrateMethods(Guests guests, HaRequests ha, Supplier<String> datacenter)
                 Permission.rootParameters("skiplock", "ha"),
                 AllocationRights.targetStorages("targetstorage"),
                 Permission.guarded(
-                    "only root@pam may use `migration_type=insecure`, unless datacenter.cfg sets"
-                        + " that type",
+                    "only root@pam may use `migration_type=insecure`, unless datacenter.cfg sets that type",
                     this::requireMayChoose)),
             shared().migrate("qmigrate", this::plan)));
   }
@@ -215,8 +210,7 @@ record MigrateMethods(Guests guests, HaRequests ha, Supplier<String> datacenter)
             "with-local-disks",
             Message.of(
                 "migration.local-disks-under-ha",
-                "VM {vmid} is managed by HA, so its disks must be available on every node: move"
-                    + " them first.",
+                "VM {vmid} is managed by HA, so its disks must be available on every node: move them first.",
                 vmid));
       }
     }
@@ -234,8 +228,7 @@ record MigrateMethods(Guests guests, HaRequests ha, Supplier<String> datacenter)
           TYPE,
           Message.of(
               "migration.insecure-root-only",
-              "Only root may use unencrypted migration: set 'migration: type=insecure' in"
-                  + " datacenter.cfg to allow it for all users."));
+              "Only root may use unencrypted migration: set 'migration: type=insecure' in datacenter.cfg to allow it for all users."));
     }
   }
 

@@ -266,8 +266,7 @@ final class MigrationTargetMethods {
           NOT_YET,
           Message.of(
               "migration.target-unprotected",
-              "quorate-ha on this node is not ready to manage vm:{vmid}: its LRM lock and a"
-                  + " watchdog are required, see 'ha-manager status'",
+              "quorate-ha on this node is not ready to manage vm:{vmid}: its LRM lock and a watchdog are required, see 'ha-manager status'",
               vmid));
     }
   }

@@ -146,8 +146,7 @@ final class RemoteTargetNode implements TargetNode {
       throw new Refused(
           Message.of(
               "migration.target-disks-unknown",
-              "cannot query node '{node}' for the disks of VM {vmid} (Quorate 0.2.0 and earlier do"
-                  + " not report them): {cause}",
+              "cannot query node '{node}' for the disks of VM {vmid} (Quorate 0.2.0 and earlier do not report them): {cause}",
               node,
               vmid,
               ErrorText.message(failed)),

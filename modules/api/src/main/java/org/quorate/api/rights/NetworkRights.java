@@ -40,8 +40,7 @@ public final class NetworkRights {
       throw ApiException.denied(
           Message.of(
               "permission.host-network",
-              "{path}, {privilege}: without a bridge, net{index} uses the host's own networks. Add"
-                  + " bridge=NAME",
+              "{path}, {privilege}: without a bridge, net{index} uses the host's own networks. Add bridge=NAME",
               ZONE,
               USE,
               card.index()));

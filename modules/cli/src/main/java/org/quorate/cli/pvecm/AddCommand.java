@@ -91,8 +91,7 @@ final class AddCommand {
       throw ApiException.failed(
           Message.of(
               "join.fingerprint-unconfirmed",
-              "cannot confirm the certificate fingerprint of {host} ({fingerprint}) without a"
-                  + " terminal: pass it with --fingerprint. Nothing was changed",
+              "cannot confirm the certificate fingerprint of {host} ({fingerprint}) without a terminal: pass it with --fingerprint. Nothing was changed",
               host,
               shown));
     }

@@ -107,8 +107,7 @@ public final class OptionNotices {
         : Optional.of(
             Message.of(
                 "option-notice.shutdown-policy",
-                "has an invalid value: use shutdown_policy=conditional, failover, freeze or"
-                    + " migrate"));
+                "has an invalid value: use shutdown_policy=conditional, failover, freeze or migrate"));
   }
 
   /** The notices about the text of datacenter.cfg. */

@@ -40,8 +40,7 @@ public record ConfigRestore(Tree tree, FileLock lock, ClusterState.Source state,
       throw new Refused(
           Message.of(
               "config-restore.no-quorum",
-              "cannot restore without quorum: see 'pvecm status', then repeat the command. If the"
-                  + " other nodes are lost, run 'quorate cluster rebuild' first"));
+              "cannot restore without quorum: see 'pvecm status', then repeat the command. If the other nodes are lost, run 'quorate cluster rebuild' first"));
     }
   }
 

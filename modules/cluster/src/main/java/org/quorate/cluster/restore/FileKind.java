@@ -74,16 +74,14 @@ enum FileKind {
           Optional.of(
               Message.of(
                   "config-restore.membership",
-                  "an old version may list different nodes. View it with --diff, and apply the"
-                      + " settings you need to corosync.conf with a higher config_version"));
+                  "an old version may list different nodes. View it with --diff, and apply the settings you need to corosync.conf with a higher config_version"));
       case KEY ->
           forced
               ? Optional.empty()
               : Optional.of(
                   Message.of(
                       "config-restore.old-key",
-                      "an old key or certificate can lock out the members and admit removed nodes."
-                          + " Run 'pvecm updatecerts', or add --force"));
+                      "an old key or certificate can lock out the members and admit removed nodes. Run 'pvecm updatecerts', or add --force"));
       case STATE ->
           Optional.of(
               Message.of(

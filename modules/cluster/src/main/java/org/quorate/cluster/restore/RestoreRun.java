@@ -173,8 +173,7 @@ final class RestoreRun {
       throw new Refused(
           Message.of(
               "config-restore.may-run",
-              "it may still run on a node that is offline or no longer a member. If it does not,"
-                  + " add --powered-off {nodes}",
+              "it may still run on a node that is offline or no longer a member. If it does not, add --powered-off {nodes}",
               GuestHome.names(silent)));
     }
     SortedMap<NodeName, GuestTraces> traces = new TreeMap<>();
@@ -277,8 +276,7 @@ final class RestoreRun {
     }
     if (kind == FileKind.KEY) {
       notes.add(
-          "a removed node may know an old key; if the members reject each other now, run 'pvecm"
-              + " updatecerts'");
+          "a removed node may know an old key; if the members reject each other now, run 'pvecm updatecerts'");
     }
     if (kind == FileKind.ACCESS && before.isPresent()) {
       notes.add("users, permissions and credentials that were revoked since are valid again");

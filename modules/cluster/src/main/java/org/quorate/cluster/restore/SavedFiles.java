@@ -69,8 +69,7 @@ public final class SavedFiles {
         throw new Refused(
             Message.of(
                 "config-restore.not-a-copy",
-                "'{copy}' is not a copy of /etc/pve: name a saved file, or the directory that"
-                    + " contains 'nodes' or 'config.db'",
+                "'{copy}' is not a copy of /etc/pve: name a saved file, or the directory that contains 'nodes' or 'config.db'",
                 copy));
       }
       return new SavedFiles(walk(copy.toRealPath()), true);
@@ -154,8 +153,7 @@ public final class SavedFiles {
         throw new Refused(
             Message.of(
                 "config-restore.no-match",
-                "the copy has nothing to restore for '{name}': name a file or directory below"
-                    + " /etc/pve, or a VMID",
+                "the copy has nothing to restore for '{name}': name a file or directory below /etc/pve, or a VMID",
                 Quoted.of(name)));
       }
       selected.addAll(paths);

@@ -241,17 +241,13 @@ class ConfigRestoreTest {
   @Test
   void aFormerMemberIsLeftOutButAMisspelledNodeStillDisablesItsPriority() throws IOException {
     String kept =
-        "device pdu fence_apc ip=10.0.0.8\n"
-            + "connect pdu node=node1 plug=1\n"
-            + "connect pdu:2 node=nod2 plug=2\n";
+        "device pdu fence_apc ip=10.0.0.8\nconnect pdu node=node1 plug=1\nconnect pdu:2 node=nod2 plug=2\n";
     put(copy, "nodes/old/pve-ssl.pem", "");
     put(
         copy,
         "ha/fence.cfg",
         kept
-            + "connect pdu node=old plug=3\n"
-            + "device bmc fence_ipmilan ip=10.0.0.9\n"
-            + "connect bmc node=old\n");
+            + "connect pdu node=old plug=3\ndevice bmc fence_ipmilan ip=10.0.0.9\nconnect bmc node=old\n");
     put(copy, "storage.cfg", "dir: a\n\tpath /a\n\tnodes node1,old\n");
     put(copy, "ha/rules.cfg", "node-affinity: a\n\tnodes old:2,node2\n\tresources vm:100\n");
     assertThat(restore()).contains("node old is left out");

@@ -26,8 +26,7 @@ public sealed interface VmBackup permits TarBackup, VmaBackup {
       throw new InvalidInput(
           Message.of(
               "backup.file-missing",
-              "backup '{archive}' does not exist or is not a regular file. List backups with 'pvesm"
-                  + " list STORAGE'",
+              "backup '{archive}' does not exist or is not a regular file. List backups with 'pvesm list STORAGE'",
               archive));
     }
     return VmaBackup.isOne(archive) ? VmaBackup.read(archive) : new TarBackup(archive);

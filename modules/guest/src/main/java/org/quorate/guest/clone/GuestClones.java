@@ -156,8 +156,7 @@ public abstract class GuestClones<C extends EditableConfig<C>> {
       throw new Refused(
           Message.of(
               "clone.local-storage",
-              "{key} would be on local storage '{storage}': choose a shared storage with --storage,"
-                  + " or clone without --target and migrate the clone with '{command}'",
+              "{key} would be on local storage '{storage}': choose a shared storage with --storage, or clone without --target and migrate the clone with '{command}'",
               key,
               storage,
               store.type().command("migrate", request.vmid())));

@@ -139,8 +139,7 @@ public final class LaunchPlanner {
         throw new Refused(
             Message.of(
                 "drive.base-writable",
-                "{key}: '{name}' is a template's read-only base image: clone the template, or add"
-                    + " ro=1",
+                "{key}: '{name}' is a template's read-only base image: clone the template, or add ro=1",
                 drive.key(),
                 name));
       }
@@ -244,8 +243,7 @@ public final class LaunchPlanner {
         : Optional.of(
             Message.of(
                 "start.free-memory",
-                "it has {free} MiB of free memory and the VM needs {wanted} MiB: migrate another VM"
-                    + " off it first",
+                "it has {free} MiB of free memory and the VM needs {wanted} MiB: migrate another VM off it first",
                 free,
                 wanted));
   }

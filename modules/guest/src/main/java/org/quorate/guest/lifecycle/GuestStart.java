@@ -249,8 +249,7 @@ public final class GuestStart {
       throw new Refused(
           Message.of(
               "hibernation.overridden",
-              "VM {vmid} is hibernated and must resume with the same machine type and CPU: start it"
-                  + " without overriding them, or discard its saved state with 'qm unlock'",
+              "VM {vmid} is hibernated and must resume with the same machine type and CPU: start it without overriding them, or discard its saved state with 'qm unlock'",
               vmid));
     }
     Prepared prepared;
@@ -349,8 +348,7 @@ public final class GuestStart {
       throw new Refused(
           Message.of(
               "hibernation.cpu-features",
-              "the VM was hibernated on a node with CPU features that this node lacks ({missing}):"
-                  + " start it on that node, or discard its saved state with 'qm unlock'",
+              "the VM was hibernated on a node with CPU features that this node lacks ({missing}): start it on that node, or discard its saved state with 'qm unlock'",
               missing));
     }
     return Optional.of(state);

@@ -160,8 +160,7 @@ public record MigrationOptions(
       throw new InvalidInput(
           Message.of(
               "migration.post-copy-conflict",
-              "post-copy cannot be combined with local disks or compression: omit one of these"
-                  + " options"));
+              "post-copy cannot be combined with local disks or compression: omit one of these options"));
     }
     return new MigrationOptions(
         bytesPerSecond,

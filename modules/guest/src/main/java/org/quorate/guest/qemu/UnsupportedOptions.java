@@ -145,8 +145,7 @@ public final class UnsupportedOptions {
       return Optional.of(
           Message.of(
               "drive.aio-native",
-              "{key}: aio=native is incompatible with cache={cache}: use cache=none, or another aio"
-                  + " mode",
+              "{key}: aio=native is incompatible with cache={cache}: use cache=none, or another aio mode",
               drive.key(),
               cache));
     }
@@ -182,8 +181,7 @@ public final class UnsupportedOptions {
           : List.of(
               Message.of(
                   "guest-file.needs-cloud-init",
-                  "option '{key}' has no effect without a cloud-init drive: add one with --ide2"
-                      + " STORAGE:cloudinit",
+                  "option '{key}' has no effect without a cloud-init drive: add one with --ide2 STORAGE:cloudinit",
                   key));
     }
     Optional<Drive> drive = Drive.of(key, value);

@@ -368,9 +368,7 @@ class VmaRestoresTest {
         sample(
                 CONFIG.replace(
                     "memory:",
-                    "virtio0: nas:100/vm-100-disk-9.raw,backup=0\n"
-                        + "ide0: /srv/a.iso,media=cdrom\n"
-                        + "memory:"))
+                    "virtio0: nas:100/vm-100-disk-9.raw,backup=0\nide0: /srv/a.iso,media=cdrom\nmemory:"))
             .file("qemu-server.fw", "[OPTIONS]\nenable: 1\n")
             .device(4, "vmstate", new byte[CLUSTER]);
     assertThat(restore(file(sample.bytes(random), ""), VM).warnings)

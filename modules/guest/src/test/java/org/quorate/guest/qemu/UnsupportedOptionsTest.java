@@ -145,8 +145,7 @@ class UnsupportedOptionsTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "scsi0|local:100/vm-100-disk-0.raw,aio=native,cache=writeback|aio=native is incompatible"
-            + " with",
+        "scsi0|local:100/vm-100-disk-0.raw,aio=native,cache=writeback|aio=native is incompatible with",
       })
   void whatCannotBeLeftOutRefusesTheStart(String key, String value, String why) {
     assertThat(UnsupportedOptions.refusal(key, values(key, value))).get().asString().contains(why);

@@ -222,8 +222,7 @@ public record DataProtectionChecks(
                 last),
             Message.of(
                 "remedy.backups.overdue",
-                "A run that a node misses while it is down is not repeated: run the backup job"
-                    + " now."))
+                "A run that a node misses while it is down is not repeated: run the backup job now."))
         .about(Finding.VMID, vmid)
         .causedBy(QuorumChecks.offline(node));
   }

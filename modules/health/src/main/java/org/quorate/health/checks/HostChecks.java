@@ -184,8 +184,7 @@ public record HostChecks(ClusterFacts cluster, Supplier<SortedMap<NodeName, Cloc
                             installed),
                         Message.of(
                             "remedy.versions.restart",
-                            "Finish the upgrade on that node with 'dpkg --configure -a', or restart"
-                                + " quorate-api."))
+                            "Finish the upgrade on that node with 'dpkg --configure -a', or restart quorate-api."))
                     .causedBy("applied/daemons:" + node));
   }
 
@@ -243,8 +242,7 @@ public record HostChecks(ClusterFacts cluster, Supplier<SortedMap<NodeName, Cloc
                 cause),
             Message.of(
                 "remedy.certificates.unusable",
-                "Upload it again with its key, on the node's Certificates tab or with 'pvenode cert"
-                    + " set --force 1'."))
+                "Upload it again with its key, on the node's Certificates tab or with 'pvenode cert set --force 1'."))
         .about(Finding.NODE, node);
   }
 
@@ -267,8 +265,7 @@ public record HostChecks(ClusterFacts cluster, Supplier<SortedMap<NodeName, Cloc
         file.startsWith("pveproxy")
             ? Message.of(
                 "remedy.certificates.node.custom",
-                "Upload a renewed certificate on the node's Certificates tab, or install it as"
-                    + " /etc/pve/nodes/{node}/{file}.",
+                "Upload a renewed certificate on the node's Certificates tab, or install it as /etc/pve/nodes/{node}/{file}.",
                 node,
                 file)
             : Message.of(

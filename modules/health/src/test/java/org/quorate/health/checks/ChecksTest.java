@@ -186,8 +186,7 @@ class ChecksTest {
     is("redundancy", OK);
     assertThat(outcome("redundancy").text())
         .isEqualTo(
-            "the loss of 'pdu:pdu' would leave no fence device or storage fencing for node2;"
-                + " connect each node to a second PDU");
+            "the loss of 'pdu:pdu' would leave no fence device or storage fencing for node2; connect each node to a second PDU");
     cluster.publish(2, WatchdogState.KEY, "standby, none; profile fast");
     is("redundancy", WARNING);
     cluster.write("ha/fence.cfg", one + "connect pdu node=node3 plug=3\n");
@@ -366,8 +365,7 @@ class ChecksTest {
     assertThat(outcome("backups").coverage()).isEqualTo(CheckOutcome.Coverage.PARTIAL);
     assertThat(outcome("backups").text())
         .isEqualTo(
-            "0 of 2 guests with a current backup; 1 without a recorded backup yet; 1 in no backup"
-                + " job");
+            "0 of 2 guests with a current backup; 1 without a recorded backup yet; 1 in no backup job");
     cluster.pass(Duration.ofMinutes(80));
     cluster.publish(1, PublishedStatus.TASKS, "[{\"type\":\"vzdump\"}]");
     is("backups", OK);
@@ -910,8 +908,7 @@ class ChecksTest {
   @Test
   void aHeldGuestIsShownWithAndWithoutQuorum() throws Exception {
     String held =
-        "{\"%d\":{\"status\":\"running\",\"qmpstatus\":\"paused\",\"status-reason\":\"held since"
-            + " noon\",\"held\":42}}";
+        "{\"%d\":{\"status\":\"running\",\"qmpstatus\":\"paused\",\"status-reason\":\"held since noon\",\"held\":42}}";
     cluster.publish(2, PublishedStatus.GUESTS, held.formatted(100));
     assertThat(cluster.check("ha", "guests").findings())
         .extracting(Finding::id)

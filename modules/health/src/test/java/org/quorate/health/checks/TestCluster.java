@@ -141,14 +141,7 @@ final class TestCluster implements ClusterView, AutoCloseable {
     corosync("");
     write(
         "storage.cfg",
-        "dir: local\n"
-            + "\tpath /var/lib/vz\n"
-            + "\tcontent images\n\n"
-            + "nfs: nas\n"
-            + "\tserver nas\n"
-            + "\texport /vm\n"
-            + "\tpath /mnt/pve/nas\n"
-            + "\tcontent images,backup\n");
+        "dir: local\n\tpath /var/lib/vz\n\tcontent images\n\nnfs: nas\n\tserver nas\n\texport /vm\n\tpath /mnt/pve/nas\n\tcontent images,backup\n");
     guest("scsi0: nas:100/vm-100-disk-0.raw\n");
     write("ha/resources.cfg", "vm: 100\n\tstate started\n");
     FileLock lock = (_, edit) -> edit.call();

@@ -66,8 +66,7 @@ public record HttpProxy(String host, int port, Optional<Secret> authorization) {
       throw new InvalidInput(
           Message.of(
               "value.http-proxy",
-              "http_proxy in datacenter.cfg is not valid. Set it to http://HOST:PORT/ or"
-                  + " http://USER:PASSWORD@HOST:PORT/"));
+              "http_proxy in datacenter.cfg is not valid. Set it to http://HOST:PORT/ or http://USER:PASSWORD@HOST:PORT/"));
     }
     return new HttpProxy(
         url.group(2), port, Optional.ofNullable(url.group(1)).map(HttpProxy::basic));

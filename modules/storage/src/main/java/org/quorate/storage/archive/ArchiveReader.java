@@ -239,8 +239,7 @@ final class ArchiveReader implements Closeable {
     return new InvalidInput(
         Message.of(
             "archive.unreadable",
-            "cannot read backup '{name}': its header is damaged, or its format is not supported. A"
-                + " VM's backup is a tar archive of Quorate or a VMA archive (.vma) of Proxmox VE",
+            "cannot read backup '{name}': its header is damaged, or its format is not supported. A VM's backup is a tar archive of Quorate or a VMA archive (.vma) of Proxmox VE",
             path.getFileName()));
   }
 

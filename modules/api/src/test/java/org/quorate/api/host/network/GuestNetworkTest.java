@@ -60,11 +60,7 @@ class GuestNetworkTest {
 
   /** Without an uplink, which any kernel with bridges can do. */
   private static final String INTERNAL =
-      "auto lo\n"
-          + "iface lo inet loopback\n\n"
-          + "auto vmbr0\n"
-          + "iface vmbr0 inet manual\n"
-          + "\tbridge-ports none\n";
+      "auto lo\niface lo inet loopback\n\nauto vmbr0\niface vmbr0 inet manual\n\tbridge-ports none\n";
 
   /** Uses bonds, because only bonds and NICs count as uplinks; no frame leaves the machine. */
   private static final String PLAIN =

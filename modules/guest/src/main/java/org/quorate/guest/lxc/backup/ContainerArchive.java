@@ -73,9 +73,7 @@ public final class ContainerArchive {
                     new InvalidInput(
                         Message.of(
                             "ct.backup.wrong-type",
-                            "'{archive}' is not a container's backup: it does not begin with"
-                                + " {config}. Use 'pct create' for a template, and 'qmrestore' for"
-                                + " a VM's backup",
+                            "'{archive}' is not a container's backup: it does not begin with {config}. Use 'pct create' for a template, and 'qmrestore' for a VM's backup",
                             archive.getFileName(),
                             CONFIG))));
   }
@@ -132,8 +130,7 @@ public final class ContainerArchive {
                   new InvalidInput(
                       Message.of(
                           "ct.backup.damaged",
-                          "backup '{archive}' is damaged: it does not match its SHA-256 digest. Use"
-                              + " another backup or another copy of it",
+                          "backup '{archive}' is damaged: it does not match its SHA-256 digest. Use another backup or another copy of it",
                           archive)));
     } catch (IOException failed) {
       throw unreadable(archive, failed);

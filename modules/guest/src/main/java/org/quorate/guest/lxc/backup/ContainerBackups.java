@@ -170,8 +170,7 @@ public record ContainerBackups(
       throw new Refused(
           Message.of(
               "ct.backup.rootfs",
-              "cannot back up CT {vmid}: its rootfs is not a storage volume. Back up that path on"
-                  + " the host",
+              "cannot back up CT {vmid}: its rootfs is not a storage volume. Back up that path on the host",
               vmid));
     }
     ContainerConfig saved = SnapshotSections.plain(config);

@@ -146,8 +146,7 @@ public final class ContainerRestores extends GuestRestores<ContainerConfig> {
       throw new InvalidInput(
           Message.of(
               "ct.restore.invalid",
-              "the configuration in the backup is invalid: {reason}. Override the option on the"
-                  + " command line",
+              "the configuration in the backup is invalid: {reason}. Override the option on the command line",
               invalid.getFirst()));
     }
     for (MountPoint mount : config.mountPoints()) {

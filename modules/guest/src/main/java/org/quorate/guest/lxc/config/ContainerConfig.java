@@ -246,8 +246,7 @@ public final class ContainerConfig implements EditableConfig<ContainerConfig> {
       throw new InvalidInput(
           Message.of(
               "ct.snapshot.name",
-              "a snapshot's name must begin with a letter, followed by letters, digits, '_' and"
-                  + " '-'"));
+              "a snapshot's name must begin with a letter, followed by letters, digits, '_' and '-'"));
     }
     return new ContainerConfig(
         file.withSnapshot(name, values, description).withRawLines(name, rawLines));
@@ -462,8 +461,7 @@ public final class ContainerConfig implements EditableConfig<ContainerConfig> {
                     new Refused(
                         Message.of(
                             "ct.volume.unused-limit",
-                            "cannot keep '{volume}' as an unused volume: all entries are taken."
-                                + " Remove unused volumes first.",
+                            "cannot keep '{volume}' as an unused volume: all entries are taken. Remove unused volumes first.",
                             volume)));
     return with(key, volume.toString());
   }

@@ -61,8 +61,7 @@ public final class IgnoredSettings {
       return List.of(
           Message.of(
               "guest-file.env-option",
-              "option 'env' has no effect in the file: set it with 'pct set', or write lines"
-                  + " '{key}: NAME=value'",
+              "option 'env' has no effect in the file: set it with 'pct set', or write lines '{key}: NAME=value'",
               Environment.RAW_KEY));
     }
     if (ContainerOption.of(key).isEmpty() && !OF_SNAPSHOTS.contains(key)) {

@@ -62,8 +62,7 @@ public record ContainerEdit(
       throw new InvalidInput(
           Message.of(
               "ct.volume.format",
-              "{key}: '{volume}' cannot be a container's volume: use a raw image or a subvolume, or"
-                  + " STORAGE:SIZE for a new one",
+              "{key}: '{volume}' cannot be a container's volume: use a raw image or a subvolume, or STORAGE:SIZE for a new one",
               key,
               volume));
     }
@@ -71,8 +70,7 @@ public record ContainerEdit(
       throw new InvalidInput(
           Message.of(
               "ct.volume.other-owner",
-              "{key}: volume '{volume}' belongs to guest {owner}: reassign it with 'pct move-volume"
-                  + " --target-vmid'",
+              "{key}: volume '{volume}' belongs to guest {owner}: reassign it with 'pct move-volume --target-vmid'",
               key,
               volume,
               volume.owner().get()));

@@ -91,8 +91,7 @@ public record ContainerNetwork(Taps taps) {
       return Optional.of(
           Message.of(
               "ct.net.mtu",
-              "{key}: mtu={mtu} exceeds the MTU {limit} of bridge '{bridge}': lower it, or raise"
-                  + " the bridge's",
+              "{key}: mtu={mtu} exceeds the MTU {limit} of bridge '{bridge}': lower it, or raise the bridge's",
               net.key(),
               net.mtu().orElse(0),
               limit,
@@ -151,11 +150,10 @@ public record ContainerNetwork(Taps taps) {
     if (usesDhcp(net)) {
       String capabilities = "-all,+net_admin,+net_raw,+net_bind_service,+sys_chroot";
       lines.add(
-          ("cd %2$s\n"
-                  + "nsenter --target \"$1\" --net setpriv --reuid 65534 --regid 65534 --clear-groups"
-                  + " --no-new-privs --bounding-set %1$s --inh-caps %1$s --ambient-caps %1$s chroot ."
-                  + " /busybox setpriv --inh-caps -sys_chroot /busybox udhcpc -f -t 0 -i %3$s -s"
-                  + " /event </dev/null >/dev/null 2>&1 &")
+          ("cd %2$s\nnsenter --target \"$1\" --net setpriv --reuid 65534 --regid 65534 --clear-groups"
+                  + " --no-new-privs --bounding-set %1$s --inh-caps %1$s --ambient-caps %1$s"
+                  + " chroot . /busybox setpriv --inh-caps -sys_chroot /busybox udhcpc -f -t 0"
+                  + " -i %3$s -s /event </dev/null >/dev/null 2>&1 &")
               .formatted(capabilities, Shell.quoted(dhcpRoot(files)), Shell.quoted(net.name())));
       lines.add("echo $! >" + Shell.quoted(files.run(net.key() + ".dhcp")));
     }

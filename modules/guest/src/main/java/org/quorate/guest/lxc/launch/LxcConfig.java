@@ -283,8 +283,7 @@ public final class LxcConfig {
         throw new InvalidInput(
             Message.of(
                 "ct.option.env-with-hook",
-                "env cannot be combined with '{key}', which would run on the host with these"
-                    + " variables: set them with raw 'lxc.environment' lines",
+                "env cannot be combined with '{key}', which would run on the host with these variables: set them with raw 'lxc.environment' lines",
                 line.key()));
       }
     }

@@ -91,8 +91,7 @@ public record ContainerMigrationConditions(
         : Optional.of(
             Message.of(
                 "ct.migration.ha-no-copies",
-                "HA does not copy volumes. Move it to shared storage, or replicate it with 'pvesr"
-                    + " create-local-job'"));
+                "HA does not copy volumes. Move it to shared storage, or replicate it with 'pvesr create-local-job'"));
   }
 
   /**
@@ -195,8 +194,7 @@ public record ContainerMigrationConditions(
               .add(
                   Message.of(
                       "ct.migration.replica",
-                      "'{volume}' has a replica on node '{target}', which the migration reuses:"
-                          + " omit --target-storage, or remove the replica with 'pvesr delete'",
+                      "'{volume}' has a replica on node '{target}', which the migration reuses: omit --target-storage, or remove the replica with 'pvesr delete'",
                       volume,
                       target));
         }
@@ -240,8 +238,7 @@ public record ContainerMigrationConditions(
             obstacles.add(
                 Message.of(
                     "ct.migration.host-path",
-                    "{key}: '{source}' is a path of this host: set shared=1 if every node has it,"
-                        + " or remove the mount point",
+                    "{key}: '{source}' is a path of this host: set shared=1 if every node has it, or remove the mount point",
                     mount.key(),
                     mount.source()));
           }
@@ -277,8 +274,7 @@ public record ContainerMigrationConditions(
         ? Optional.of(
             Message.of(
                 "ct.migration.snapshots",
-                "'{volume}' has snapshots, which are copied only between ZFS storages: delete them"
-                    + " first with 'pct delsnapshot'",
+                "'{volume}' has snapshots, which are copied only between ZFS storages: delete them first with 'pct delsnapshot'",
                 volume))
         : Optional.empty();
   }

@@ -132,8 +132,7 @@ public final class MigrationPreconditions {
               (key, why) ->
                   Message.of(
                       "migration.not-replicated",
-                      "{key} is not replicated: migrate with --with-local-disks, or move it to a"
-                          + " shared storage",
+                      "{key} is not replicated: migrate with --with-local-disks, or move it to a shared storage",
                       key));
         }
       }
@@ -364,15 +363,13 @@ public final class MigrationPreconditions {
     if (device.matches("amd-sev|intel-tdx")) {
       return Message.of(
           "migration.encrypted-memory",
-          "{device} encrypts the VM's memory with a key of this host's CPU: shut the VM down to"
-              + " migrate it",
+          "{device} encrypts the VM's memory with a key of this host's CPU: shut the VM down to migrate it",
           device);
     }
     if (DriveKeys.VISIBLE_DRIVE.matcher(device).matches()) {
       return Message.of(
           "migration.temporary-writes",
-          "{device} has snapshot=1, and its temporary writes cannot be migrated: shut the VM down"
-              + " to migrate it",
+          "{device} has snapshot=1, and its temporary writes cannot be migrated: shut the VM down to migrate it",
           device);
     }
     return Message.of(

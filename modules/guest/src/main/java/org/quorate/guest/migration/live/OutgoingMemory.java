@@ -265,8 +265,7 @@ final class OutgoingMemory {
             }
             if (passes.startsPostCopy(transfer) && !goesOver) {
               progress.line(
-                  "switching to post-copy: the VM runs on the target while its remaining memory is"
-                      + " transferred");
+                  "switching to post-copy: the VM runs on the target while its remaining memory is transferred");
               goesOver = true;
               qemu.startPostCopy();
             }

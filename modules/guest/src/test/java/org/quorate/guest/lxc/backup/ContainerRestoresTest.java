@@ -38,11 +38,7 @@ class ContainerRestoresTest extends WithCopyNode {
     assertThat(node.log).contains("archive: no digests, not verified");
     assertThat(node.config(CT).text())
         .isEqualTo(
-            "#notes\n"
-                + "memory: 64\n"
-                + "ostype: unmanaged\n"
-                + "rootfs: store:900500/vm-900500-disk-0.raw,size=32M\n"
-                + "unprivileged: 1\n");
+            "#notes\nmemory: 64\nostype: unmanaged\nrootfs: store:900500/vm-900500-disk-0.raw,size=32M\nunprivileged: 1\n");
     node.start();
     assertThat(node.notes(CT)).isEqualTo("first first");
   }

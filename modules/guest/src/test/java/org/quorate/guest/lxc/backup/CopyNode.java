@@ -119,8 +119,7 @@ public final class CopyNode implements Progress {
             .formatted(root, root, root));
     sh(
         root,
-        "mkdir store pool; truncate -s 2G pool.img; mkfs.btrfs -q pool.img; mount -o loop pool.img"
-            + " pool");
+        "mkdir store pool; truncate -s 2G pool.img; mkfs.btrfs -q pool.img; mount -o loop pool.img pool");
     return new CopyNode(root);
   }
 
@@ -156,9 +155,8 @@ public final class CopyNode implements Progress {
         work,
         "mkdir tree; tar -C tree -xf "
             + BusyboxTemplate.archive()
-            + "; mkdir -p tree/data; echo first >tree/note; echo first >tree/data/note; chown 33:34"
-            + " tree/note; tar --numeric-owner -czf backup.tar.gz -C head ./etc/vzdump/pct.conf -C"
-            + " ../tree ./");
+            + "; mkdir -p tree/data; echo first >tree/note; echo first >tree/data/note; chown 33:34 tree/note"
+            + "; tar --numeric-owner -czf backup.tar.gz -C head ./etc/vzdump/pct.conf -C ../tree ./");
     return work.resolve("backup.tar.gz");
   }
 
