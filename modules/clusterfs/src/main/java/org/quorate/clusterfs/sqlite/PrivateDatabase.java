@@ -7,7 +7,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
-import org.quorate.model.kernel.FileSystemSpace;
 import org.sqlite.SQLiteConfig;
 import org.sqlite.SQLiteConfig.JournalMode;
 import org.sqlite.SQLiteConfig.SynchronousMode;
@@ -17,10 +16,6 @@ import org.sqlite.SQLiteOpenMode;
 
 /** Opens this program's own databases: only root may read them, and readers never block. */
 public final class PrivateDatabase {
-  private static final int PAGE_BYTES = 4096;
-
-  /** Several times the index of the largest log. */
-  private static final int INDEX_SPACE_BYTES = 256 << 10;
 
   private PrivateDatabase() {}
 
@@ -37,25 +32,13 @@ public final class PrivateDatabase {
       Files.createFile(
           file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
     }
-    requireSpaceForIndex(file);
+    IndexSpace.require(file);
     SQLiteConfig config = new SQLiteConfig();
     config.setJournalMode(JournalMode.WAL);
     config.setSynchronous(synchronous);
     config.setBusyTimeout(busyMillis);
     config.setGetGeneratedKeys(false); // unused, and it costs another query after each INSERT
     return config.createConnection("jdbc:sqlite:" + file);
-  }
-
-  /**
-   * SQLite allocates its mapped index by writing one byte to each page. With smaller blocks that
-   * leaves holes, and a write to one raises SIGBUS on a full disk.
-   */
-  private static void requireSpaceForIndex(Path file) throws IOException, SQLException {
-    if (FileSystemSpace.of(file).usableBytes() < INDEX_SPACE_BYTES
-        && Files.getFileStore(file).getBlockSize() < PAGE_BYTES) {
-      throw new SQLiteException(
-          "no space for the index of " + file, SQLiteErrorCode.SQLITE_IOERR_SHMSIZE);
-    }
   }
 
   /** Opens an existing file for this connection alone, which needs no index file. */

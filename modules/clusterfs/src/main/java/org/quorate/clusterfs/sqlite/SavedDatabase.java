@@ -94,7 +94,10 @@ public final class SavedDatabase {
             .formatted(copy, why));
   }
 
-  private static Connection open(Path file, String query) throws SQLException {
+  private static Connection open(Path file, String query) throws IOException, SQLException {
+    if (query.isEmpty()) { // an immutable database has no index
+      IndexSpace.requireToRead(file);
+    }
     SQLiteConfig config = new SQLiteConfig();
     config.setReadOnly(true);
     config.setBusyTimeout(BUSY_TIMEOUT_MILLIS);

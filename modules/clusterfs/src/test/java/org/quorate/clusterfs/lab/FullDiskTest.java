@@ -21,7 +21,10 @@ import org.quorate.clusterfs.client.ClusterFsClient;
 import org.quorate.clusterfs.client.DatabaseSpace;
 import org.quorate.clusterfs.client.DatabaseSpace.Level;
 import org.quorate.clusterfs.client.LogEntry;
+import org.quorate.clusterfs.sqlite.PrivateDatabase;
+import org.quorate.clusterfs.sqlite.SavedDatabase;
 import org.quorate.testing.Suite;
+import org.sqlite.SQLiteConfig.SynchronousMode;
 
 /** A standalone node whose database is on a small file system that others fill. */
 @Tag(Suite.CLUSTERFS)
@@ -244,5 +247,43 @@ class FullDiskTest {
     DatabaseSpace reported = client.space().orElseThrow();
     assertThat(reported.reserveBytes()).isZero();
     assertThat(reported.noReserve()).contains("btrfs is copy-on-write");
+  }
+
+  @Test
+  void anIndexThatFitsOnlyWithHolesIsNotCreated() throws Exception {
+    String image = dir.resolve("image").toString();
+    run("mkfs.ext4", "-q", "-b", "1024", "-m0", image, "16M");
+    run("mount", "-o", "loop", image, disk.toString());
+    String database = disk.resolve("config.db").toString();
+    assertThat(open("write", database)).startsWith("0");
+    fillUpTo(10 << 10);
+    assertThat(open("write", database)).contains("no space for the index");
+    assertThat(open("save", database)).contains("no space for the index");
+  }
+
+  private String open(String purpose, String database) throws Exception {
+    return space.run(
+        ProcessHandle.current().info().command().orElseThrow(),
+        "-XX:ErrorFile=" + dir.resolve("crash"),
+        "-Dorg.sqlite.tmpdir=" + dir,
+        "-cp",
+        System.getProperty("java.class.path"),
+        Opener.class.getName(),
+        purpose,
+        database,
+        dir.resolve("copy").toString());
+  }
+
+  /** Runs in a process of its own, which SIGBUS would end. */
+  static final class Opener {
+    private Opener() {}
+
+    public static void main(String[] args) throws Exception {
+      if (args[0].equals("save")) {
+        SavedDatabase.save(Path.of(args[1]), Path.of(args[2]));
+      } else {
+        PrivateDatabase.open(Path.of(args[1]), SynchronousMode.FULL, 0).close();
+      }
+    }
   }
 }

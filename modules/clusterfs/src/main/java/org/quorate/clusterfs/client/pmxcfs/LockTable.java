@@ -18,6 +18,7 @@ import java.time.Instant;
 import java.util.HexFormat;
 import java.util.Optional;
 import org.quorate.clusterfs.client.LockHolder;
+import org.quorate.clusterfs.sqlite.IndexSpace;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.io.ErrorText;
@@ -80,11 +81,16 @@ final class LockTable {
     var unused = recorded("");
   }
 
-  private Optional<LockHolder> recorded(String name) throws IOException {
+  private Connection open() throws IOException, SQLException {
+    IndexSpace.requireToRead(database);
     SQLiteConfig reading = new SQLiteConfig();
     reading.setReadOnly(true);
     reading.setBusyTimeout(BUSY_MS);
-    try (Connection connection = reading.createConnection("jdbc:sqlite:" + database);
+    return reading.createConnection("jdbc:sqlite:" + database);
+  }
+
+  private Optional<LockHolder> recorded(String name) throws IOException {
+    try (Connection connection = open();
         PreparedStatement question = connection.prepareStatement(HOLDER)) {
       question.setString(1, name);
       try (ResultSet row = question.executeQuery()) {
