@@ -101,7 +101,7 @@ public class ConfigStore<C extends GuestConfig> {
     return nodes.resolveSibling("");
   }
 
-  /** The firewall rules of a guest. They are removed when its ID is reserved or freed. */
+  /** The firewall rules of a guest. They may be written before the guest is created. */
   public RulesFile rules(VmId vmid) {
     return new RulesFile(root(), vmid);
   }
@@ -200,7 +200,7 @@ public class ConfigStore<C extends GuestConfig> {
       LockOwners.clear(vmid);
       config.get("lock").ifPresent(lock -> LockOwners.set(vmid, lock));
       catalogs.retire(vmid); // of a guest whose file was removed by hand
-      rules(vmid).remove();
+      rules(vmid).removeLastValid();
     } catch (FileSystemException refused) {
       throw explained(vmid, refused);
     }
@@ -286,7 +286,6 @@ public class ConfigStore<C extends GuestConfig> {
           () -> {
             if (Files.exists(file(node, vmid))) {
               catalogs.retire(vmid);
-              rules(vmid).remove();
             }
             Files.deleteIfExists(file(node, vmid));
             LockOwners.clear(vmid);

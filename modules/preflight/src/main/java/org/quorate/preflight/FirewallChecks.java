@@ -2,13 +2,20 @@ package org.quorate.preflight;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.quorate.firewall.config.FileProblem;
 import org.quorate.firewall.config.FirewallFile;
 import org.quorate.firewall.config.FirewallPath;
 import org.quorate.firewall.config.RuleResolver;
 import org.quorate.firewall.rules.AddressSet;
+import org.quorate.guest.firewall.FilteredPorts;
+import org.quorate.model.GuestType;
+import org.quorate.model.Message;
+import org.quorate.model.VmId;
 import org.quorate.model.config.FileText;
+import org.quorate.model.config.FirewallPaths;
 
 /** Checks the firewall files with the parser that enforces them. */
 final class FirewallChecks {
@@ -24,7 +31,7 @@ final class FirewallChecks {
   List<Item> datacenter() throws IOException {
     Item.Draft draft = new Item.Draft();
     report(resolver().problems(), resolver().enabled(), draft);
-    if (resolver().enabled() && !site.has("firewall/enforced")) {
+    if (resolver().enabled() && !site.has(FirewallPaths.ENFORCED)) {
       draft.notes.add(
           "after the move, check with 'pve-firewall status' that the rules are enforced");
     }
@@ -52,6 +59,16 @@ final class FirewallChecks {
           Reason.change(
               Reason.Topic.FIREWALL,
               "its rules cannot be loaded: correct " + FirewallPath.CLUSTER.path()));
+    }
+  }
+
+  void guest(GuestType type, VmId vmid, Map<String, String> options, Item.Draft draft)
+      throws IOException {
+    FirewallPath path = FirewallPath.guest(vmid);
+    Optional<Message> unbridged = FilteredPorts.unbridged(options);
+    check(path, unbridged.isPresent() || !FilteredPorts.of(type, vmid, options).isEmpty(), draft);
+    if (unbridged.isPresent() && read(path).enabled() && resolver().enabled()) {
+      draft.reasons.add(Reason.change(Reason.Topic.FIREWALL, unbridged.get().text()));
     }
   }
 

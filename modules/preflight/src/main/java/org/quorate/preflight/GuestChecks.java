@@ -6,7 +6,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.quorate.firewall.config.FirewallPath;
 import org.quorate.guest.ConfigLock;
 import org.quorate.guest.GuestConfig;
 import org.quorate.guest.config.CpuModels;
@@ -16,7 +15,6 @@ import org.quorate.guest.config.Net;
 import org.quorate.guest.config.OsType;
 import org.quorate.guest.config.RawLine;
 import org.quorate.guest.config.VmConfig;
-import org.quorate.guest.firewall.FilteredPorts;
 import org.quorate.guest.forecast.GuestFile;
 import org.quorate.guest.forecast.StartForecast;
 import org.quorate.guest.lifecycle.StartCheck;
@@ -195,12 +193,7 @@ final class GuestChecks {
       draft.notes.add("it is a template: the result applies to its clones");
     }
     draft.check(
-        Topic.FIREWALL,
-        () ->
-            firewall.check(
-                FirewallPath.guest(file.vmid()),
-                !FilteredPorts.of(file.type(), file.vmid(), start.options()).isEmpty(),
-                draft));
+        Topic.FIREWALL, () -> firewall.guest(file.type(), file.vmid(), start.options(), draft));
   }
 
   private void device(GuestFile file, String key, String value, Item.Draft draft)

@@ -175,6 +175,15 @@ class PreflightTest {
   }
 
   @Test
+  void enforcedRulesNeedABridge() throws IOException {
+    file("nodes/a/qemu-server/101.conf", "net0: virtio=02:00:00:00:00:01,firewall=1\n");
+    file("firewall/101.fw", ENABLED);
+    works("101");
+    file("firewall/cluster.fw", ENABLED);
+    is("101", NEEDS_CHANGE, Topic.FIREWALL, "without a bridge");
+  }
+
+  @Test
   void invalidFirewallRulesCountOnlyWhenTheDatacenterEnablesThem() throws IOException {
     String invalid = "[OPTIONS]\nenable: 1\n[RULES]\nIN ACCEPT -source +missing\n";
     file("firewall/100.fw", invalid);

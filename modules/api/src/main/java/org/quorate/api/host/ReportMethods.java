@@ -19,6 +19,7 @@ import org.quorate.api.disclosure.Redaction;
 import org.quorate.host.command.HostPrograms;
 import org.quorate.host.system.Diagnostics;
 import org.quorate.host.system.ReportSections;
+import org.quorate.model.config.FirewallPaths;
 import org.quorate.operations.tasks.Tasks;
 
 /** {@code /nodes/{node}/report}: a node's system report for support requests. */
@@ -72,7 +73,7 @@ public final class ReportMethods implements MethodSet {
     for (String file : CLUSTER_FILES) {
       file(text, "/etc/pve/" + file, ClusterFileView.content(call, file));
     }
-    for (String file : List.of("firewall/cluster.fw", "local/host.fw")) {
+    for (String file : List.of(FirewallPaths.CLUSTER, "local/host.fw")) {
       file(
           text,
           "/etc/pve/" + file,

@@ -18,6 +18,7 @@ import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
+import org.quorate.model.config.FirewallPaths;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.reference.ReferenceTable;
 import org.quorate.model.tree.FileLock;
@@ -235,7 +236,7 @@ public record NodeChange(
         Pattern.compile("(?m)^[^#\\n]*(?<![\\w.-])" + Pattern.quote(word) + "(?![\\w-])");
     Set<String> files = new TreeSet<>(ReferenceTable.sharedFiles());
     files.addAll(
-        List.of("ceph.conf", "datacenter.cfg", "quorate.cfg", "status.cfg", "firewall/cluster.fw"));
+        List.of("ceph.conf", "datacenter.cfg", "quorate.cfg", "status.cfg", FirewallPaths.CLUSTER));
     for (String file : files) {
       if (mention.matcher(edit.apply(file, tree.read(file).orElse(""))).find()) {
         log.warn(

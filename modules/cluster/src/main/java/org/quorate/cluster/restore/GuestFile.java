@@ -6,6 +6,7 @@ import java.util.regex.Pattern;
 import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
+import org.quorate.model.config.FirewallPaths;
 
 /** Where a guest's configuration is. */
 public record GuestFile(NodeName node, GuestType type, VmId vmid) {
@@ -25,7 +26,7 @@ public record GuestFile(NodeName node, GuestType type, VmId vmid) {
   }
 
   static String rulesPath(VmId vmid) {
-    return "firewall/" + vmid + ".fw";
+    return FirewallPaths.guest(vmid);
   }
 
   /** The guest whose firewall rules have this path. */

@@ -20,6 +20,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.config.FileText;
+import org.quorate.model.config.FirewallPaths;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.restore.GuestTraces;
 import org.quorate.model.restore.RestoreMode;
@@ -269,7 +270,7 @@ final class RestoreRun {
     if (path.equals("ha/fence.cfg")) {
       notes.add("check with 'quorate fence list' that these are the devices of the present hosts");
     }
-    if (path.equals("firewall/cluster.fw") && !mode.undo() && !copy.has("firewall/enforced")) {
+    if (path.equals(FirewallPaths.CLUSTER) && !mode.undo() && !copy.has(FirewallPaths.ENFORCED)) {
       notes.add(
           "if it enables the firewall, its rules can take effect at once, although Quorate did not"
               + " enforce them when the copy was made");

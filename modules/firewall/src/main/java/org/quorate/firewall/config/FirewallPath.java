@@ -5,6 +5,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
+import org.quorate.model.config.FirewallPaths;
 
 /**
  * The place of a firewall file.
@@ -13,17 +14,17 @@ import org.quorate.model.VmId;
  */
 public record FirewallPath(FileKind kind, String path) {
   public static final FirewallPath CLUSTER =
-      new FirewallPath(FileKind.CLUSTER, "firewall/cluster.fw");
+      new FirewallPath(FileKind.CLUSTER, FirewallPaths.CLUSTER);
 
   private static final Pattern OTHERS =
       Pattern.compile("nodes/([^/]+)/host\\.fw|firewall/([0-9]+)\\.fw");
 
   public static FirewallPath host(NodeName node) {
-    return new FirewallPath(FileKind.HOST, "nodes/" + node + "/host.fw");
+    return new FirewallPath(FileKind.HOST, FirewallPaths.host(node));
   }
 
   public static FirewallPath guest(VmId vmid) {
-    return new FirewallPath(FileKind.GUEST, "firewall/" + vmid + ".fw");
+    return new FirewallPath(FileKind.GUEST, FirewallPaths.guest(vmid));
   }
 
   /** Empty if the firewall does not read that path. */

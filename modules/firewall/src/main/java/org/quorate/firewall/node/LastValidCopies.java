@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
+import org.quorate.model.config.FirewallPaths;
 import org.quorate.model.tree.Batch;
 import org.quorate.model.tree.Tree;
 import tools.jackson.databind.json.JsonMapper;
@@ -23,7 +24,7 @@ import tools.jackson.databind.json.JsonMapper;
  * cluster.fw} that is still needed. A copy counts on this node before it is written. Thread-safe.
  */
 final class LastValidCopies {
-  static final String DIRECTORY = "firewall/last-valid";
+  static final String DIRECTORY = FirewallPaths.LAST_VALID;
   private static final String CLUSTER = DIRECTORY + "/cluster";
   private static final Pattern VERSION = Pattern.compile("[1-9][0-9]{0,17}\\.fw");
 
@@ -54,7 +55,7 @@ final class LastValidCopies {
   }
 
   static String path(VmId vmid) {
-    return DIRECTORY + "/" + vmid + ".json";
+    return FirewallPaths.lastValid(vmid);
   }
 
   static String path(NodeName node) {

@@ -11,6 +11,7 @@ import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 import org.quorate.firewall.config.FirewallFile;
 import org.quorate.firewall.config.FirewallPath;
+import org.quorate.model.config.FirewallPaths;
 import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.tree.Batch;
@@ -37,7 +38,7 @@ import org.slf4j.LoggerFactory;
 final class UpgradeGate {
   private static final Logger LOG = LoggerFactory.getLogger(UpgradeGate.class);
 
-  static final String ENFORCED = "firewall/enforced";
+  static final String ENFORCED = FirewallPaths.ENFORCED;
   static final String WAITING = "firewall/awaiting-enforce";
 
   /** It identifies the cluster: a join replaces it. */

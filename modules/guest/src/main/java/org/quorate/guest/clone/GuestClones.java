@@ -212,7 +212,7 @@ public abstract class GuestClones<C extends EditableConfig<C>> {
         GuestPlacement placement = request.target().map(pool::on).orElse(pool);
         try (GuestLocks.Held clone = guests.locker().lock(request.vmid());
             GuestPlacement.Pending placing = placement.begin(guests.context(), request.vmid())) {
-          store.rules(request.vmid()).set(store.rules(vmid).read());
+          allocated.copyRules(store.rules(vmid).read(), progress);
           placing.record(made);
           allocated.name(made);
           done = true;

@@ -5,7 +5,7 @@ import org.quorate.model.io.ErrorText;
 import org.quorate.model.tree.GuestEntries;
 import org.quorate.storage.usage.PreallocatedDisks;
 
-/** Removes a destroyed guest's jobs, firewall rules and record of preallocated disks. */
+/** Removes a destroyed guest's jobs and record of preallocated disks. */
 public final class DestroyedGuests {
   private DestroyedGuests() {}
 
@@ -30,6 +30,5 @@ public final class DestroyedGuests {
                   + ": "
                   + ErrorText.describe(failed));
     }
-    guest.removeFile("firewall/" + guest.vmid() + ".fw");
   }
 }

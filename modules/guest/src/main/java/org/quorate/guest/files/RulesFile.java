@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.quorate.model.VmId;
 import org.quorate.model.config.FileText;
+import org.quorate.model.config.FirewallPaths;
 import org.quorate.model.io.DurableFile;
 import org.quorate.model.tree.Mount;
 
@@ -17,7 +18,7 @@ import org.quorate.model.tree.Mount;
 public record RulesFile(Path root, VmId vmid) {
   /** Relative to the root. */
   public String name() {
-    return "firewall/" + vmid + ".fw";
+    return FirewallPaths.guest(vmid);
   }
 
   public Optional<FileText> read() throws IOException {
@@ -34,9 +35,19 @@ public record RulesFile(Path root, VmId vmid) {
     }
   }
 
-  /** Also removes the last valid rules, which the firewall keeps in case the file is damaged. */
-  public void remove() throws IOException {
-    Files.deleteIfExists(root.resolve(name()));
-    Files.deleteIfExists(root.resolve("firewall/last-valid/" + vmid + ".json"));
+  /**
+   * Also removes the last valid rules, which the firewall keeps in case the file is damaged.
+   *
+   * @return whether the file existed
+   */
+  public boolean remove() throws IOException {
+    boolean existed = Files.deleteIfExists(root.resolve(name()));
+    removeLastValid();
+    return existed;
+  }
+
+  /** For a new guest, which must not fall back to the rules of an earlier one. */
+  public void removeLastValid() throws IOException {
+    Files.deleteIfExists(root.resolve(FirewallPaths.lastValid(vmid)));
   }
 }

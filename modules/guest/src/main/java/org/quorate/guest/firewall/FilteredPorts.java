@@ -9,6 +9,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Flag;
 import org.quorate.model.config.PropertyString;
@@ -66,5 +67,32 @@ public final class FilteredPorts {
             .toList();
     return Optional.of(
         new GuestFirewall.Port(index, (vm ? "tap" : "veth") + vmid + "i" + index, mac, addresses));
+  }
+
+  /** Why these options cannot be filtered, such as a VM's user networking; empty if they can. */
+  public static Optional<Message> unbridged(Map<String, String> options) {
+    return options.entrySet().stream()
+        .filter(option -> lacksBridge(option.getKey(), option.getValue()))
+        .map(Map.Entry::getKey)
+        .min(Comparator.naturalOrder())
+        .map(
+            key ->
+                Message.of(
+                    "guest.firewall-without-bridge",
+                    "{key} cannot be filtered without a bridge: connect it to a Linux bridge, or set firewall=0",
+                    key));
+  }
+
+  /** Whether an option is a network device with {@code firewall=1} and no bridge. */
+  public static boolean lacksBridge(String key, String value) {
+    if (!value.contains("firewall") || !KEY.matcher(key).matches()) {
+      return false;
+    }
+    try {
+      PropertyString device = PropertyString.parse(value, "model");
+      return Flag.guards(device.get("firewall")) && device.get("bridge").isEmpty();
+    } catch (InvalidInput malformed) {
+      return false; // the start reports it
+    }
   }
 }

@@ -6,6 +6,7 @@ import java.util.SortedSet;
 import org.quorate.guest.GuestConfig;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.Ownership;
+import org.quorate.guest.files.RulesFile;
 import org.quorate.guest.volume.GuestVolumes;
 import org.quorate.guest.volume.Protection;
 import org.quorate.model.InvalidInput;
@@ -101,6 +102,10 @@ public abstract class GuestRemoval<C extends GuestConfig> {
         } catch (InvalidInput unusable) {
           progress.warn("cannot free '" + volume + "': " + ErrorText.describe(unusable));
         }
+      }
+      RulesFile rules = guests.store().rules(vmid);
+      if (rules.remove()) {
+        progress.line("removed " + rules.name());
       }
       first.beforeIdIsFree();
       guests.store().delete(vmid);

@@ -308,6 +308,7 @@ public final class GuestStart {
       StartOverrides once,
       Progress progress)
       throws IOException, InterruptedException {
+    taps.filter().requireBridged(vmid, current.values());
     CloudInit.allocateMissing(storages, vmid, current);
     Optional<SavedState> state = asleep.isPresent() ? saved(asleep.get()) : Optional.empty();
     Optional<RunningHardware> hardware = state.map(SavedState::hardware);

@@ -11,7 +11,9 @@ import org.quorate.guest.firewall.FilteredPorts;
 import org.quorate.guest.firewall.GuestFirewall;
 import org.quorate.guest.qemu.Tap;
 import org.quorate.model.GuestType;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 
 /**
@@ -45,6 +47,7 @@ public final class PortFilter {
 
   /** Applies the flag {@code firewall} of a running VM's network device. */
   public void update(VmId vmid, Net card) throws IOException, InterruptedException {
+    requireBridged(vmid, Map.of("net" + card.index(), card.properties().toString()));
     update(
         vmid,
         Tap.name(vmid, card.index()),
@@ -71,11 +74,25 @@ public final class PortFilter {
   /** Why this node cannot filter a guest with these options now. */
   public Optional<StartObstacle> obstacle(GuestType type, VmId vmid, Map<String, String> options)
       throws IOException, InterruptedException {
-    return FilteredPorts.of(type, vmid, options).isEmpty()
-        ? Optional.empty()
-        : firewall
-            .obstacle(vmid)
-            .map(why -> new StartObstacle(StartObstacle.Kind.FIREWALL, "firewall", why));
+    Optional<Message> reason = unbridged(vmid, options);
+    if (reason.isEmpty() && !FilteredPorts.of(type, vmid, options).isEmpty()) {
+      reason = firewall.obstacle(vmid);
+    }
+    return reason.map(why -> new StartObstacle(StartObstacle.Kind.FIREWALL, "firewall", why));
+  }
+
+  /** Why a device among these options would bypass rules that are enforced. */
+  public Optional<Message> unbridged(VmId vmid, Map<String, String> options) throws IOException {
+    Optional<Message> reason = FilteredPorts.unbridged(options);
+    return reason.isPresent() && firewall.guards(vmid) ? reason : Optional.empty();
+  }
+
+  /** Refuses what {@link #unbridged} reports. */
+  public void requireBridged(VmId vmid, Map<String, String> options) throws IOException {
+    Optional<Message> reason = unbridged(vmid, options);
+    if (reason.isPresent()) {
+      throw new Refused(reason.get());
+    }
   }
 
   /** Whether any interface of a guest of any node has to be filtered. */

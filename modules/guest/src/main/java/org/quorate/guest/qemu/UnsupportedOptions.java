@@ -12,6 +12,7 @@ import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.Net;
 import org.quorate.guest.config.Throttle;
 import org.quorate.guest.config.VmOption;
+import org.quorate.guest.firewall.FilteredPorts;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.Quoted;
@@ -196,7 +197,7 @@ public final class UnsupportedOptions {
       List<String> parts = new ArrayList<>(CARD);
       card.asMap().keySet().stream().filter(UnsupportedOptions::isModel).forEach(parts::add);
       List<Message> idle = new ArrayList<>(idleParts(key, card, parts));
-      if (Flag.guards(card.get("firewall")) && card.get("bridge").isEmpty()) {
+      if (FilteredPorts.lacksBridge(key, value)) {
         idle.add(
             Message.of(
                 "guest-file.firewall-needs-bridge",

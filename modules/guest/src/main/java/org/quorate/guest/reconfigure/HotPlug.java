@@ -3,6 +3,7 @@ package org.quorate.guest.reconfigure;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -114,6 +115,7 @@ public final class HotPlug {
         return taps.reattach(vmid, card);
       }
       case HotplugStep.Device(String key, Optional<String> value) -> {
+        taps.filter().requireBridged(vmid, Map.of(key, value.orElse("")));
         SortedMap<String, String> then = new TreeMap<>(now);
         then.remove(key);
         value.ifPresent(text -> then.put(key, text));

@@ -184,9 +184,20 @@ public abstract class GuestRestores<C extends GuestConfig> {
           allocated.replace(restored.replaced());
           C config = old.isPresent() ? keeping(vmid, old.get(), restored) : restored.config();
           placing.record(config);
-          restored
-              .rules()
-              .install(guests.context(), kind, vmid, old, () -> allocated.name(config), progress);
+          if (old.isPresent()) {
+            restored
+                .rules()
+                .install(
+                    guests.context(),
+                    kind,
+                    vmid,
+                    old.get(),
+                    () -> allocated.name(config),
+                    progress);
+          } else {
+            allocated.copyRules(restored.rules().archived(), progress);
+            allocated.name(config);
+          }
           done = true;
         } finally {
           if (!done) {

@@ -31,16 +31,12 @@ public record RestoredRules(Optional<FileText> archived, boolean mayReplace) {
   private static final String FORMER_RULES = "former-rules";
   private static final String NEW_RULES = "new-rules";
 
-  /**
-   * Call with the guest's lock held.
-   *
-   * @param old empty for a new guest, whose rules are removed with its reservation
-   */
+  /** For an existing guest. Call with its lock held. */
   void install(
       RecordedVolumes.Context<?> context,
       OperationKind kind,
       VmId vmid,
-      Optional<? extends GuestConfig> old,
+      GuestConfig old,
       Uninterruptible.Action writeConfig,
       Progress progress)
       throws IOException, InterruptedException {
@@ -51,9 +47,7 @@ public record RestoredRules(Optional<FileText> archived, boolean mayReplace) {
     } else if (archived.isEmpty()) {
       progress.line("the backup has no firewall rules: " + file.name() + " is kept");
       writeConfig.run();
-    } else if (old.isEmpty()) {
-      file.set(archived);
-      writeConfig.run();
+
     } else if (!mayReplace) {
       progress.warn(
           "the firewall rules in the backup are not restored: that requires VM.Config.Network on"
@@ -64,7 +58,7 @@ public record RestoredRules(Optional<FileText> archived, boolean mayReplace) {
       Operation record =
           kind.of(vmid + "." + UUID.randomUUID())
               .with("vmid", vmid)
-              .with(FORMER_CONFIG, old.get().digest())
+              .with(FORMER_CONFIG, old.digest())
               .with(NEW_RULES, digest(archived.get()));
       if (present.isPresent()) {
         record =

@@ -21,6 +21,9 @@ public record Allocation(boolean newGuest, VmId vmid, VmId taskGuest, List<Volum
   public static final String GUEST = "guest";
   private static final String TASK_GUEST = "task-vmid";
 
+  /** A detail that is present if the operation has written the new guest's firewall file. */
+  static final String COPIED_RULES = "copied-rules";
+
   /** The subject is {@code VMID.UNIQUE}. The phase says what a rollback removes. */
   public static final OperationKind KIND =
       OperationKind.persistent("disk-allocation", DISKS, GUEST);

@@ -66,7 +66,7 @@ public record AllocationRecovery<C extends GuestConfig>(
       }
       Optional<Operation> current = context.journal().find(context.kind(), operation.subject());
       if (current.isPresent()) { // else it was finished meanwhile
-        undo(Allocation.of(current.get()), progress);
+        undo(current.get(), progress);
         // Before its names can be reused.
         context.journal().remove(context.kind(), operation.subject());
       }
@@ -74,8 +74,8 @@ public record AllocationRecovery<C extends GuestConfig>(
     }
   }
 
-  private void undo(Allocation allocation, Progress progress)
-      throws IOException, InterruptedException {
+  private void undo(Operation record, Progress progress) throws IOException, InterruptedException {
+    Allocation allocation = Allocation.of(record);
     ConfigStore<C> store = context.store();
     VmId vmid = allocation.vmid();
     NodeName owner = store.everywhere().get(vmid);
@@ -108,6 +108,9 @@ public record AllocationRecovery<C extends GuestConfig>(
       }
     }
     if (empty.isPresent()) {
+      if (record.details().containsKey(Allocation.COPIED_RULES)) {
+        store.rules(vmid).remove();
+      }
       store.delete(vmid);
     }
     report(store.type().label(vmid), empty.isPresent(), freed, progress);

@@ -5,6 +5,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -12,12 +13,14 @@ import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestConfig;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.NoQuorumException;
+import org.quorate.guest.files.RulesFile;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
+import org.quorate.model.config.FileText;
 import org.quorate.model.io.ErrorText;
 import org.quorate.operations.journal.Journal;
 import org.quorate.operations.journal.Operation;
@@ -68,6 +71,9 @@ public abstract class RecordedVolumes<C extends GuestConfig>
    * Set while a configuration may reference them, which prevents {@link #undo} from freeing them.
    */
   private boolean mayBeNamed;
+
+  /** Set by {@link #copyRules}: only then does {@link #undo} remove the firewall file. */
+  private boolean copiedRules;
 
   /** What all operations on one type of guest share. */
   public record Context<C extends GuestConfig>(
@@ -138,6 +144,26 @@ public abstract class RecordedVolumes<C extends GuestConfig>
     replace(volumes);
     store.write(vmid, config);
     keepAndFree(progress);
+  }
+
+  /** Gives a new guest the firewall rules of its source, unless its ID already has a file. */
+  public void copyRules(Optional<FileText> source, Progress progress) throws IOException {
+    RulesFile file = store.rules(vmid);
+    Optional<FileText> present = file.read();
+    if (source.isEmpty() || source.equals(present)) {
+      return;
+    }
+    if (present.isPresent()) {
+      progress.warn(
+          "the firewall rules of the source are not copied: "
+              + file.name()
+              + " already exists. Review it before you start "
+              + label());
+      return;
+    }
+    Objects.requireNonNull(running).update(record -> record.with(Allocation.COPIED_RULES, true));
+    copiedRules = true;
+    file.set(source);
   }
 
   private void hold() throws IOException, InterruptedException {
@@ -353,6 +379,9 @@ public abstract class RecordedVolumes<C extends GuestConfig>
           }
           log.warn("{}: {}", label(), ErrorText.describe(refused));
         }
+      }
+      if (copiedRules) {
+        store.rules(vmid).remove();
       }
       if (whole) {
         store.delete(vmid);

@@ -10,10 +10,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.guest.StoppedGuests;
 import org.quorate.guest.clone.GuestClones;
@@ -156,16 +158,54 @@ class GuestRulesTest {
   }
 
   @Test
-  void aNewGuestInheritsNoneAndATakenIdLosesNone() throws Exception {
+  void aNewGuestKeepsPreparedRulesAndATakenIdLosesNone() throws Exception {
     rules(OTHER).set(RULES);
     Path lastValid =
         Files.createFile(
             Files.createDirectories(dir.resolve("pve/firewall/last-valid")).resolve("101.json"));
     node.guests.creation().create(OTHER, Map.of(), Progress.SILENT);
-    assertThat(rules(OTHER).read()).isEmpty();
+    assertThat(rules(OTHER).read()).isEqualTo(RULES);
     assertThat(lastValid).doesNotExist();
     assertThatThrownBy(() -> node.guests.creation().create(VM, Map.of(), Progress.SILENT))
         .isInstanceOf(Refused.class);
     assertThat(rules(VM).read()).isEqualTo(RULES);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aCopyNeverReplacesPreparedRules(boolean clone) throws Exception {
+    rules(OTHER).set(LATER);
+    if (clone) {
+      node.guests.clones().clone(VM, cloneTo(Optional.empty()), Progress.SILENT);
+    } else {
+      node.restore(node.backUp(VM), OTHER);
+    }
+    assertThat(rules(OTHER).read()).isEqualTo(LATER);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+  void aFailedCreationLeavesWhatItFound(boolean prepared, boolean killed) throws Exception {
+    Path archive = node.backUp(VM);
+    Optional<FileText> before = prepared ? RULES : Optional.empty();
+    rules(OTHER).set(before);
+    AtomicBoolean first = new AtomicBoolean(true);
+    Guests failing =
+        beforeWrite(
+            () -> {
+              if (killed) {
+                throw new Restarts.Crash();
+              }
+              if (first.getAndSet(false)) {
+                throw new IOException("no");
+              }
+            });
+    assertThatThrownBy(() -> failing.restores().restore(archive, OTHER, REPLACE, Progress.SILENT))
+        .isInstanceOf(killed ? Restarts.Crash.class : IOException.class);
+    if (killed) {
+      NextDaemon.recoverOnce(node.wiring.recovery, (_, _) -> {});
+    }
+    assertThat(node.guests.configs().read(OTHER)).isEmpty();
+    assertThat(rules(OTHER).read()).isEqualTo(before);
   }
 }

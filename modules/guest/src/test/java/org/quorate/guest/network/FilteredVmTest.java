@@ -127,6 +127,20 @@ class FilteredVmTest extends TwoNodes {
   }
 
   @Test
+  void whatIsNoLinuxBridgeIsNeitherPluggedNorStarted() throws Exception {
+    set("net1", "virtio=02:00:00:00:00:03");
+    set("net1", "virtio=02:00:00:00:00:03,firewall=1");
+    set("net2", "virtio,firewall=1");
+    set("net3", "virtio,bridge=lo,firewall=1");
+    assertThat(List.of("net1", "net2", "net3")).allMatch(source.config(VM).pending()::concerns);
+    stop();
+    assertThatThrownBy(this::start).hasMessageContaining("net1 cannot be filtered");
+    set("net1", "virtio");
+    set("net2", "virtio");
+    assertThatThrownBy(this::start).hasMessageContaining("not a Linux bridge");
+  }
+
+  @Test
   void aReconnectionWaitsForTheRules() throws Exception {
     sh("ip link set tap100i0 nomaster");
     firewall.broken = true;

@@ -11,6 +11,8 @@ import org.quorate.ha.status.LrmStatus;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
+import org.quorate.model.VmId;
+import org.quorate.model.config.FirewallPaths;
 import org.quorate.model.config.Flag;
 import org.quorate.model.config.GuestConfig;
 
@@ -23,10 +25,11 @@ import org.quorate.model.config.GuestConfig;
 record FirewallSupport(Set<NodeName> capable, Set<ServiceId> guarded) {
   static final FirewallSupport UNRESTRICTED = new FirewallSupport(Set.of(), Set.of());
 
+  /** In any section: HA does not depend on the firewall's parser. */
   private static final Pattern ENABLE = Pattern.compile("(?im)^\\h*enable\\h*:\\h*([^\\s#]*)");
 
   static FirewallSupport read(HaFiles files, Set<ServiceId> services) throws IOException {
-    if (files.isBesideProxmoxVe() || files.tree().read("firewall/enforced").isEmpty()) {
+    if (files.isBesideProxmoxVe() || files.tree().read(FirewallPaths.ENFORCED).isEmpty()) {
       return UNRESTRICTED;
     }
     Set<NodeName> nodes = new TreeSet<>();
@@ -37,12 +40,13 @@ record FirewallSupport(Set<NodeName> capable, Set<ServiceId> guarded) {
         capable.add(node);
       }
     }
-    if (capable.equals(nodes) || !isEnabled(files, "cluster")) {
+    if (capable.equals(nodes) || !isEnabled(files, FirewallPaths.CLUSTER)) {
       return UNRESTRICTED;
     }
     Set<ServiceId> guarded = new TreeSet<>();
     for (ServiceId sid : services) {
-      if (isEnabled(files, sid.name())) {
+      if (VmId.isValid(sid.name())
+          && isEnabled(files, FirewallPaths.guest(VmId.parse(sid.name())))) {
         guarded.add(sid);
       }
     }
@@ -50,10 +54,10 @@ record FirewallSupport(Set<NodeName> capable, Set<ServiceId> guarded) {
   }
 
   /** A doubtful switch counts as on, and an unreadable file must not stop the other failovers. */
-  private static boolean isEnabled(HaFiles files, String name) {
+  private static boolean isEnabled(HaFiles files, String path) {
     try {
       return ENABLE
-          .matcher(files.tree().read("firewall/" + name + ".fw").orElse(""))
+          .matcher(files.tree().read(path).orElse(""))
           .results()
           .anyMatch(option -> !Flag.isOff(option.group(1)));
     } catch (IOException unreadable) {

@@ -26,7 +26,7 @@ final class ChildProcess extends Process {
   private static final int WEXITED = 4;
   private static final int WNOWAIT = 0x0100_0000;
   private static final int SIGINFO_BYTES = 128;
-  private static final int EINTR = 4;
+
   private static final int SIGTERM = 15;
 
   /** The exit code of a program whose status was lost; it must not count as a success. */
@@ -67,7 +67,7 @@ final class ChildProcess extends Process {
       int waited;
       do {
         waited = WAITID.invoke(P_PID, pid, status.address(), WEXITED | WNOWAIT);
-      } while (waited == -EINTR);
+      } while (waited == -KernelException.EINTR);
       synchronized (this) {
         boolean reaped = waited == 0 && WAITPID.invoke(pid, status.address(), 0) == pid;
         exitCode = reaped ? exitCode(status.get(JAVA_INT, 0)) : UNKNOWN;

@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.quorate.guest.config.RawLine;
+import org.quorate.guest.firewall.FilteredPorts;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.Quoted;
-import org.quorate.model.config.Flag;
 import org.quorate.model.config.PropertyString;
 
 /**
@@ -80,7 +80,7 @@ public final class IgnoredSettings {
               key,
               Quoted.of(property)));
     }
-    if (ContainerNet.isKey(key) && isFilteredWithoutBridge(value)) {
+    if (FilteredPorts.lacksBridge(key, value)) {
       found.add(
           Message.of(
               "guest-file.firewall-needs-bridge",
@@ -116,14 +116,5 @@ public final class IgnoredSettings {
 
   private static List<String> unknown(PropertyString given, List<String> known) {
     return given.asMap().keySet().stream().filter(name -> !known.contains(name)).toList();
-  }
-
-  private static boolean isFilteredWithoutBridge(String value) {
-    try {
-      PropertyString device = PropertyString.parse(value, "name");
-      return Flag.guards(device.get("firewall")) && device.get("bridge").isEmpty();
-    } catch (InvalidInput invalid) {
-      return false; // ContainerConfig.invalidOptions names it
-    }
   }
 }

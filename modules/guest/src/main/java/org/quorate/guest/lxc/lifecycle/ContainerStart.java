@@ -91,6 +91,7 @@ public record ContainerStart(
       throw new InvalidInput(
           ownership.notStarted(vmid).then(": ", Message.joined("; ", config.invalidOptions())));
     }
+    launcher.network().taps().filter().requireBridged(vmid, config.values());
     IgnoredSettings.in(config).forEach(ignored -> progress.line("WARN: " + ignored));
     // The script may be what mounts a bind mount's source, or creates the bridge or the device.
     try {

@@ -83,6 +83,9 @@ public record LiveChanges(ContainerStore store, ContainerProcesses processes, La
     ContainerNetwork network = launcher.network();
     Optional<Message> refusal = network.refusal(vmid, now);
     if (refusal.isEmpty()) {
+      refusal = network.taps().filter().unbridged(vmid, Map.of(now.key(), now.toString()));
+    }
+    if (refusal.isEmpty()) {
       refusal = HostSupport.THIS_HOST.dhcpClient(now);
     }
     if (refusal.isPresent()) {

@@ -62,8 +62,7 @@ public record ContainerMigrationConditions(
     } catch (Refused offline) {
       return MigrationVerdict.refusing(List.of(ErrorText.message(offline)));
     }
-    List<Message> refusals = nodes.refusalsOfState(vmid, config, false);
-    nodes.firewallObstacle(vmid, config, target).ifPresent(refusals::add);
+    List<Message> refusals = nodes.commonRefusals(vmid, config, target);
     return refusals.isEmpty()
         ? verdict(vmid, config, target, route(vmid, config, target, mapping, noCopies))
         : MigrationVerdict.refusing(refusals);

@@ -209,8 +209,7 @@ public final class MigrationPreconditions {
     if (!cluster.online().contains(target)) {
       return MigrationVerdict.refusing(List.of(notOnline(target)));
     }
-    List<Message> reasons = refusalsOfState(vmid, config, false);
-    firewallObstacle(vmid, config, target).ifPresent(reasons::add);
+    List<Message> reasons = commonRefusals(vmid, config, target);
     if (running) {
       localDevices(config).forEach(device -> reasons.add(stays(device)));
     }
@@ -545,6 +544,14 @@ public final class MigrationPreconditions {
     } else {
       requireReachableDisks(vmid, config, target);
     }
+  }
+
+  /** The part of a forecast for an online target that is the same for all types of guest. */
+  public List<Message> commonRefusals(VmId vmid, GuestConfig config, NodeName target)
+      throws IOException {
+    List<Message> reasons = refusalsOfState(vmid, config, false);
+    firewallObstacle(vmid, config, target).ifPresent(reasons::add);
+    return reasons;
   }
 
   /** Why the target would not filter a guest of any node. */
