@@ -3,9 +3,11 @@ package org.quorate.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.quorate.firewall.node.FirewallStatus;
+import org.quorate.firewall.overview.ClusterFirewallStatus;
 import org.quorate.firewall.overview.FirewallFinding;
 import org.quorate.firewall.overview.NodeFirewallStatus;
 import org.quorate.firewall.reachability.FirewallSimulation;
@@ -30,6 +32,35 @@ class PveFirewallTest {
     assertThat(terminal.run("pve-firewall", "restart")).isZero();
     assertThat(terminal.run("pve-firewall", "status")).isZero();
     assertThat(terminal.shown()).isEqualTo("Status: enabled/running\n");
+  }
+
+  @Test
+  void pveshPrintsNodesAndProblemsAsRows() {
+    FirewallFinding problem =
+        new FirewallFinding(
+            Optional.of("firewall/100.fw"), Optional.of(3), Message.verbatim("wrong"));
+    Terminal terminal =
+        answering(
+            new ClusterFirewallStatus(
+                true,
+                false,
+                List.of(
+                    new NodeFirewallStatus(
+                        NODE, true, FirewallStatus.State.RUNNING, true, 2, List.of(problem)))));
+    assertThat(terminal.run("pvesh", "get", "/cluster/firewall/status", "--noborder")).isZero();
+    assertThat(terminal.shown())
+        .containsPattern("node1 +running")
+        .containsPattern("100.fw +3 +node1 +wrong")
+        .doesNotContain("{");
+  }
+
+  @Test
+  void pveshListsRulesInTheirOrder() {
+    Terminal terminal =
+        answering(
+            List.of(Map.of("pos", 0, "action", "DROP"), Map.of("pos", 1, "action", "ACCEPT")));
+    assertThat(terminal.run("pvesh", "get", "/cluster/firewall/rules")).isZero();
+    assertThat(terminal.shown()).containsSubsequence("DROP", "ACCEPT");
   }
 
   @Test

@@ -43,16 +43,16 @@ final class FirewallChecks {
   /**
    * Checks the file of a node or guest. An invalid line is only a note while it filters nothing.
    *
-   * @param hasPorts false for a guest without {@code firewall=1}
+   * @param ports how many of a guest's interfaces have {@code firewall=1}; 1 for a node
    */
-  void check(FirewallPath path, boolean hasPorts, Item.Draft draft) throws IOException {
+  void check(FirewallPath path, int ports, Item.Draft draft) throws IOException {
     FirewallFile file = read(path);
     if (!file.enabled() && file.text().isBlank()) {
       return;
     }
     boolean enabled = file.enabled() && resolver().enabled();
-    report(resolver().check(file), enabled && hasPorts, draft);
-    if (enabled && !hasPorts) {
+    report(resolver().check(file, ports), enabled && ports > 0, draft);
+    if (enabled && ports == 0) {
       draft.notes.add(path.path() + " has no effect: no network device has firewall=1");
     } else if (enabled && !resolver().valid()) {
       draft.reasons.add(
@@ -66,7 +66,8 @@ final class FirewallChecks {
       throws IOException {
     FirewallPath path = FirewallPath.guest(vmid);
     Optional<Message> unbridged = FilteredPorts.unbridged(options);
-    check(path, unbridged.isPresent() || !FilteredPorts.of(type, vmid, options).isEmpty(), draft);
+    int ports = FilteredPorts.of(type, vmid, options).size() + (unbridged.isPresent() ? 1 : 0);
+    check(path, ports, draft);
     if (unbridged.isPresent() && read(path).enabled() && resolver().enabled()) {
       draft.reasons.add(Reason.change(Reason.Topic.FIREWALL, unbridged.get().text()));
     }

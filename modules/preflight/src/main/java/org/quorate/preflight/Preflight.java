@@ -123,7 +123,7 @@ public final class Preflight {
   private Item node(NodeName node) {
     Item.Draft draft = new Item.Draft();
     draft.check(Topic.NETWORK, () -> network.check(node, draft));
-    draft.check(Topic.FIREWALL, () -> firewall.check(FirewallPath.host(node), true, draft));
+    draft.check(Topic.FIREWALL, () -> firewall.check(FirewallPath.host(node), 1, draft));
     draft.check(Topic.ACME, () -> new AcmeCheck(site).check(node, draft));
     return draft.item(Item.Kind.NODE, node, "");
   }

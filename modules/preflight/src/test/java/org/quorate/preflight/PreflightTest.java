@@ -184,6 +184,15 @@ class PreflightTest {
   }
 
   @Test
+  void firewallRulesThatNoNodeLoadsAreReported() throws IOException {
+    file("firewall/cluster.fw", ENABLED);
+    file("firewall/100.fw", ENABLED + "[RULES]\nIN DROP -source +sdn/net-all\n");
+    is("100", NEEDS_CHANGE, Topic.FIREWALL, "write +dc/name");
+    file("firewall/100.fw", ENABLED + "[RULES]\n" + "IN DNS(DROP)\n".repeat(5001));
+    is("100", NEEDS_CHANGE, Topic.FIREWALL, "counted for each interface");
+  }
+
+  @Test
   void invalidFirewallRulesCountOnlyWhenTheDatacenterEnablesThem() throws IOException {
     String invalid = "[OPTIONS]\nenable: 1\n[RULES]\nIN ACCEPT -source +missing\n";
     file("firewall/100.fw", invalid);

@@ -18,6 +18,7 @@ import org.quorate.firewall.node.NftKernel;
 import org.quorate.firewall.node.NoKernel;
 import org.quorate.firewall.node.NodeFirewall;
 import org.quorate.firewall.overview.FirewallOverview;
+import org.quorate.guest.firewall.FilteredPorts;
 import org.quorate.guest.firewall.GuestConnections;
 import org.quorate.guest.firewall.GuestFirewall;
 import org.quorate.model.tree.Quorum;
@@ -81,7 +82,11 @@ final class FirewallWiring implements AutoCloseable {
         new FirewallOverview(
             node.name(),
             firewall,
-            new FirewallStore(node.tree(), node.lock()),
+            new FirewallStore(
+                node.tree(),
+                node.lock(),
+                guest ->
+                    FilteredPorts.of(guest.type(), guest.id(), guest.config().settings()).size()),
             new RemoteFirewalls(node.cluster(), node.https())),
         new LockoutGuard(node.name(), firewall, HostAddress::ofThisHost));
   }

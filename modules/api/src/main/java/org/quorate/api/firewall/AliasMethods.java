@@ -35,7 +35,7 @@ record AliasMethods(FileScope scope, AliasEditor editor) implements MethodSet {
             "Create an alias for an address or network.",
             fields(Parameters.builder())
                 .required("name", FirewallParameters.NAME, "The alias's name"),
-            (call, request) -> editor.create(request, alias(call, call.string("name")))),
+            (call, request) -> editor.create(request, alias(call))),
         scope.change(
             Verb.PUT,
             ONE,
@@ -43,11 +43,12 @@ record AliasMethods(FileScope scope, AliasEditor editor) implements MethodSet {
             fields(FirewallParameters.withDigest())
                 .optional("rename", FirewallParameters.NAME, "Its new name; references follow"),
             (call, request) ->
-                editor.replace(
+                editor.update(
                     request,
                     call.path("name"),
-                    alias(
-                        call, FirewallParameters.given(call, "rename").orElse(call.path("name"))))),
+                    FirewallParameters.given(call, "rename").orElse(call.path("name")),
+                    call.string("cidr"),
+                    call.optional("comment"))),
         scope.change(
             Verb.DELETE,
             ONE,
@@ -61,7 +62,7 @@ record AliasMethods(FileScope scope, AliasEditor editor) implements MethodSet {
         .required("cidr", FirewallParameters.NAME, "An address or network");
   }
 
-  private static Alias alias(Call call, String name) {
-    return new Alias(name, call.string("cidr"), FirewallParameters.comment(call));
+  private static Alias alias(Call call) {
+    return new Alias(call.string("name"), call.string("cidr"), FirewallParameters.comment(call));
   }
 }

@@ -79,7 +79,13 @@ record IpSetMethods(FileScope scope, IpSetEditor editor) implements MethodSet {
             ENTRY,
             "Replace an entry of an IP set.",
             fields(FirewallParameters.withDigest()),
-            (call, request) -> editor.replaceEntry(request, call.path("name"), entry(call))),
+            (call, request) ->
+                editor.updateEntry(
+                    request,
+                    call.path("name"),
+                    call.path("cidr"),
+                    call.optional("nomatch").map(_ -> call.flag("nomatch", false)),
+                    call.optional("comment"))),
         scope.change(
             Verb.DELETE,
             ENTRY,
@@ -104,8 +110,6 @@ record IpSetMethods(FileScope scope, IpSetEditor editor) implements MethodSet {
 
   private static IpSetEntry entry(Call call) {
     return new IpSetEntry(
-        call.variableOrParameter("cidr"),
-        call.flag("nomatch", false),
-        FirewallParameters.comment(call));
+        call.string("cidr"), call.flag("nomatch", false), FirewallParameters.comment(call));
   }
 }

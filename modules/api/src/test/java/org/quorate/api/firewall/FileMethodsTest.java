@@ -179,6 +179,42 @@ class FileMethodsTest {
   }
 
   @Test
+  void aChangeKeepsWhatItDoesNotName() throws IOException {
+    node.write(
+        CLUSTER_FILE,
+        "[ALIASES]\ngw 10.0.0.9 # a\n[IPSET all] # b\n!10.0.0.1 # c\n10.0.0.2 # d\n[group web] # e\n");
+    node.call(PUT, CLUSTER + "/aliases/gw", "cidr=10.0.0.9", "rename=router");
+    node.call(POST, CLUSTER + "/ipset", "name=some", "rename=all");
+    node.call(PUT, CLUSTER + "/ipset/some/10.0.0.1", "comment=new");
+    node.call(PUT, CLUSTER + "/ipset/some/10.0.0.2", "nomatch=1");
+    node.call(POST, CLUSTER + "/groups", "group=shop", "rename=web");
+    assertThat(node.read(CLUSTER_FILE).lines())
+        .contains(
+            "router 10.0.0.9 # a",
+            "[IPSET some] # b",
+            "!10.0.0.1 # new",
+            "!10.0.0.2 # d",
+            "[group shop] # e");
+
+    node.call(PUT, CLUSTER + "/aliases/router", "cidr=10.0.0.9", "comment=");
+    node.call(PUT, CLUSTER + "/ipset/some/10.0.0.1", "comment=", "nomatch=0");
+    assertThat(node.read(CLUSTER_FILE).lines()).contains("router 10.0.0.9", "10.0.0.1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {VM + "/rules", CLUSTER + "/groups/web"})
+  void theLimitCountsEachInterfaceAndProtocol(String rules) throws IOException {
+    String device = ": virtio,bridge=vmbr0,firewall=1\n";
+    node.write("nodes/node1/qemu-server/100.conf", "net0" + device + "net1" + device);
+    node.write(CLUSTER_FILE, "[group web]\n" + "IN DNS(DROP)\n".repeat(50));
+    node.write("firewall/100.fw", "[RULES]\n" + "GROUP web\n".repeat(50));
+    assertThat(node.refusal(POST, rules, "type=in", "action=DROP", "enable=1"))
+        .contains("firewall/100.fw", "counted for each interface");
+    node.call(DELETE, rules + "/0");
+    node.call(POST, rules, "type=in", "action=DROP", "enable=1");
+  }
+
+  @Test
   void aGroupCannotGrowBeyondWhatAGuestMayHave() throws IOException {
     node.write(CLUSTER_FILE, "[group web]\n" + "IN DROP\n".repeat(100));
     node.write("firewall/200.fw", "[RULES]\n" + "GROUP web\n".repeat(100));

@@ -41,6 +41,7 @@ import org.quorate.firewall.rules.GuestInterface;
 import org.quorate.firewall.rules.PortRange;
 import org.quorate.firewall.rules.RequiredTraffic;
 import org.quorate.firewall.rules.Service;
+import org.quorate.guest.firewall.FilteredPorts;
 import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.UserId;
@@ -117,7 +118,17 @@ final class FirewallNode implements AutoCloseable {
         new MethodTable(
             List.of(
                 new FirewallMethods(
-                    new FirewallOverview(NAME, firewall, new FirewallStore(tree, lock), peers),
+                    new FirewallOverview(
+                        NAME,
+                        firewall,
+                        new FirewallStore(
+                            tree,
+                            lock,
+                            guest ->
+                                FilteredPorts.of(
+                                        guest.type(), guest.id(), guest.config().settings())
+                                    .size()),
+                        peers),
                     new LockoutGuard(NAME, firewall, () -> peers.addresses(NAME)))),
             user ->
                 Optional.of(

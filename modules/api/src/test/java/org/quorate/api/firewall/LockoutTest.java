@@ -62,7 +62,10 @@ class LockoutTest {
   void aRemoteAdministratorMustBeAcceptedBeforeTheFirewallIsEnabled() throws IOException {
     connect(REMOTE);
     assertThat(node.refusal(PUT, CLUSTER + "/options", "enable=1"))
-        .contains("198.51.100.7 to port 8006 of node node1 on vmbr0", "policy", "force=1");
+        .contains(
+            "198.51.100.7 to port 8006 of node node1 on vmbr0",
+            "policy_in is not set and defaults to DROP",
+            "force=1");
     assertThat(node.read(CLUSTER_FILE)).isEmpty();
 
     node.call(POST, CLUSTER + "/aliases", "name=me", "cidr=198.51.100.7");

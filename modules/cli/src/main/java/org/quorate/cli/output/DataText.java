@@ -15,11 +15,11 @@ import tools.jackson.databind.json.JsonMapper;
 /** Formats any API response as text: rows as a table, an object as a table of keys and values. */
 public final class DataText {
   /**
-   * Rows with one of these keys are log lines, events, samples, tasks or snapshots. Their order is
-   * part of the answer; all other rows are sorted by their first column.
+   * Rows with one of these keys are log lines, events, samples, tasks, snapshots or firewall rules.
+   * Their order is part of the answer; all other rows are sorted by their first column.
    */
   private static final Set<String> SEQUENCE_KEYS =
-      Set.of("n", "time", "timestamp", "upid", "snaptime");
+      Set.of("n", "time", "timestamp", "upid", "snaptime", "pos");
 
   private final int columns;
   private final TextStyle style;

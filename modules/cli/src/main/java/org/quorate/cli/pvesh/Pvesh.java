@@ -183,7 +183,14 @@ public final class Pvesh implements Program {
       session.out().println(answer);
       return code;
     }
-    return output.show(session, answer, parsed);
+    if (output.format() != OutputFormat.TEXT) {
+      return output.show(session, answer, parsed);
+    }
+    int code = 0;
+    for (Object table : AnswerTables.of(request.path(), answer)) {
+      code = Math.max(code, output.show(session, table, parsed));
+    }
+    return code;
   }
 
   private static void refuseOtherNodes(CommandSession session, Verb verb, String path) {

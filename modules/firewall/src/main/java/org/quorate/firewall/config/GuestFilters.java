@@ -34,10 +34,10 @@ final class GuestFilters {
   }
 
   /** Each interface and service repeats a rule, so a small file could exhaust the node's heap. */
-  static Optional<FileProblem> excess(FirewallFile file, GuestFilter filter) {
+  static Optional<FileProblem> excess(FirewallFile file, List<Rule> rules, int ports) {
     long count = 0;
-    for (Rule rule : filter.rules()) {
-      long interfaces = rule.device().isPresent() ? 1 : filter.ports().size();
+    for (Rule rule : rules) {
+      long interfaces = rule.device().isPresent() ? 1 : ports;
       count += interfaces * Math.max(1, rule.services().size());
     }
     if (count <= RuleReader.RULES_MAX) {

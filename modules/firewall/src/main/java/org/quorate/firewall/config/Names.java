@@ -116,8 +116,9 @@ final class Names {
       throw new InvalidInput(
           Message.of(
               "firewall-file.sdn",
-              "'{value}' is an IP set of Proxmox VE's SDN, which is not supported: define the set"
-                  + " in cluster.fw",
+              "'{value}' is an IP set of Proxmox VE's SDN, whose addresses Quorate does not know:"
+                  + " list them under [IPSET name] in cluster.fw and write +dc/name, or disable the"
+                  + " rule with a leading |",
               Quoted.of(text)));
     }
     List<AddressRange> ranges = new ArrayList<>();

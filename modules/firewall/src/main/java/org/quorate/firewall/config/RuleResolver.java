@@ -100,7 +100,9 @@ public final class RuleResolver {
     Resolved<GuestFilter> resolved =
         resolve(file, !devices.isEmpty(), guest -> GuestFilters.of(vmid, guest, devices));
     Optional<FileProblem> excess =
-        resolved.filter().flatMap(filter -> GuestFilters.excess(file, filter));
+        resolved
+            .filter()
+            .flatMap(filter -> GuestFilters.excess(file, filter.rules(), devices.size()));
     return excess.isEmpty() ? resolved : new Resolved<>(Optional.empty(), List.of(excess.get()));
   }
 
@@ -109,11 +111,23 @@ public final class RuleResolver {
    * cluster.fw} that have no effect on that host.
    */
   public List<FileProblem> check(FirewallFile file) {
+    return check(file, 0);
+  }
+
+  /**
+   * Also applies the limit on a guest's rules.
+   *
+   * @param ports how many of its interfaces have {@code firewall=1}
+   */
+  public List<FileProblem> check(FirewallFile file, int ports) {
     if (file.path().kind() == FileKind.CLUSTER) {
       return resolverOf(file).problems();
     }
     Problems problems = new Problems(file);
-    read(file, problems);
+    FileContents contents = read(file, problems);
+    if (file.path().kind() == FileKind.GUEST && ports > 0) {
+      GuestFilters.excess(file, contents.rules(), ports).ifPresent(problems::add);
+    }
     return problems.sorted();
   }
 

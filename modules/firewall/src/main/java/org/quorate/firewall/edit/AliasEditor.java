@@ -45,13 +45,17 @@ public record AliasEditor(FirewallStore store) {
     store.edit(request, file -> AliasEdits.add(file, alias));
   }
 
-  /** The replacement may have another name. */
-  public void replace(EditRequest request, String name, Alias alias) {
+  /** Without a comment, the alias keeps its own. */
+  public void update(
+      EditRequest request, String name, String newName, String cidr, Optional<String> comment) {
     store.change(
         request,
-        file ->
-            unchanged(request, file, name)
-                .rename(store, file, alias.name(), old -> AliasEdits.replace(old, name, alias)));
+        file -> {
+          Definition definition = unchanged(request, file, name);
+          Alias alias = new Alias(newName, cidr, comment.orElse(require(file, name).comment()));
+          return definition.rename(
+              store, file, newName, old -> AliasEdits.replace(old, name, alias));
+        });
   }
 
   public void delete(EditRequest request, String name) {

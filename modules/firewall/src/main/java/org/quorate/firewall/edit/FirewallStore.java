@@ -2,10 +2,13 @@ package org.quorate.firewall.edit;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.quorate.firewall.config.FileKind;
@@ -27,8 +30,12 @@ import org.quorate.model.tree.FileReserve;
 import org.quorate.model.tree.StoredGuest;
 import org.quorate.model.tree.Tree;
 
-/** Reads and writes the firewall files. They share one lock, because they refer to each other. */
-public record FirewallStore(Tree tree, FileLock lock) {
+/**
+ * Reads and writes the firewall files. They share one lock, because they refer to each other.
+ *
+ * @param filteredPorts how many of a guest's interfaces have {@code firewall=1}
+ */
+public record FirewallStore(Tree tree, FileLock lock, ToIntFunction<StoredGuest> filteredPorts) {
   /** About 4,000 rules or 15,000 addresses; it bounds what one tenant makes a node compile. */
   private static final int GUEST_FILE_MAX_KIB = 256;
 
@@ -106,9 +113,15 @@ public record FirewallStore(Tree tree, FileLock lock) {
         current.path().kind() == FileKind.CLUSTER
             ? new RuleResolver(changed, AddressSet.EMPTY)
             : before;
-    requireNoNewError(before, current, after.check(changed));
-    for (FirewallFile other : dependents(current.path())) {
-      requireNoNewError(before, other, after.check(result.getOrDefault(other.path(), other)));
+    Map<FirewallPath, StoredGuest> guests = new HashMap<>();
+    tree.guests().all().forEach(guest -> guests.put(FirewallPath.guest(guest.id()), guest));
+    List<FirewallFile> affected = new ArrayList<>(List.of(current));
+    affected.addAll(dependents(current.path()));
+    for (FirewallFile old : affected) {
+      StoredGuest guest = guests.get(old.path());
+      int ports = guest == null ? 0 : filteredPorts.applyAsInt(guest);
+      requireNoNewError(
+          () -> before.check(old, ports), after.check(result.getOrDefault(old.path(), old), ports));
     }
 
     Map<String, String> texts = new LinkedHashMap<>();
@@ -135,12 +148,12 @@ public record FirewallStore(Tree tree, FileLock lock) {
 
   /** An error is old if its line or its message is, so that a file can be repaired step by step. */
   private static void requireNoNewError(
-      RuleResolver before, FirewallFile old, List<FileProblem> problems) {
+      Supplier<List<FileProblem>> before, List<FileProblem> problems) {
     List<FileProblem> errors = problems.stream().filter(FileProblem::isError).toList();
     if (errors.isEmpty()) {
       return;
     }
-    List<FileProblem> known = before.check(old).stream().filter(FileProblem::isError).toList();
+    List<FileProblem> known = before.get().stream().filter(FileProblem::isError).toList();
     Set<String> lines =
         known.stream().map(error -> error.origin().text()).collect(Collectors.toSet());
     Set<Message> messages = known.stream().map(FileProblem::message).collect(Collectors.toSet());

@@ -95,11 +95,19 @@ public record IpSetEditor(FirewallStore store) {
     store.edit(request, file -> IpSetEdits.addEntry(file, require(file, name).name(), entry));
   }
 
-  public void replaceEntry(EditRequest request, String name, IpSetEntry entry) {
+  /** The entry keeps what is not given, so that a new comment cannot end an exclusion. */
+  public void updateEntry(
+      EditRequest request,
+      String name,
+      String cidr,
+      Optional<Boolean> nomatch,
+      Optional<String> comment) {
     store.edit(
         request,
         file -> {
-          requireUnchanged(request, require(file, name), entry.cidr());
+          IpSetEntry old = requireUnchanged(request, require(file, name), cidr);
+          IpSetEntry entry =
+              new IpSetEntry(cidr, nomatch.orElse(old.nomatch()), comment.orElse(old.comment()));
           return IpSetEdits.replaceEntry(file, name, entry);
         });
   }
@@ -113,9 +121,9 @@ public record IpSetEditor(FirewallStore store) {
         });
   }
 
-  private static void requireUnchanged(EditRequest request, IpSet set, String cidr) {
+  private static IpSetEntry requireUnchanged(EditRequest request, IpSet set, String cidr) {
     request.requireUnchanged(set.entries());
-    requireEntry(set, cidr);
+    return requireEntry(set, cidr);
   }
 
   private static IpSet require(FirewallFile file, String name) {

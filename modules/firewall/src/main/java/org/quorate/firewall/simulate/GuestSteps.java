@@ -17,15 +17,19 @@ record GuestSteps(
     GuestFilter filter,
     GuestFilter.Port port,
     AddressSet blacklist,
+    boolean allowInvalid,
     Direction direction,
     Frame frame) {
   private static final int RARP = 0x8035;
 
   static StepResult evaluate(Endpoint.Guest guest, Direction direction, Frame frame) {
+    boolean allowInvalid =
+        guest.rules().host().filter(host -> host.tracking().allowInvalid()).isPresent();
     for (GuestFilter filter : guest.rules().guests()) {
       for (GuestFilter.Port port : filter.ports()) {
         if (filter.vmid().equals(guest.vmid()) && port.device().index() == guest.index()) {
-          return new GuestSteps(filter, port, guest.rules().blacklist(), direction, frame)
+          return new GuestSteps(
+                  filter, port, guest.rules().blacklist(), allowInvalid, direction, frame)
               .ethernet()
               .unanswered();
         }
@@ -75,7 +79,7 @@ record GuestSteps(
       return accept(Step.NDP);
     }
     return switch (packet.state()) {
-      case INVALID -> drop(Step.INVALID);
+      case INVALID -> allowInvalid ? newConnection(packet) : drop(Step.INVALID);
       case ESTABLISHED, RELATED -> accept(Step.ESTABLISHED);
       case NEW -> newConnection(packet);
     };

@@ -1,5 +1,6 @@
 package org.quorate.firewall.simulate;
 
+import java.util.Locale;
 import java.util.Optional;
 import org.quorate.firewall.rules.Action;
 import org.quorate.firewall.rules.Direction;
@@ -55,6 +56,17 @@ record StepResult(Action action, Step step, Optional<Origin> origin, Message rea
   }
 
   Decision at(Endpoint filter, Direction direction) {
-    return new Decision(filter, direction, action, step, origin, reason);
+    Message named =
+        step == Step.POLICY && origin.isEmpty() ? reason.then(": ", unset(direction)) : reason;
+    return new Decision(filter, direction, action, step, origin, named);
+  }
+
+  /** A default policy has no line that would name its option. */
+  private Message unset(Direction direction) {
+    return Message.of(
+        "firewall.step.default-policy",
+        "{option} is not set and defaults to {action}",
+        "policy_" + direction.name().toLowerCase(Locale.ROOT),
+        action.name());
   }
 }

@@ -43,7 +43,7 @@ class DefinitionTest {
   @EnumSource(NameKind.class)
   void theRulesStayTheSameAndARepetitionCompletesIt(NameKind kind) throws IOException {
     try (Tree tree = new Tree(directory, Tree.LIMIT)) {
-      FirewallStore store = new FirewallStore(tree, (_, edit) -> edit.call());
+      FirewallStore store = new FirewallStore(tree, (_, edit) -> edit.call(), _ -> 1);
       FirewallStore.Plan rename =
           file ->
               new Definition(kind, "old").rename(store, file, "new", old -> redefined(kind, old));
