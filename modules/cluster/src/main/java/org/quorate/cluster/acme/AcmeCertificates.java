@@ -62,7 +62,7 @@ public final class AcmeCertificates {
   public TaskBody order(boolean force) throws IOException {
     String present = node.certificateText();
     if (!force && !present.isEmpty()) {
-      throw customExists();
+      throw ManagedCertificate.parse(present).isPresent() ? alreadyOrdered() : customExists();
     }
     return replace(present);
   }
@@ -125,6 +125,14 @@ public final class AcmeCertificates {
               node.name()));
     }
     return present;
+  }
+
+  private static Refused alreadyOrdered() {
+    return Refused.parameter(
+        "force",
+        Message.of(
+            "acme.already-ordered",
+            "the node already has an ACME certificate: set 'force' to order a new one"));
   }
 
   private static Refused customExists() {

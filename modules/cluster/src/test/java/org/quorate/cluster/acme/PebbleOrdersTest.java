@@ -234,7 +234,13 @@ class PebbleOrdersTest {
     assertThat(node.renewals).isOne();
     assertThat(node.certificates().status().state()).isEqualTo(AcmeStatus.State.CUSTOM);
     assertThatThrownBy(() -> node.certificates().renew(false)).isInstanceOf(Refused.class);
-    assertThatThrownBy(() -> node.certificates().order(false)).isInstanceOf(Refused.class);
+    assertOrderNeedsForce("already has a custom certificate");
+  }
+
+  @Test
+  void aSecondOrderNeedsForce() throws Exception {
+    node.order();
+    assertOrderNeedsForce("already has an ACME certificate");
   }
 
   @Test
@@ -307,5 +313,12 @@ class PebbleOrdersTest {
 
   private List<String> hookCalls() throws IOException {
     return Files.readAllLines(node.hooks.directory().resolve("test.calls"));
+  }
+
+  private void assertOrderNeedsForce(String reason) {
+    assertThatThrownBy(() -> node.certificates().order(false))
+        .isInstanceOfSatisfying(
+            Refused.class,
+            refused -> assertThat(refused.parameters().get("force")).asString().contains(reason));
   }
 }

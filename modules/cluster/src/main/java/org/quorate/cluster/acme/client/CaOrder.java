@@ -30,6 +30,7 @@ import org.shredzone.acme4j.challenge.Dns01Challenge;
 import org.shredzone.acme4j.challenge.Http01Challenge;
 import org.shredzone.acme4j.exception.AcmeException;
 import org.shredzone.acme4j.exception.AcmeNetworkException;
+import org.shredzone.acme4j.exception.AcmeRateLimitedException;
 
 /**
  * One order (RFC 8555, section 7.4). The domains are validated one after the other, because some
@@ -42,7 +43,7 @@ record CaOrder(OrderPlan plan, Supplier<ChallengeResponse> responses, Progress l
   private static final long PAUSE_MIN_MS = 500;
   private static final long PAUSE_MAX_MS = 30_000;
 
-  /** A lost connection must not cost a certificate that the CA has issued. */
+  /** A lost connection or a busy CA must not cost an issued certificate. */
   private static final int READ_ATTEMPTS = 3;
 
   private static final int QUOTED_MAX = 500;
@@ -72,13 +73,7 @@ record CaOrder(OrderPlan plan, Supplier<ChallengeResponse> responses, Progress l
     }
     if (waitWhile(order, Set.of(Status.PENDING)) == Status.READY) {
       log.line("requesting the certificate");
-      order.execute(
-          key,
-          request ->
-              plan.names().stream()
-                  .filter(name -> name.length() <= COMMON_NAME_MAX)
-                  .findFirst()
-                  .ifPresent(request::setCommonName));
+      requestCertificate(order, key);
     }
     if (waitWhile(order, Set.of(Status.READY, Status.PROCESSING)) != Status.VALID) {
       throw new ExplainedIOException(
@@ -91,7 +86,23 @@ record CaOrder(OrderPlan plan, Supplier<ChallengeResponse> responses, Progress l
         () -> {
           order.getCertificate().download();
           return order.getCertificate().getCertificateChain();
-        });
+        },
+        Thread::sleep);
+  }
+
+  private void requestCertificate(Order order, KeyPair key)
+      throws AcmeException, InterruptedException {
+    Optional<String> commonName =
+        plan.names().stream().filter(name -> name.length() <= COMMON_NAME_MAX).findFirst();
+    try {
+      order.execute(key, request -> commonName.ifPresent(request::setCommonName));
+    } catch (AcmeNetworkException lost) {
+      // The order's status tells whether only the response was lost.
+      var unused = read(order::fetch, Thread::sleep);
+      if (order.getStatus() == Status.READY) {
+        throw lost;
+      }
+    }
   }
 
   private void validate(Authorization authorization)
@@ -176,24 +187,35 @@ record CaOrder(OrderPlan plan, Supplier<ChallengeResponse> responses, Progress l
       throws AcmeException, InterruptedException {
     long start = System.nanoTime();
     for (long pauseMs = PAUSE_MIN_MS; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MAX_MS)) {
-      Optional<Instant> retryAfter = read(resource::fetch);
+      Optional<Instant> retryAfter = read(resource::fetch, pause);
       Duration left = WAIT_LIMIT.minusNanos(System.nanoTime() - start);
       if (!unfinished.contains(resource.getStatus()) || left.isNegative()) {
         return resource.getStatus();
       }
-      long askedMs = retryAfter.map(time -> Instant.now().until(time).toMillis()).orElse(0L);
+      long askedMs = millisUntil(retryAfter);
       pause.sleep(Duration.ofMillis(Math.max(pauseMs, Math.min(askedMs, left.toMillis()))));
     }
   }
 
-  private static <T> T read(Reading<T> reading) throws AcmeException, InterruptedException {
+  /** Repeats after any failure: the error page of a gateway has no ACME problem type. */
+  private static <T> T read(Reading<T> reading, Pause pause)
+      throws AcmeException, InterruptedException {
     for (int attempt = 1; attempt < READ_ATTEMPTS; attempt++) {
       try {
         return reading.run();
-      } catch (AcmeNetworkException lost) {
-        Thread.sleep(Duration.ofSeconds(attempt));
+      } catch (AcmeException failed) {
+        long askedMs =
+            failed instanceof AcmeRateLimitedException busy ? millisUntil(busy.getRetryAfter()) : 0;
+        if (askedMs > PAUSE_MAX_MS) {
+          throw failed;
+        }
+        pause.sleep(Duration.ofSeconds(attempt).plusMillis(askedMs));
       }
     }
     return reading.run();
+  }
+
+  private static long millisUntil(Optional<Instant> retryAfter) {
+    return retryAfter.map(time -> Math.max(0, Instant.now().until(time).toMillis())).orElse(0L);
   }
 }

@@ -1,6 +1,7 @@
 package org.quorate.cluster.acme.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -11,6 +12,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.shredzone.acme4j.PollableResource;
 import org.shredzone.acme4j.Status;
+import org.shredzone.acme4j.exception.AcmeException;
 
 class CaOrderTest {
   @Test
@@ -34,7 +36,19 @@ class CaOrderTest {
         .isEqualTo(pauses(Optional.of(Instant.EPOCH)));
   }
 
+  @Test
+  void pollingOutlastsAShortOutageOfTheCa() throws Exception {
+    assertThat(pauses(Optional.empty(), 2))
+        .containsExactly(Duration.ofSeconds(1), Duration.ofSeconds(2));
+    assertThatThrownBy(() -> pauses(Optional.empty(), 3)).hasMessage("HTTP 503");
+  }
+
   private static List<Duration> pauses(Optional<Instant> retryAfter) throws Exception {
+    return pauses(retryAfter, 0);
+  }
+
+  private static List<Duration> pauses(Optional<Instant> retryAfter, int failures)
+      throws Exception {
     List<Duration> pauses = new ArrayList<>();
     var order =
         new PollableResource() {
@@ -44,7 +58,10 @@ class CaOrderTest {
           }
 
           @Override
-          public Optional<Instant> fetch() {
+          public Optional<Instant> fetch() throws AcmeException {
+            if (pauses.size() < failures) {
+              throw new AcmeException("HTTP 503");
+            }
             return retryAfter;
           }
         };
