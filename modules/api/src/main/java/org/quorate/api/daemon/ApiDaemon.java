@@ -166,7 +166,7 @@ public final class ApiDaemon implements AutoCloseable {
     methods.addAll(cluster.methods());
     methods.addAll(acme.methods());
     methods.add(new RenameWiring(node, guests).methods(cluster.module(), host.commands()));
-    methods.addAll(metrics.methods());
+    methods.addAll(metrics.methods(health.module().monitor()::recordScrape));
     methods.addAll(cluster.restoreMethods(guests, this::dispatch));
     methods.addAll(access.methods(cluster.resources(), consoles));
     methods.add(

@@ -72,11 +72,11 @@ final class MetricsWiring implements AutoCloseable {
     return metrics.sender().hasEnabledServer();
   }
 
-  List<MethodSet> methods() {
+  List<MethodSet> methods(Runnable scraped) {
     return List.of(
         new RrdMethods(metrics.store(), metrics.guests()),
         new MetricMethods(metrics.servers()),
-        new ExportMethods(metrics.export()));
+        new ExportMethods(metrics.export(), scraped));
   }
 
   void schedule() {

@@ -19,9 +19,14 @@ public final class ExportMethods implements MethodSet {
   static final String PATH = "/cluster/metrics/export";
 
   private final MetricExport export;
+  private final Runnable scraped;
 
-  public ExportMethods(MetricExport export) {
+  /**
+   * @param scraped called for each request
+   */
+  public ExportMethods(MetricExport export, Runnable scraped) {
     this.export = export;
+    this.scraped = scraped;
   }
 
   @Override
@@ -44,7 +49,10 @@ public final class ExportMethods implements MethodSet {
                 .and(
                     Permission.partial(
                         "the metrics of the resources that the caller sees in /cluster/resources")),
-            call -> Map.of("data", visible(call, export.points(query(call))))));
+            call -> {
+              scraped.run();
+              return Map.of("data", visible(call, export.points(query(call))));
+            }));
   }
 
   /** The metrics of what the caller sees in {@code /cluster/resources}. */

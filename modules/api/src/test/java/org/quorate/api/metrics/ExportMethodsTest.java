@@ -45,6 +45,13 @@ class ExportMethodsTest {
       };
 
   @TempDir private Path directory;
+  private int scrapes;
+
+  @Test
+  void anExportCountsAsAScrape() {
+    assertThat(export(Map.of())).isNotNull();
+    assertThat(scrapes).isOne();
+  }
 
   private @Nullable Object export(Map<String, String> parameters) {
     return export(Caller.LOCAL_ROOT, parameters);
@@ -71,7 +78,8 @@ class ExportMethodsTest {
                           Map.of("id", "qemu/100", "vmid", 100, "netin", 7L)),
                   new RemoteMetrics(
                       () -> List.of(new NodeName("node2"), new NodeName("node3")), NODES),
-                  CLOCK));
+                  CLOCK),
+              () -> scrapes++);
       MethodTable table =
           new MethodTable(
               List.of(methods),

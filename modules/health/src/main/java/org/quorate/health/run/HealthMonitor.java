@@ -116,7 +116,7 @@ public final class HealthMonitor {
 
   private final BooleanSupplier booting;
 
-  /** The time of the last {@link #scraped}. */
+  /** The time of the last {@link #recordScrape}. */
   private volatile OptionalLong scrapedNs = OptionalLong.empty();
 
   /** Makes all checks due when maintenance mode changes. It reads /etc/pve, which may hang. */
@@ -215,7 +215,7 @@ public final class HealthMonitor {
    * skipped check is as recent as the reading of its unchanged inputs.
    */
   public HealthReport scraped() throws InterruptedException {
-    scrapedNs = OptionalLong.of(nanos.getAsLong());
+    recordScrape();
     Map<String, Duration> confirmed = new HashMap<>();
     BiConsumer<Monitored, Membership> confirm =
         (one, membership) ->
@@ -237,6 +237,11 @@ public final class HealthMonitor {
               : entry);
     }
     return new HealthReport(entries);
+  }
+
+  /** Notes that a monitoring system has polled this node's metrics. */
+  public void recordScrape() {
+    scrapedNs = OptionalLong.of(nanos.getAsLong());
   }
 
   public boolean wasScrapedRecently() {
