@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import java.io.IOException;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,6 +20,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -106,10 +109,17 @@ class NodeShutdownTest {
     }
   }
 
+  /** Marks a test in which no step may be abandoned, however slow the host is. */
+  @Retention(RetentionPolicy.RUNTIME)
+  private @interface WithoutShutdownLimit {}
+
   @BeforeEach
-  void aGuestRunsOnNode2() throws IOException {
+  void aGuestRunsOnNode2(TestInfo test) throws IOException {
     cluster = new FakeCluster(directory);
-    cluster.shutdownMax = Duration.ofSeconds(3);
+    cluster.shutdownMax =
+        test.getTestMethod().orElseThrow().isAnnotationPresent(WithoutShutdownLimit.class)
+            ? Duration.ofHours(1)
+            : Duration.ofSeconds(3);
     cluster.beforeStop =
         () -> {
           buttonPressed.complete(null);
@@ -258,6 +268,7 @@ class NodeShutdownTest {
 
   @Test
   @Execution(CONCURRENT)
+  @WithoutShutdownLimit
   void anIncomingMigrationIsEndedBeforeTheNodeWaitsWithoutItsLease() throws Exception {
     addOtherGuest("node1", "disabled");
     String pidFile = directory.resolve("run/guests/101.pid").toString();
@@ -268,7 +279,7 @@ class NodeShutdownTest {
       beforeOtherGuests = () -> armed.complete(cluster.watchdogs.contains(2));
       guestIsDown.complete(null);
       new PowerOff(2, Policy.CONDITIONAL).assertItEnds();
-      assertThat(qemu.waitFor(Duration.ofSeconds(10))).as("the incoming QEMU has ended").isTrue();
+      until("the incoming QEMU has ended", () -> !qemu.isAlive());
       assertThat(armed).as("the other guests are safe from a reset").isCompletedWithValue(false);
     } finally {
       qemu.destroyForcibly();
