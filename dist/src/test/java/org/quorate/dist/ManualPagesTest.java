@@ -78,6 +78,7 @@ class ManualPagesTest {
           "pvesh ls human-readable",
           "pvesh ls noborder",
           "pvesh ls noheader", // prints no table
+          "pve-firewall simulate verbose", // no filter on the way
           "qm guest exec timeout",
           "qm wait timeout", // nothing to wait for
           "qm terminal escape"); // no serial port
