@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.quorate.firewall.kernel.Nft;
 import org.quorate.firewall.rules.Address;
 import org.quorate.firewall.rules.Family;
 import org.quorate.model.VmId;
@@ -24,7 +25,7 @@ final class GuestAddresses {
   static final int LIMIT = 16_384;
 
   private static final String TABLE = "bridge quorate_addresses";
-  private static final Duration NFT_LIMIT = Duration.ofSeconds(10);
+  private static final Nft NFT = new Nft(Duration.ofSeconds(10));
   private static final Pattern ELEMENT =
       Pattern.compile("\"tap([0-9]+)i[0-9]+\" \\. ([0-9a-f:.]+)");
 
@@ -67,8 +68,7 @@ final class GuestAddresses {
   static Optional<Set<Address>> of(VmId vmid) throws IOException, InterruptedException {
     Set<Address> own = new HashSet<>();
     for (Family family : Family.values()) {
-      Program.Result listed =
-          Program.run(List.of("nft", "--stateless", "list set " + TABLE + " " + family), NFT_LIMIT);
+      Program.Result listed = NFT.run("--stateless", "list set " + TABLE + " " + family);
       List<MatchResult> elements = ELEMENT.matcher(listed.output()).results().toList();
       // Elements keep expiring from a set that overflows.
       if (listed.exitCode() != 0 || elements.size() >= LIMIT / 2) {
@@ -102,13 +102,10 @@ final class GuestAddresses {
   }
 
   private static void apply(String commands) throws IOException, InterruptedException {
-    Program.Result result = Program.run(List.of("nft", "--file", "-"), commands, NFT_LIMIT);
+    Program.Result result = NFT.run("--file", "-", commands);
     if (result.exitCode() != 0) {
       throw new IOException(
-          "cannot update the nftables table '"
-              + TABLE
-              + "': "
-              + result.errors().lines().findFirst().orElse("nft failed"));
+          "cannot update the nftables table '" + TABLE + "': " + Nft.summary(result.errors()));
     }
   }
 }

@@ -5,16 +5,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.Collectors;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.quorate.firewall.nft.BridgeTracking;
 import org.quorate.firewall.nft.ObjectName;
 import org.quorate.firewall.nft.Ruleset;
 import org.quorate.firewall.nft.RulesetCompiler;
+import org.quorate.firewall.rules.AddressSet;
 import org.quorate.firewall.rules.NodeRules;
 import org.quorate.model.Message;
 import org.quorate.model.io.DurableFile;
-import org.quorate.model.io.ErrorText;
 import org.quorate.model.io.ExplainedIOException;
 import org.quorate.model.kernel.ChangeWatch;
 import org.quorate.model.process.Program;
@@ -22,20 +22,18 @@ import org.quorate.model.process.Program;
 /** The firewall's tables in the network namespace of this process. Thread-safe. */
 public final class KernelRuleset implements AutoCloseable {
   /** The rules of 1,000 guests take about 2 s on a slow machine. */
-  private static final Duration LIMIT = Duration.ofSeconds(60);
+  private static final Nft NFT = new Nft(Duration.ofSeconds(60));
 
   /** The events of a longer script slow it, so they are read only on a busy host. */
   private static final int WATCHED_SCRIPT_CHARS = 256 << 10;
-
-  /** nft quotes the rule, and repeats an error for everything that depends on it. */
-  private static final int ERROR_CHARS = 400;
 
   /** nft or the kernel has refused a transaction, which therefore had no effect. */
   public static final class Rejected extends ExplainedIOException {
     private static final long serialVersionUID = 1L;
 
     private Rejected(String errors) {
-      super(Message.of("nftables.rejected", "nft rejected the rules: {reason}", summary(errors)));
+      super(
+          Message.of("nftables.rejected", "nft rejected the rules: {reason}", Nft.summary(errors)));
     }
   }
 
@@ -62,8 +60,14 @@ public final class KernelRuleset implements AutoCloseable {
 
   /** Compiles for this kernel. */
   public Ruleset compile(NodeRules rules) throws IOException, InterruptedException {
+    return compile(rules, Optional.empty());
+  }
+
+  /** See {@link RulesetCompiler#compile(NodeRules, BridgeTracking, Optional)}. */
+  public Ruleset compile(NodeRules rules, Optional<AddressSet> bypassing)
+      throws IOException, InterruptedException {
     return RulesetCompiler.compile(
-        rules, rules.guests().isEmpty() ? BridgeTracking.NATIVE : tracking());
+        rules, rules.guests().isEmpty() ? BridgeTracking.NATIVE : tracking(), bypassing);
   }
 
   /** The form that this kernel supports. The probe is a transaction that is never committed. */
@@ -78,7 +82,7 @@ public final class KernelRuleset implements AutoCloseable {
 
   private static BridgeTracking probe() throws IOException, InterruptedException {
     Program.Result result =
-        nft("--check", "table bridge quorate_probe { chain probe { ct state new accept; }; }");
+        NFT.run("--check", "table bridge quorate_probe { chain probe { ct state new accept; }; }");
     if (result.exitCode() == 0) {
       return BridgeTracking.NATIVE;
     }
@@ -90,7 +94,7 @@ public final class KernelRuleset implements AutoCloseable {
             "nftables.no-bridge-tracking",
             "cannot track connections on bridges: {reason}. Load the kernel module"
                 + " nf_conntrack_bridge or br_netfilter.",
-            summary(result.errors())));
+            Nft.summary(result.errors())));
   }
 
   /**
@@ -202,7 +206,7 @@ public final class KernelRuleset implements AutoCloseable {
   private void run(String script, String options) throws IOException, InterruptedException {
     Files.createDirectories(scriptFile.toAbsolutePath().getParent());
     DurableFile.writeUnsynced(scriptFile, script);
-    Program.Result result = nft(options, scriptFile.toString());
+    Program.Result result = NFT.run(options, scriptFile.toString());
     if (result.exitCode() == 1) {
       throw new Rejected(result.errors());
     }
@@ -212,33 +216,8 @@ public final class KernelRuleset implements AutoCloseable {
               "nftables.failed",
               "nft ended with exit code {code}: {reason}",
               result.exitCode(),
-              summary(result.errors())));
+              Nft.summary(result.errors())));
     }
-  }
-
-  private static Program.Result nft(String options, String argument)
-      throws IOException, InterruptedException {
-    try {
-      return Program.run(List.of("nft", options, argument), LIMIT);
-    } catch (Program.NotStarted missing) {
-      throw new ExplainedIOException(
-          Message.of(
-              "nftables.missing",
-              "cannot run nft: {reason}. Install the package nftables.",
-              ErrorText.reason(missing)),
-          missing);
-    }
-  }
-
-  private static String summary(String errors) {
-    String text =
-        errors
-            .lines()
-            .limit(2)
-            .map(String::strip)
-            .collect(Collectors.joining(": "))
-            .replaceFirst("^\\S* ?Error: ", "");
-    return text.substring(0, Math.min(text.length(), ERROR_CHARS));
   }
 
   /** Stops watching, and leaves the rules in the kernel. */

@@ -229,7 +229,9 @@ final class GuestChains {
     if (options.ndp()) {
       rules.add(ICMPV6 + "{ 130-136, 143 } accept");
     }
-    rules.add((marked ? Marks.IS_INVALID : "ct state invalid ") + "drop");
+    if (node.host().filter(host -> host.tracking().allowInvalid()).isEmpty()) {
+      rules.add((marked ? Marks.IS_INVALID : "ct state invalid ") + "drop");
+    }
     if (options.in()) {
       rules.addAll(Matches.then(matches.from(node.blacklist()), "drop"));
       // Bridged packets are reassembled here, but the host's own fragments are not.

@@ -33,7 +33,7 @@ final class HostChains {
           new PortRange(60000, 60050));
   private static final Service COROSYNC = service(Service.UDP, new PortRange(5405, 5412));
   private static final String SYN = "tcp flags & (fin|syn|rst|ack) == syn ";
-  private static final String NOT_OPENING = "tcp flags & (syn|ack) != syn ";
+  static final String NOT_OPENING = "tcp flags & (syn|ack) != syn ";
   private static final List<String> ILLEGAL_FLAGS =
       List.of(
           "tcp flags & (fin|syn|rst|psh|ack|urg) == fin|psh|urg ",
@@ -59,19 +59,20 @@ final class HostChains {
     matches = new Matches(builder);
   }
 
-  void build() {
+  void build(TrackingBypass bypass) {
     host.rules().forEach(matches::expect);
-    builder.hook("host_in", "input", 0, local(Direction.IN, host.in()));
-    builder.hook("host_out", "output", 0, local(Direction.OUT, host.out()));
+    builder.hook("host_in", "input", 0, local(Direction.IN, host.in(), bypass));
+    builder.hook("host_out", "output", 0, local(Direction.OUT, host.out(), bypass));
     host.forward().ifPresent(policy -> builder.hook("host_forward", "forward", 0, routed(policy)));
   }
 
-  private List<String> local(Direction direction, Policy policy) {
+  private List<String> local(Direction direction, Policy policy, TrackingBypass bypass) {
     boolean in = direction == Direction.IN;
     List<String> rules = new ArrayList<>();
     rules.add(in ? "iifname \"lo\" accept" : "oifname \"lo\" accept");
     // Most packets end here. No step before it could drop them, so it can come early.
     rules.add("ct state established,related accept");
+    rules.addAll(bypass.hostRules(direction, builder));
     rules.addAll(Matches.then(required(direction), "accept"));
     rules.addAll(invalid());
     if (in) {
@@ -124,7 +125,8 @@ final class HostChains {
         all.addAll(withPeers(direction, traffic.peers(), service));
       } else if (service.protocol() == Service.TCP) {
         all.addAll(
-            Matches.then(withPeers(direction, traffic.peers(), reply(service)), NOT_OPENING));
+            Matches.then(
+                withPeers(direction, traffic.peers(), TrackingBypass.reply(service)), NOT_OPENING));
       }
       if (traffic.peers().included().stream().anyMatch(range -> range.family() == Family.IPV6)) {
         all.add("meta nfproto ipv6 icmpv6 type { 130, 131, 132, 135, 136, 143 } ");
@@ -148,21 +150,13 @@ final class HostChains {
           if (in.service().protocol() == Service.TCP) {
             all.addAll(
                 Matches.then(
-                    matches.of(servers, clients, List.of(reply(in.service()))), NOT_OPENING));
+                    matches.of(servers, clients, List.of(TrackingBypass.reply(in.service()))),
+                    NOT_OPENING));
           }
         }
       }
     }
     return List.copyOf(all);
-  }
-
-  private static Service reply(Service service) {
-    return new Service(
-        Service.TCP,
-        service.destinationPorts(),
-        service.sourcePorts(),
-        OptionalInt.empty(),
-        OptionalInt.empty());
   }
 
   private List<String> withPeers(Direction direction, AddressSet peers, Service service) {

@@ -4,6 +4,8 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import org.quorate.firewall.rules.AddressSet;
 import org.quorate.firewall.rules.HostFilter;
 import org.quorate.firewall.rules.NodeRules;
 import org.quorate.model.Quoted;
@@ -18,6 +20,15 @@ public final class RulesetCompiler {
    * @throws IllegalArgumentException for a name that no valid firewall file contains
    */
   public static Ruleset compile(NodeRules node, BridgeTracking tracking) {
+    return compile(node, tracking, Optional.empty());
+  }
+
+  /**
+   * @param bypassing the host's addresses, if the cluster's connections must bypass the connection
+   *     table
+   */
+  public static Ruleset compile(
+      NodeRules node, BridgeTracking tracking, Optional<AddressSet> bypassing) {
     if (node.filtersNothing()) {
       return Ruleset.EMPTY;
     }
@@ -26,10 +37,12 @@ public final class RulesetCompiler {
     Verdicts hostVerdicts = new Verdicts(inet, node.logLimit());
     Verdicts guestVerdicts = new Verdicts(bridge, node.logLimit());
     Map<String, Long> sysctls = new HashMap<>();
-    TrackingChains.build(node, inet);
+    TrackingBypass bypass =
+        bypassing.map(own -> new TrackingBypass(node, own)).orElse(TrackingBypass.NONE);
+    TrackingChains.build(node, bypass, inet);
     if (node.host().isPresent()) {
       HostFilter host = node.host().get();
-      new HostChains(node, host, inet, hostVerdicts).build();
+      new HostChains(node, host, inet, hostVerdicts).build(bypass);
       if (host.forward().isPresent()) {
         Marks.identifyBridged(inet, bridge);
       }
@@ -38,7 +51,7 @@ public final class RulesetCompiler {
     if (!node.guests().isEmpty()) {
       new GuestChains(node, tracking, bridge, guestVerdicts).build(inet);
       if (tracking == BridgeTracking.NATIVE) {
-        TrackingChains.build(node, bridge);
+        TrackingChains.build(node, bypass, bridge);
       } else {
         Marks.carryState(inet, bridge);
         for (String name : List.of("call-iptables", "call-ip6tables", "filter-vlan-tagged")) {

@@ -26,7 +26,7 @@ final class TrackingChains {
 
   private TrackingChains() {}
 
-  static void build(NodeRules node, TableBuilder builder) {
+  static void build(NodeRules node, TrackingBypass bypass, TableBuilder builder) {
     Matches matches = new Matches(builder);
     List<String> received = new ArrayList<>();
     List<String> sent = new ArrayList<>();
@@ -37,6 +37,8 @@ final class TrackingChains {
         sent.addAll(matches.to(traffic.peers(), traffic.service()));
       }
     }
+    received.addAll(bypass.packets(Direction.IN, matches));
+    sent.addAll(bypass.packets(Direction.OUT, matches));
     List<String> helpers =
         node.host().stream()
             .flatMap(host -> host.tracking().helpers().stream())

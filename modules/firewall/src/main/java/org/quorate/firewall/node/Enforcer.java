@@ -107,7 +107,8 @@ final class Enforcer {
       return false;
     }
     if (loaded.verified()) {
-      LOG.warn("another program has changed the ruleset: loading the firewall's tables again");
+      LOG.warn(
+          "the ruleset or the conntrack usage has changed: loading the firewall's tables again");
     }
     var unused = enforce(false);
     return true;

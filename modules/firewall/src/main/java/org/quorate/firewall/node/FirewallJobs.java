@@ -174,7 +174,10 @@ final class FirewallJobs {
     if (enforcer.repair()) {
       wake();
     }
-    return enforcer.loaded().verified() ? watch.idleDelay(Duration.ofMillis(100)) : ACTIVE;
+    Duration delay =
+        enforcer.loaded().verified() ? watch.idleDelay(Duration.ofMillis(100)) : ACTIVE;
+    // No event reports a full connection table, and the rounds may hang.
+    return delay.compareTo(ACTIVE) < 0 ? delay : ACTIVE;
   }
 
   private boolean publish(Round round) {

@@ -1,6 +1,8 @@
 package org.quorate.firewall.node;
 
 import java.io.IOException;
+import java.net.NetworkInterface;
+import java.net.SocketException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,6 +13,8 @@ import org.quorate.firewall.kernel.KernelRuleset;
 import org.quorate.firewall.kernel.OtherFirewalls;
 import org.quorate.firewall.log.FirewallLog;
 import org.quorate.firewall.nft.Ruleset;
+import org.quorate.firewall.rules.AddressRange;
+import org.quorate.firewall.rules.AddressSet;
 import org.quorate.firewall.rules.NodeRules;
 import org.quorate.firewall.rules.RequiredTraffic;
 import org.quorate.model.Message;
@@ -29,6 +33,9 @@ public final class NftKernel implements FirewallKernel {
 
   /** Set by each successful load. */
   private volatile NodeRules loaded = NodeRules.NONE;
+
+  /** What {@link #bypassing} was at the last load. */
+  private volatile Optional<AddressSet> bypassed = Optional.empty();
 
   /** Of the last load. */
   private volatile List<Message> warnings = List.of();
@@ -51,9 +58,11 @@ public final class NftKernel implements FirewallKernel {
         loaded = NodeRules.NONE;
       } else {
         NodeRules adapted = besideOthers(rules);
-        Ruleset ruleset = compile(adapted);
+        Optional<AddressSet> own = bypassing();
+        Ruleset ruleset = compile(adapted, own);
         found.addAll(loadVerified(ruleset));
         loaded = adapted;
+        bypassed = own;
         logs = ruleset.logs();
       }
     } catch (KernelRuleset.Rejected rejected) {
@@ -70,7 +79,7 @@ public final class NftKernel implements FirewallKernel {
   @Override
   public void check(NodeRules rules) throws IOException, InterruptedException {
     try {
-      tables.check(compile(rules));
+      tables.check(compile(rules, Optional.empty()));
     } catch (KernelRuleset.Rejected rejected) {
       throw new Rejected(rejected);
     }
@@ -79,6 +88,7 @@ public final class NftKernel implements FirewallKernel {
   @Override
   public boolean isIntact() {
     return tables.isIntact()
+        && bypassed.equals(bypassing())
         && !(loaded.required().stream().anyMatch(RequiredTraffic::untracked) && others.mayExist());
   }
 
@@ -89,16 +99,36 @@ public final class NftKernel implements FirewallKernel {
 
   @Override
   public String script(NodeRules rules) throws IOException, InterruptedException {
-    return compile(besideOthers(rules)).script();
+    return compile(besideOthers(rules), Optional.empty()).script();
   }
 
   private NodeRules besideOthers(NodeRules rules) {
     return others.mayExist() ? rules.allTracked() : rules;
   }
 
-  private Ruleset compile(NodeRules rules) throws IOException, InterruptedException {
+  /** The host's addresses, while the cluster's connections must bypass the connection table. */
+  private Optional<AddressSet> bypassing() {
+    if (!ConntrackUsage.isNearlyFull(bypassed.isPresent()) || others.mayExist()) {
+      return Optional.empty();
+    }
     try {
-      return tables.compile(rules);
+      return Optional.of(
+          AddressSet.of(
+              NetworkInterface.networkInterfaces()
+                  .flatMap(NetworkInterface::inetAddresses)
+                  .map(address -> address.getHostAddress().replaceFirst("%.*", ""))
+                  .sorted()
+                  .flatMap(text -> AddressRange.parse(text).stream())
+                  .toList()));
+    } catch (SocketException unknown) {
+      return bypassed;
+    }
+  }
+
+  private Ruleset compile(NodeRules rules, Optional<AddressSet> own)
+      throws IOException, InterruptedException {
+    try {
+      return tables.compile(rules, own);
     } catch (ExplainedIOException failed) {
       // Such a kernel can still filter the host.
       throw failed.message().code().equals("nftables.no-bridge-tracking")

@@ -17,7 +17,7 @@ public final class ClusterNeeds {
   public static final String JOINING_NODE = "joining node";
 
   /** The purpose of the traffic between all addresses of the nodes. */
-  static final String NODES = "cluster nodes";
+  public static final String NODES = "cluster nodes";
 
   private static final String COROSYNC = "Corosync";
   private static final int SCTP = 132;

@@ -17,5 +17,7 @@ class ConntrackUsageTest {
     Files.writeString(sysctls.resolve("nf_conntrack_count"), count + "\n");
     Files.writeString(sysctls.resolve("nf_conntrack_max"), max + "\n");
     assertThat(ConntrackUsage.warning(sysctls).isPresent()).isEqualTo(warns);
+    assertThat(ConntrackUsage.isNearlyFull(sysctls, true)).isEqualTo(warns);
+    assertThat(ConntrackUsage.isNearlyFull(sysctls, false)).isFalse();
   }
 }

@@ -164,8 +164,7 @@ final class FirewallFindings {
               "firewall/conntrack:" + where,
               Message.of(
                   "finding.firewall.conntrack",
-                  "node {node} may drop new connections, also to fence devices and storages:"
-                      + " {problem}",
+                  "node {node} may drop new connections: {problem}",
                   node,
                   text),
               Message.of(

@@ -11,18 +11,11 @@ import java.util.function.Consumer;
 
 /** A NETLINK_NETFILTER socket. Needs CAP_NET_ADMIN. Not thread-safe. Source: netlink(7). */
 public final class NetfilterSocket implements AutoCloseable {
-  private static final KernelCall SOCKET = new KernelCall("socket");
-  private static final KernelCall BIND = new KernelCall("bind");
   private static final KernelCall SETSOCKOPT = new KernelCall("setsockopt");
   private static final KernelCall SEND = new KernelCall("send");
-  private static final KernelCall RECV = new KernelCall("recv");
-  private static final KernelCall CLOSE = new KernelCall("close");
-  private static final short AF_NETLINK = 16;
-  private static final int SOCK_RAW = 3;
   private static final int NETLINK_NETFILTER = 12;
   private static final int SOL_SOCKET = 1;
   private static final int SO_RCVBUFFORCE = 33;
-  private static final int MSG_DONTWAIT = 0x40;
   private static final int NLM_F_REQUEST = 1;
   private static final int NLM_F_ACK = 4;
   private static final int NLMSG_ERROR = 2;
@@ -50,12 +43,7 @@ public final class NetfilterSocket implements AutoCloseable {
   }
 
   public static NetfilterSocket open() throws KernelException {
-    return new NetfilterSocket(
-        SOCKET.require(
-            "open a netfilter socket",
-            AF_NETLINK,
-            SOCK_RAW | PathHandle.O_CLOEXEC,
-            NETLINK_NETFILTER));
+    return new NetfilterSocket(Netlink.open(NETLINK_NETFILTER));
   }
 
   /** Opens a socket for the events of an NFNLGRP group, which queues that many bytes if it may. */
@@ -64,11 +52,7 @@ public final class NetfilterSocket implements AutoCloseable {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment size = arena.allocateFrom(ValueLayout.JAVA_INT, queueBytes);
       SETSOCKOPT.invoke(opened.socket, SOL_SOCKET, SO_RCVBUFFORCE, size.address(), size.byteSize());
-      MemorySegment address = arena.allocate(ValueLayout.JAVA_INT, 3); // struct sockaddr_nl
-      address.set(ValueLayout.JAVA_SHORT, 0, AF_NETLINK);
-      address.set(ValueLayout.JAVA_INT, 8, 1 << (group - 1));
-      BIND.require(
-          "subscribe to netfilter events", opened.socket, address.address(), address.byteSize());
+      Netlink.subscribe(opened.socket, 1 << (group - 1));
       return opened;
     } catch (KernelException refused) {
       opened.close();
@@ -135,8 +119,12 @@ public final class NetfilterSocket implements AutoCloseable {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment data = arena.allocate(DATAGRAM_BYTES);
       int size =
-          RECV.require(
-              "receive from netfilter", socket, data.address(), DATAGRAM_BYTES, MSG_DONTWAIT);
+          Netlink.RECV.require(
+              "receive from netfilter",
+              socket,
+              data.address(),
+              DATAGRAM_BYTES,
+              Netlink.MSG_DONTWAIT);
       ByteBuffer in = data.asByteBuffer().order(ByteOrder.nativeOrder());
       for (int at = 0; at + HEADERS <= size; at += NetfilterMessage.aligned(in.getInt(at))) {
         int length = in.getInt(at);
@@ -165,9 +153,7 @@ public final class NetfilterSocket implements AutoCloseable {
 
   @Override
   public void close() {
-    if (socket >= 0) {
-      CLOSE.invoke(socket);
-    }
+    Netlink.close(socket);
     socket = -1;
   }
 }

@@ -1,10 +1,5 @@
 package org.quorate.model.kernel;
 
-import static java.lang.foreign.ValueLayout.JAVA_INT;
-import static java.lang.foreign.ValueLayout.JAVA_SHORT;
-
-import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
 import java.time.Duration;
 
 /**
@@ -12,13 +7,7 @@ import java.time.Duration;
  * changed. Not thread-safe. Source: rtnetlink(7).
  */
 public final class NetworkChanges implements AutoCloseable {
-  private static final KernelCall SOCKET = new KernelCall("socket");
-  private static final KernelCall BIND = new KernelCall("bind");
-  private static final KernelCall RECV = new KernelCall("recv");
-  private static final KernelCall CLOSE = new KernelCall("close");
-  private static final short AF_NETLINK = 16;
-  private static final int SOCK_RAW = 3;
-  private static final int MSG_DONTWAIT = 0x40;
+  private static final int NETLINK_ROUTE = 0;
 
   /** RTMGRP_LINK, RTMGRP_IPV4_IFADDR and RTMGRP_IPV6_IFADDR. */
   private static final int GROUPS = 0x1 | 0x10 | 0x100;
@@ -40,7 +29,8 @@ public final class NetworkChanges implements AutoCloseable {
    * it counts for two calls.
    */
   public boolean mayHaveChanged() {
-    if (socket < 0 || RECV.invoke(socket, 0, 0, MSG_DONTWAIT) != -KernelException.EAGAIN) {
+    if (socket < 0
+        || Netlink.RECV.invoke(socket, 0, 0, Netlink.MSG_DONTWAIT) != -KernelException.EAGAIN) {
       subscribe(); // discards any number of notifications, and the error of an overflow
       quietCalls = 0;
       return true;
@@ -70,22 +60,17 @@ public final class NetworkChanges implements AutoCloseable {
   private void subscribe() {
     version++;
     close();
-    socket = SOCKET.invoke(AF_NETLINK, SOCK_RAW | PathHandle.O_CLOEXEC, 0);
-    try (Arena arena = Arena.ofConfined()) {
-      MemorySegment address = arena.allocate(JAVA_INT, 3); // struct sockaddr_nl
-      address.set(JAVA_SHORT, 0, AF_NETLINK);
-      address.set(JAVA_INT, 8, GROUPS);
-      if (socket >= 0 && BIND.invoke(socket, address.address(), address.byteSize()) < 0) {
-        close();
-      }
+    try {
+      socket = Netlink.open(NETLINK_ROUTE);
+      Netlink.subscribe(socket, GROUPS);
+    } catch (KernelException refused) {
+      close(); // every call then reports a change
     }
   }
 
   @Override
   public void close() {
-    if (socket >= 0) {
-      CLOSE.invoke(socket);
-    }
+    Netlink.close(socket);
     socket = -1;
   }
 }
