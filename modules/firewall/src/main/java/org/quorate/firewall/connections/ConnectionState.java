@@ -1,7 +1,6 @@
 package org.quorate.firewall.connections;
 
 import java.io.IOException;
-import java.net.NetworkInterface;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -9,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.quorate.firewall.kernel.InterfaceAddresses;
 import org.quorate.firewall.rules.Address;
 import org.quorate.firewall.rules.NodeRules;
 import org.quorate.model.VmId;
@@ -83,7 +83,7 @@ public final class ConnectionState {
     // A filtered VM without addresses may have been silent since the table was last removed.
     Optional<Set<Address>> own =
         GuestAddresses.of(vmid).filter(known -> !known.isEmpty() || !isTracked(vmid));
-    Set<Address> host = own.isPresent() ? Set.of() : hostAddresses();
+    Set<Address> host = own.isPresent() ? Set.of() : Set.copyOf(InterfaceAddresses.all());
     List<String> lasting = new ArrayList<>();
     List<String> others = new ArrayList<>();
     AtomicInteger found = new AtomicInteger();
@@ -100,13 +100,6 @@ public final class ConnectionState {
                     }));
     List<String> lines = Stream.concat(lasting.stream(), others.stream()).limit(limit).toList();
     return new Export(lines, found.get() - lines.size());
-  }
-
-  private static Set<Address> hostAddresses() throws IOException {
-    return NetworkInterface.networkInterfaces()
-        .flatMap(NetworkInterface::inetAddresses)
-        .map(address -> Address.of(address.getAddress()))
-        .collect(Collectors.toSet());
   }
 
   /** Adds or updates the entries. Nothing changes if a line is invalid. */

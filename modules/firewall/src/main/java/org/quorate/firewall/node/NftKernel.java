@@ -1,14 +1,13 @@
 package org.quorate.firewall.node;
 
 import java.io.IOException;
-import java.net.NetworkInterface;
-import java.net.SocketException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.quorate.firewall.kernel.ConntrackUsage;
+import org.quorate.firewall.kernel.InterfaceAddresses;
 import org.quorate.firewall.kernel.KernelRuleset;
 import org.quorate.firewall.kernel.OtherFirewalls;
 import org.quorate.firewall.log.FirewallLog;
@@ -113,14 +112,8 @@ public final class NftKernel implements FirewallKernel {
     }
     try {
       return Optional.of(
-          AddressSet.of(
-              NetworkInterface.networkInterfaces()
-                  .flatMap(NetworkInterface::inetAddresses)
-                  .map(address -> address.getHostAddress().replaceFirst("%.*", ""))
-                  .sorted()
-                  .flatMap(text -> AddressRange.parse(text).stream())
-                  .toList()));
-    } catch (SocketException unknown) {
+          AddressSet.of(InterfaceAddresses.all().stream().map(AddressRange::of).toList()));
+    } catch (IOException unknown) {
       return bypassed;
     }
   }
