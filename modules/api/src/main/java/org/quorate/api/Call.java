@@ -2,6 +2,7 @@ package org.quorate.api;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -33,6 +34,10 @@ public final class Call {
   private final Map<String, String> extra;
   private final Set<String> cleared;
   private final TaskWarnings tasks;
+
+  /** Added by the handler, and sent with its answer. */
+  private final List<Message> warnings = new ArrayList<>();
+
   private final @Nullable InputStream file;
 
   Call(
@@ -193,6 +198,15 @@ public final class Call {
 
   void warn(String name, String reason) {
     tasks.add(name, reason);
+  }
+
+  /** Sends a warning with the answer of a successful call. */
+  public void warn(Message warning) {
+    warnings.add(warning);
+  }
+
+  List<Message> warnings() {
+    return warnings;
   }
 
   void warnAfterTasks(Supplier<List<Message>> warnings) {

@@ -186,6 +186,7 @@ public final class MethodTable {
       Supplier<List<Message>> consequences = review.begin(method, call);
       call.warnAfterTasks(consequences);
       Object answer = quotas.answer(method, call);
+      call.warnings().forEach(warnings);
       if (!(answer instanceof String task && task.startsWith("UPID:"))) {
         consequences.get().forEach(warnings);
       }

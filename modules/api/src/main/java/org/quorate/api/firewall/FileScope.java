@@ -101,7 +101,8 @@ record FileScope(
                   .orElse(ChangeGuard.NONE);
           edit.apply(
               call,
-              new EditRequest(file.of(call), FirewallParameters.given(call, "digest"), guard));
+              new EditRequest(
+                  file.of(call), FirewallParameters.given(call, "digest"), guard, call::warn));
           return null;
         };
     boolean guest = kind == FileKind.GUEST;

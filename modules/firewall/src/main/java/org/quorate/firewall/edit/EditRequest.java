@@ -1,7 +1,9 @@
 package org.quorate.firewall.edit;
 
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.quorate.firewall.config.FirewallPath;
+import org.quorate.model.Message;
 import org.quorate.model.tree.TextDigest;
 
 /**
@@ -9,7 +11,8 @@ import org.quorate.model.tree.TextDigest;
  *
  * @param digest that of the list which the caller has read; empty for any
  */
-public record EditRequest(FirewallPath path, Optional<String> digest, ChangeGuard guard) {
+public record EditRequest(
+    FirewallPath path, Optional<String> digest, ChangeGuard guard, Consumer<Message> warnings) {
   /** Each list has its own digest, so that clients can edit several lists of a file at once. */
   static String digestOf(Object list) {
     return TextDigest.of(list.toString());

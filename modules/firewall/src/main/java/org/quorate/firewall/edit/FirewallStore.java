@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
@@ -95,14 +96,23 @@ public record FirewallStore(Tree tree, FileLock lock, ToIntFunction<StoredGuest>
           FirewallFile current = read(request.path());
           List<FirewallFile> writes = plan.writes(current);
           if (!writes.equals(List.of(current))) {
-            check(request, current, writes);
+            Optional<FileProblem> remaining = check(request, current, writes);
             write(writes);
+            remaining.map(FirewallStore::withoutEffect).ifPresent(request.warnings());
           }
         });
   }
 
-  private void check(EditRequest request, FirewallFile current, List<FirewallFile> writes)
-      throws IOException {
+  private static Message withoutEffect(FileProblem error) {
+    return Message.of(
+        "firewall.edit.no-effect",
+        "the change was saved, but has no effect until the file is corrected: {problem}",
+        error.located());
+  }
+
+  /** Returns the first error that remains in the requested file. */
+  private Optional<FileProblem> check(
+      EditRequest request, FirewallFile current, List<FirewallFile> writes) throws IOException {
     Map<FirewallPath, FirewallFile> result = new LinkedHashMap<>();
     writes.forEach(file -> result.put(file.path(), file));
     FirewallFile changed = result.getOrDefault(current.path(), current);
@@ -117,16 +127,21 @@ public record FirewallStore(Tree tree, FileLock lock, ToIntFunction<StoredGuest>
     tree.guests().all().forEach(guest -> guests.put(FirewallPath.guest(guest.id()), guest));
     List<FirewallFile> affected = new ArrayList<>(List.of(current));
     affected.addAll(dependents(current.path()));
+    Optional<FileProblem> remaining = Optional.empty();
     for (FirewallFile old : affected) {
       StoredGuest guest = guests.get(old.path());
       int ports = guest == null ? 0 : filteredPorts.applyAsInt(guest);
-      requireNoNewError(
-          () -> before.check(old, ports), after.check(result.getOrDefault(old.path(), old), ports));
+      List<FileProblem> problems = after.check(result.getOrDefault(old.path(), old), ports);
+      requireNoNewError(() -> before.check(old, ports), problems);
+      if (old.path().equals(current.path())) {
+        remaining = problems.stream().filter(FileProblem::isError).findFirst();
+      }
     }
 
     Map<String, String> texts = new LinkedHashMap<>();
     result.forEach((path, file) -> texts.put(path.path(), file.text()));
     request.guard().check(texts);
+    return remaining;
   }
 
   private static void requireRoom(FirewallFile current, FirewallFile changed) {

@@ -62,7 +62,8 @@ class DefinitionTest {
         assertThat(conditions(store)).isEqualTo(before);
 
         store.change(
-            new EditRequest(FirewallPath.CLUSTER, Optional.empty(), ChangeGuard.NONE), rename);
+            new EditRequest(FirewallPath.CLUSTER, Optional.empty(), ChangeGuard.NONE, _ -> {}),
+            rename);
         assertThat(conditions(store)).isEqualTo(before);
         assertThat(store.read(FirewallPath.CLUSTER).text()).isEqualTo(writes.getLast().text());
       }

@@ -26,8 +26,7 @@ final class FirewallFindings {
             "the firewall is enabled, but its rules predate the upgrade and are not enforced yet"),
         Message.of(
             "remedy.firewall.waiting",
-            "Review the rules with 'pve-firewall simulate', then run 'pve-firewall enforce' on one"
-                + " node."));
+            "Test your connections with 'pve-firewall simulate --source ADDRESS --to host --dport PORT', then run 'pve-firewall enforce' on one node."));
   }
 
   static Finding stopped(NodeName node) {
