@@ -46,7 +46,9 @@ class KnotUpdatesTest {
       key("acme", "A".repeat(44));
       assertThatThrownBy(node::order).hasMessageContaining("BADSIG");
       key("unknown", SECRET);
-      assertThatThrownBy(node::order).hasMessageContaining("BADKEY");
+      // Debian 13's Knot gives no TSIG error for an unknown key.
+      assertThatThrownBy(node::order)
+          .hasMessageMatching(".* (BADKEY|NOTAUTH): check the TSIG key.*");
 
       key("acme", SECRET);
       List<String> published = new ArrayList<>();
