@@ -26,6 +26,7 @@
     <module>modules/clusterfs</module>
     <module>modules/fencing</module>
     <module>modules/ha</module>
+    <module>modules/datastore</module>
     <module>modules/storage</module>
     <module>modules/ceph</module>
     <module>modules/firewall</module>
@@ -96,6 +97,7 @@
       <dependency><groupId>org.quorate</groupId><artifactId>clusterfs</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.quorate</groupId><artifactId>fencing</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.quorate</groupId><artifactId>ha</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>org.quorate</groupId><artifactId>datastore</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.quorate</groupId><artifactId>storage</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.quorate</groupId><artifactId>ceph</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.quorate</groupId><artifactId>firewall</artifactId><version>${project.version}</version></dependency>

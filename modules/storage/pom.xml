@@ -18,6 +18,10 @@
       <artifactId>model</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.quorate</groupId>
+      <artifactId>datastore</artifactId>
+    </dependency>
+    <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>

@@ -40,20 +40,22 @@ class ArchitectureTest {
           Map.entry("clusterfs", List.of("model", "corosync")),
           Map.entry("fencing", List.of("model")),
           Map.entry("ha", List.of("model", "corosync", "clusterfs", "fencing")),
-          Map.entry("storage", List.of("model")),
+          Map.entry("storage", List.of("datastore", "model")),
           Map.entry("ceph", List.of("model", "storage")),
-          Map.entry("guest", List.of("model", "operations", "storage")),
+          Map.entry("guest", List.of("datastore", "model", "operations", "storage")),
           Map.entry("operations", List.of("model")),
           Map.entry("access", List.of("model", "operations")),
           Map.entry(
               "cluster", List.of("model", "corosync", "clusterfs", "operations", "host", "ha")),
           Map.entry("host", List.of("model", "clusterfs", "storage", "operations")),
+          Map.entry("datastore", List.of("model", "operations")),
           Map.entry("firewall", List.of("model", "operations")),
           Map.entry("metrics", List.of("model", "operations")),
           Map.entry("notifications", List.of("model", "operations")),
           Map.entry(
               "health",
               List.of(
+                  "datastore",
                   "firewall",
                   "model",
                   "operations",
@@ -80,6 +82,7 @@ class ArchitectureTest {
           Map.entry(
               "api",
               List.of(
+                  "datastore",
                   "firewall",
                   "model",
                   "operations",
@@ -103,6 +106,7 @@ class ArchitectureTest {
           Map.entry(
               "cli",
               List.of(
+                  "datastore",
                   "firewall",
                   "model",
                   "corosync",
@@ -119,6 +123,7 @@ class ArchitectureTest {
           Map.entry(
               "bench",
               List.of(
+                  "datastore",
                   "firewall",
                   "model",
                   "corosync",

@@ -54,6 +54,18 @@ public record StorageType(
   private static final Map<String, StorageType> TYPES =
       Map.ofEntries(
           files("dir", List.of("path"), "shared", "is_mountpoint"),
+          Map.entry(
+              "datastore",
+              new StorageType(
+                  "datastore",
+                  List.of("path"),
+                  Set.of(
+                      "shared",
+                      "is_mountpoint",
+                      "create-base-path",
+                      "max-protected-backups",
+                      "prune-backups"),
+                  List.of("backup"))),
           files("btrfs", List.of("path"), "shared", "is_mountpoint", "nocow"),
           files("nfs", List.of("server", "export"), "path", "options"),
           files(
@@ -142,7 +154,7 @@ public record StorageType(
   public List<String> defaultContent() {
     return switch (name) {
       case "dir", "btrfs", "lvmthin", "zfspool" -> List.of("images", "rootdir");
-      case "cephfs", "pbs" -> List.of("backup");
+      case "cephfs", "datastore", "pbs" -> List.of("backup");
       case "esxi" -> List.of("import");
       default -> List.of("images");
     };

@@ -4,6 +4,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.quorate.datastore.BackupId;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.Quoted;
@@ -51,16 +52,33 @@ public record VolumeId(StorageId storage, String name) implements Comparable<Vol
   private static final Pattern BASE = Pattern.compile("((?:.*/)?)base-([^/]+)");
   private static final Pattern SUBVOL = Pattern.compile("((?:.*/)?)subvol-([^/]+)");
   private static final Pattern BASEVOL = Pattern.compile("((?:.*/)?)basevol-([^/]+)");
+  private static final String BACKUP = "backup/";
   private static final int MAX_LENGTH = 250;
 
   public VolumeId {
-    if (name.length() > MAX_LENGTH || !NAME.matcher(name).matches()) {
+    if (name.length() > MAX_LENGTH || (!NAME.matcher(name).matches() && backupId(name).isEmpty())) {
       throw new InvalidInput(
           Message.of(
               "volume.invalid-id",
               "'{value}' is not a volume: use STORAGE:NAME, for example local:100/vm-100-disk-0.raw",
               Quoted.of(storage + ":" + name)));
     }
+  }
+
+  /** A backup in a datastore: {@code store:backup/vm/100/2026-12-19T18:00:00Z}. */
+  public static VolumeId of(StorageId storage, BackupId backup) {
+    return new VolumeId(storage, BACKUP + backup);
+  }
+
+  /** Empty unless it names a backup in a datastore. */
+  public Optional<BackupId> backupId() {
+    return backupId(name);
+  }
+
+  static Optional<BackupId> backupId(String name) {
+    return name.startsWith(BACKUP)
+        ? BackupId.parse(name.substring(BACKUP.length()))
+        : Optional.empty();
   }
 
   public static VolumeId parse(String text) {

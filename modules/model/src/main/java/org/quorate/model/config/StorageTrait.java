@@ -11,10 +11,10 @@ public enum StorageTrait {
   SHARED("nfs", "cifs", "cephfs", "rbd", "glusterfs", "iscsi", "iscsidirect", "zfs", "pbs", "esxi"),
 
   /** Local without {@code shared 1}. A plugin's type has neither this trait nor {@link #SHARED}. */
-  LOCAL("dir", "btrfs", "lvm", "lvmthin", "zfspool"),
+  LOCAL("dir", "btrfs", "datastore", "lvm", "lvmthin", "zfspool"),
 
   /** A directory of the host, named by the option {@code path}. */
-  HOST_DIRECTORY("dir", "btrfs"),
+  HOST_DIRECTORY("dir", "btrfs", "datastore"),
 
   /** Depends on a Ceph cluster: on the nodes' own unless it has {@code monhost}. */
   CEPH("rbd", "cephfs"),
@@ -46,6 +46,8 @@ public enum StorageTrait {
   /** Its LUNs are never devices of the host. */
   DIRECT_LUNS("iscsidirect"),
 
+  /** Holds backups as deduplicated chunks, and nothing else. */
+  DEDUPLICATED("datastore"),
   /** A Proxmox Backup Server. */
   BACKUP_SERVER("pbs");
 

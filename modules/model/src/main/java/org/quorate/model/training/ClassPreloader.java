@@ -25,6 +25,7 @@ public final class ClassPreloader {
           "clusterfs.jar",
           "corosync.jar",
           "fencing.jar",
+          "datastore.jar",
           "firewall.jar",
           "guest.jar",
           "ha.jar",

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.VmId;
+import org.quorate.model.io.Fsync;
 import org.quorate.model.kernel.FileSystemSpace;
 import org.quorate.storage.Content;
 import org.quorate.storage.DirectoryLayout;

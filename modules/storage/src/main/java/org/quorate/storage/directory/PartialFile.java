@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.quorate.model.io.Fsync;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.storage.Content;
 import org.quorate.storage.VolumeId;

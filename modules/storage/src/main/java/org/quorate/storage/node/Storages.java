@@ -238,6 +238,11 @@ public final class Storages {
     }
   }
 
+  /** The storages of type {@code datastore}. */
+  public Datastores datastores() {
+    return new Datastores(this, mounts, node);
+  }
+
   /** How the nodes sign the volumes that they hold. */
   public VolumeSignatures signatures() {
     return new VolumeSignatures(etcPve.resolve("nodes"), node);
@@ -343,6 +348,9 @@ public final class Storages {
 
   /** The volume's path; the volume need not exist. */
   public Path path(VolumeId volume) throws IOException {
+    if (volume.backupId().isPresent()) {
+      return datastores().open(volume.storage()).directory(volume.backupId().get());
+    }
     return storage(volume.storage()).path(volume);
   }
 

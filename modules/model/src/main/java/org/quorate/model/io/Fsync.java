@@ -1,17 +1,15 @@
-package org.quorate.storage.directory;
+package org.quorate.model.io;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.quorate.model.io.DurableFile;
-import org.quorate.model.io.ErrorText;
 import org.quorate.model.process.Uninterruptible;
 
 /** Makes a file's content, or a directory's entries, survive a power loss. */
-final class Fsync {
+public final class Fsync {
   private Fsync() {}
 
-  static void sync(Path path) throws IOException {
+  public static void sync(Path path) throws IOException {
     try {
       Uninterruptible.run(() -> DurableFile.sync(path));
     } catch (IOException failed) {
@@ -23,7 +21,7 @@ final class Fsync {
   }
 
   /** Syncs the directory entry of a file that was created or renamed. */
-  static void syncName(Path file) throws IOException {
+  public static void syncName(Path file) throws IOException {
     sync(file.resolveSibling(""));
   }
 }

@@ -1,0 +1,57 @@
+package org.quorate.datastore;
+
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.quorate.model.Quoted;
+
+/**
+ * A backup's name, which is also its directory: {@code vm/100/2026-12-19T18:00:00Z}.
+ *
+ * @param type one of {@link #TYPES}
+ * @param time in whole seconds
+ */
+public record BackupId(String type, String id, Instant time) implements Comparable<BackupId> {
+  public static final String VM = "vm";
+  public static final String CONTAINER = "ct";
+  public static final String HOST = "host";
+  public static final List<String> TYPES = List.of(CONTAINER, HOST, VM);
+
+  private static final Pattern ID = Pattern.compile("\\w[\\w.-]{0,127}");
+  private static final Comparator<BackupId> ORDER =
+      Comparator.comparing(BackupId::type)
+          .thenComparing(BackupId::id)
+          .thenComparing(BackupId::time);
+
+  public BackupId {
+    if (!TYPES.contains(type) || !ID.matcher(id).matches() || time.getNano() != 0) {
+      throw new IllegalArgumentException(
+          "invalid backup name " + Quoted.of(type + "/" + id + "/" + time));
+    }
+  }
+
+  public static Optional<BackupId> parse(String text) {
+    String[] parts = text.split("/", -1);
+    try {
+      return parts.length != 3
+          ? Optional.empty()
+          : Optional.of(new BackupId(parts[0], parts[1], Instant.parse(parts[2])))
+              .filter(name -> name.toString().equals(text));
+    } catch (DateTimeException | IllegalArgumentException other) {
+      return Optional.empty();
+    }
+  }
+
+  @Override
+  public int compareTo(BackupId other) {
+    return ORDER.compare(this, other);
+  }
+
+  @Override
+  public String toString() {
+    return type + "/" + id + "/" + time;
+  }
+}

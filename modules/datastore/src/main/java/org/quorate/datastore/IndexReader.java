@@ -1,0 +1,109 @@
+package org.quorate.datastore;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.quorate.datastore.format.BlobCodec;
+import org.quorate.datastore.format.DamagedData;
+import org.quorate.datastore.format.Digest;
+import org.quorate.datastore.format.Index;
+
+/** Reads a disk or stream of a backup, and checks each chunk's digest. For one thread at a time. */
+public final class IndexReader implements AutoCloseable {
+  private final Datastore store;
+  private final Index index;
+  private final BlobCodec codec;
+
+  /** The chunk that was read last; its content is in the codec's buffers. */
+  private @Nullable Loaded last;
+
+  /** The digest of zeros with the first chunk's length; set on first use. */
+  private @Nullable Digest zeros;
+
+  private record Loaded(Digest digest, ByteBuffer content) {}
+
+  IndexReader(Datastore store, Index index, BlobCodec codec) {
+    this.store = store;
+    this.index = index;
+    this.codec = codec;
+  }
+
+  public Index index() {
+    return index;
+  }
+
+  /** Whether a chunk is known to hold only zeros, without reading it. */
+  public boolean isZero(int chunk) {
+    if (zeros == null) {
+      zeros = codec.digest(ByteBuffer.allocate(index.length(0)));
+    }
+    return index.digest(chunk).equals(zeros);
+  }
+
+  /** A chunk's content, which is valid until the next call. */
+  public ByteBuffer chunk(int chunk) throws IOException {
+    Digest digest = index.digest(chunk);
+    if (last == null || !last.digest().equals(digest)) {
+      last = null;
+      last = new Loaded(digest, load(digest, index.length(chunk)));
+    }
+    if (last.content().remaining() != index.length(chunk)) {
+      throw DamagedData.length().in(store.chunkFile(digest));
+    }
+    return last.content().asReadOnlyBuffer();
+  }
+
+  private ByteBuffer load(Digest digest, int length) throws IOException {
+    Path file = store.chunkFile(digest);
+    try {
+      ByteBuffer content = codec.read(file, length);
+      if (!codec.digest(content).equals(digest)) {
+        throw DamagedData.checksum().in(file);
+      }
+      return content;
+    } catch (NoSuchFileException none) {
+      throw StoredBackup.missing(store, file);
+    }
+  }
+
+  /** Fills the buffer from a range that lies within the content. */
+  public void read(long offset, ByteBuffer into) throws IOException {
+    for (long at = offset; into.hasRemaining(); ) {
+      int chunk = index.chunkAt(at);
+      int count = (int) Math.min(into.remaining(), index.end(chunk) - at);
+      into.put(chunk(chunk).slice((int) (at - index.start(chunk)), count));
+      at += count;
+    }
+  }
+
+  /** A range of the content, valid while this reader is open. */
+  public InputStream stream(long offset, long length) {
+    Objects.checkFromIndexSize(offset, length, index.bytes());
+    return new InputStream() {
+      private long done;
+
+      @Override
+      public int read() throws IOException {
+        byte[] one = new byte[1];
+        return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
+      }
+
+      @Override
+      public int read(byte[] bytes, int from, int wanted) throws IOException {
+        int count = (int) Math.min(wanted, length - done);
+        IndexReader.this.read(offset + done, ByteBuffer.wrap(bytes, from, count));
+        done += count;
+        return count == 0 && wanted > 0 ? -1 : count;
+      }
+    };
+  }
+
+  @Override
+  public void close() {
+    codec.close();
+  }
+}

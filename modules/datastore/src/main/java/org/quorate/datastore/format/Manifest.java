@@ -1,0 +1,111 @@
+package org.quorate.datastore.format;
+
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import org.quorate.model.Quoted;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * The files of a backup. It is never encrypted, so listing and garbage collection need no key.
+ *
+ * @param quorate the format's version; Proxmox Backup Server's manifests lack this field
+ * @param backup {@code TYPE/ID/TIME}
+ * @param uuid random, whereas a removed backup's name can be used again
+ * @param attributes facts of the writer that are not confidential
+ * @param fingerprint of the key; empty if the backup is not encrypted
+ * @param signature of all other fields; empty if the backup is not encrypted
+ */
+public record Manifest(
+    int quorate,
+    String backup,
+    String uuid,
+    List<Entry> files,
+    Map<String, String> attributes,
+    String fingerprint,
+    String signature) {
+  public static final String FILE = "index.json.blob";
+  public static final int FORMAT = 1;
+
+  /** Far more than the entries of all disks that a guest can have. */
+  public static final int MAX_BYTES = 1 << 20;
+
+  private static final Pattern NAME = Pattern.compile("\\w[\\w.-]{0,200}\\.(blob|fidx|didx)");
+  private static final JsonMapper JSON =
+      JsonMapper.builder().enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES).build();
+
+  /**
+   * @param size of the content, in bytes
+   * @param csum an index's checksum, or the digest of a blob's content
+   */
+  public record Entry(String filename, long size, String csum) {
+    public Entry {
+      if (!isFileName(filename) || size < 0) {
+        throw new IllegalArgumentException("invalid file " + Quoted.of(filename));
+      }
+    }
+  }
+
+  public Manifest {
+    files = List.copyOf(files);
+    attributes = Map.copyOf(attributes);
+  }
+
+  public static boolean isFileName(String name) {
+    return NAME.matcher(name).matches() && !name.equals(FILE);
+  }
+
+  /** Empty for another program's manifest. */
+  public static Optional<Manifest> parse(byte[] json) throws DamagedData {
+    try {
+      var tree = JSON.readTree(json);
+      if (tree.isObject() && !tree.has("quorate")) {
+        return Optional.empty();
+      }
+      if (tree.path("quorate").asInt(0) != FORMAT) {
+        throw DamagedData.format();
+      }
+      return Optional.of(JSON.treeToValue(tree, Manifest.class));
+    } catch (JacksonException invalid) {
+      throw DamagedData.format();
+    }
+  }
+
+  public byte[] encode() {
+    return JSON.writeValueAsBytes(this);
+  }
+
+  public boolean encrypted() {
+    return !fingerprint.isEmpty();
+  }
+
+  public Manifest signed(DatastoreKey key) {
+    // Length-prefixed fields, so that the signature does not depend on a JSON library's output.
+    List<String> fields =
+        new ArrayList<>(
+            List.of(String.valueOf(quorate), backup, uuid, String.valueOf(files.size())));
+    files.forEach(
+        file -> fields.addAll(List.of(file.filename(), String.valueOf(file.size()), file.csum())));
+    new TreeMap<>(attributes).forEach((name, value) -> fields.addAll(List.of(name, value)));
+    StringBuilder text = new StringBuilder();
+    fields.forEach(
+        field ->
+            text.append(field.getBytes(StandardCharsets.UTF_8).length).append(':').append(field));
+    Digest mac = key.sign(text.toString().getBytes(StandardCharsets.UTF_8));
+    return new Manifest(
+        quorate, backup, uuid, files, attributes, key.fingerprint(), mac.toString());
+  }
+
+  public boolean signedBy(DatastoreKey key) {
+    return MessageDigest.isEqual(
+        signed(key).signature().getBytes(StandardCharsets.UTF_8),
+        signature.getBytes(StandardCharsets.UTF_8));
+  }
+}

@@ -1,0 +1,3 @@
+/** The encodings of chunks, indexes and manifests. */
+@org.jspecify.annotations.NullMarked
+package org.quorate.datastore.format;
