@@ -158,6 +158,17 @@ suite_storage_lab() {
   tagged storage-lab
 }
 
+suite_datastore_host() {
+  prepare lab containers datastore
+  QUORATE_OWN_CGROUPS=1 stage "tests tagged datastore" tagged_tests datastore -Djvm="$PWD/tools/laboratory/src/test/own-host/bin/java"
+}
+
+suite_datastore_lab() {
+  prepare lab containers datastore debian-guests
+  stage "a Debian cloud image" bin/debian-guest # the tests' own hosts have no network to the outside
+  tagged datastore-lab
+}
+
 suite_storage_model() {
   prepare lab
   stage "random sequences on directories" bin/test-storage-model dir "${seed:-1001}" "$(usual_or_soak 200 50)"

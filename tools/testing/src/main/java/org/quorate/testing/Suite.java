@@ -74,6 +74,12 @@ public final class Suite {
   /** Storages and replicas on the nodes of a lab. */
   public static final String STORAGE_LAB = "storage-lab";
 
+  /** Datastores on one host: what needs root, libguestfs or more time than the gate has. */
+  public static final String DATASTORE = "datastore";
+
+  /** Incremental backups and their restores on the nodes of a lab. */
+  public static final String DATASTORE_LAB = "datastore-lab";
+
   /** Guests on storage types that need kernel modules; runs in a virtual machine. */
   public static final String KERNEL_GUESTS = "kernel-guests";
 
