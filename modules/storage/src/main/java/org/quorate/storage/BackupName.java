@@ -2,19 +2,24 @@ package org.quorate.storage;
 
 import java.time.DateTimeException;
 import java.time.LocalDateTime;
+import java.time.ZoneId;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.quorate.datastore.BackupId;
+import org.quorate.model.GuestType;
 import org.quorate.model.VmId;
 
 /**
- * A backup as identified by its file name: {@code vzdump-qemu-100-2026_12_19-18_00_00.tar.zst}.
+ * A guest's backup as identified by its name: {@code vzdump-qemu-100-2026_12_19-18_00_00.tar.zst},
+ * or {@code vm/100/2026-12-19T18:00:00Z} in a datastore.
  *
  * @param type {@code qemu} or {@code lxc}
- * @param time the local time of the node that created it
+ * @param time the local time of the node that created an archive; for a datastore, that of this
+ *     node
  */
 public record BackupName(String type, VmId vmid, LocalDateTime time) {
   private static final Pattern FORM =
@@ -22,8 +27,32 @@ public record BackupName(String type, VmId vmid, LocalDateTime time) {
           "(?:.*/)?vzdump-(qemu|lxc)-([1-9][0-9]{2,8})-([0-9]{4})_([0-9]{2})_([0-9]{2})"
               + "-([0-9]{2})_([0-9]{2})_([0-9]{2})\\..*");
 
-  /** Parses a file or volume name; empty for a backup with a custom name. */
+  private static final Pattern STORED =
+      Pattern.compile("(?:.*/)?((?:vm|ct)/[1-9][0-9]{2,8}/[0-9]{4}-[^/]+Z)");
+
+  /** What the backups of one guest or cluster have in common; empty for a custom name. */
+  public static Optional<String> group(VolumeId backup) {
+    return backup
+        .backupId()
+        .map(id -> id.type() + "/" + id.id())
+        .or(() -> parse(backup.name()).map(name -> name.type() + name.vmid()));
+  }
+
+  private static BackupName of(BackupId id) {
+    GuestType type = id.type().equals(BackupId.VM) ? GuestType.VM : GuestType.CONTAINER;
+    return new BackupName(
+        type.apiName(),
+        VmId.parse(id.id()),
+        LocalDateTime.ofInstant(id.time(), ZoneId.systemDefault()));
+  }
+
+  /** Parses a path or volume name; empty for a custom name, and for a backup that is no guest's. */
   public static Optional<BackupName> parse(String name) {
+    Matcher stored = STORED.matcher(name);
+    if (stored.matches()) {
+      return BackupId.parse(stored.group(1)).map(BackupName::of);
+    }
+
     Matcher m = FORM.matcher(name);
     if (!m.matches()) {
       return Optional.empty();

@@ -97,6 +97,7 @@ public final class DirectoryLayout {
     }
     Content content =
         content(volume)
+            .filter(_ -> volume.backupId().isEmpty())
             .orElseThrow(
                 () ->
                     new InvalidInput(
@@ -109,6 +110,9 @@ public final class DirectoryLayout {
 
   /** The volume's content type; empty for disks and for invalid volume names. */
   public static Optional<Content> content(VolumeId volume) {
+    if (volume.backupId().isPresent()) {
+      return Optional.of(Content.BACKUP);
+    }
     Matcher file = FILE.matcher(volume.name());
     return file.matches()
         ? Content.of(file.group(1)).filter(content -> content.takes(file.group(2)))

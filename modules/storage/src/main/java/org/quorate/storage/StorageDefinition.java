@@ -137,6 +137,18 @@ public record StorageDefinition(
     return content.contains(Content.ROOTDIR.word());
   }
 
+  /** Refuses a content type that it does not allow. */
+  public void requireContent(Content wanted) {
+    if (!content.contains(wanted.word())) {
+      throw new InvalidInput(
+          Message.of(
+              "storage.content-not-configured",
+              "storage '{storage}' is not configured for content type '{content}'",
+              id,
+              wanted.word()));
+    }
+  }
+
   /** Its content types, sorted and separated by commas. */
   public String contentList() {
     return String.join(",", new TreeSet<>(content));

@@ -1,6 +1,9 @@
 package org.quorate.storage;
 
 import java.time.ZoneId;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
+import org.quorate.model.NodeName;
 
 /**
  * A file on a storage other than a guest disk: an ISO image, template, backup or snippet.
@@ -9,14 +12,44 @@ import java.time.ZoneId;
  * @param changedSeconds its modification time, in seconds since 1970
  * @param notes a backup's notes; may be empty
  * @param kept whether a backup is protected from removal
+ * @param damaged whether a backup is known not to be restorable
+ * @param fingerprint of the key that a backup is encrypted with; otherwise empty
  */
 public record StoredFile(
-    VolumeId id, Content content, long bytes, long changedSeconds, String notes, boolean kept) {
+    VolumeId id,
+    Content content,
+    long bytes,
+    long changedSeconds,
+    String notes,
+    boolean kept,
+    boolean damaged,
+    String fingerprint) {
+  public StoredFile(
+      VolumeId id, Content content, long bytes, long changedSeconds, String notes, boolean kept) {
+    this(id, content, bytes, changedSeconds, notes, kept, false, "");
+  }
+
+  /** Refuses the removal of a protected backup. */
+  public void requireUnprotected(NodeName node) {
+    if (kept) {
+      throw new InvalidInput(
+          Message.of(
+              "backup.protected",
+              "backup '{volume}' is protected: remove the protection first with 'pvesh set /nodes/{node}/storage/{storage}/content/{volume} --protected 0'",
+              id,
+              node,
+              id.storage()));
+    }
+  }
+
   /**
    * When it was made, in seconds since 1970. For a backup this is the time in its name, which
    * survives copying and which retention uses.
    */
   public long createdSeconds() {
+    if (id.backupId().isPresent()) {
+      return id.backupId().get().time().getEpochSecond();
+    }
     return BackupName.parse(id.name())
         .filter(_ -> content == Content.BACKUP)
         .map(name -> name.time().atZone(ZoneId.systemDefault()).toEpochSecond())
@@ -25,6 +58,9 @@ public record StoredFile(
 
   /** Proxmox VE's name of its format, derived from the file name. */
   public String format() {
+    if (id.backupId().isPresent()) {
+      return id.isHostBackup() ? "cluster-config" : "pbs-" + id.backupId().get().type();
+    }
     String name = id.name();
     return switch (content) {
       case ISO -> "iso";

@@ -81,6 +81,16 @@ public record VolumeId(StorageId storage, String name) implements Comparable<Vol
         : Optional.empty();
   }
 
+  /** Whether it is a backup of a cluster's configuration, which contains that cluster's secrets. */
+  public boolean isHostBackup() {
+    return backupId().filter(backup -> backup.type().equals(BackupId.HOST)).isPresent();
+  }
+
+  /** Parses a volume whose storage may be left out. A backup's name can contain colons. */
+  public static VolumeId on(StorageId storage, String text) {
+    return text.matches("(?s)[^/]*:.*") ? parse(text) : new VolumeId(storage, text);
+  }
+
   public static VolumeId parse(String text) {
     int colon = text.indexOf(':');
     if (colon < 1) {

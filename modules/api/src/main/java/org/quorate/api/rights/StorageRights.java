@@ -115,6 +115,10 @@ public record StorageRights(Storages storages) {
 
   /** A file that does not exist counts as old, so that the refusal reveals nothing about it. */
   private long written(VolumeId volume) throws IOException {
-    return storages.files(volume.storage()).find(volume).map(StoredFile::changedSeconds).orElse(0L);
+    return storages
+        .stored(volume.storage())
+        .find(volume)
+        .map(StoredFile::changedSeconds)
+        .orElse(0L);
   }
 }

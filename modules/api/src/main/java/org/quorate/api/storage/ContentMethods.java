@@ -167,7 +167,7 @@ final class ContentMethods implements MethodSet {
       for (Content content : Content.values()) {
         boolean wanted = kind.map(content.word()::equals).orElse(true);
         if (wanted && storage.content().contains(content.word())) {
-          for (StoredFile file : storages.files(storage.id()).list(content)) {
+          for (StoredFile file : storages.stored(storage.id()).list(content)) {
             StorageVolume row = StorageVolume.of(file);
             if (vmid.isEmpty() || Long.valueOf(vmid.get().value()).equals(row.vmid())) {
               rows.add(row);
@@ -237,7 +237,7 @@ final class ContentMethods implements MethodSet {
   /** As {@link #volume(Call)}, of a volume that a parameter names. */
   static VolumeId volume(Call call, String text) {
     StorageId storage = new StorageId(call.path("storage"));
-    VolumeId volume = text.indexOf(':') < 0 ? new VolumeId(storage, text) : VolumeId.parse(text);
+    VolumeId volume = VolumeId.on(storage, text);
     if (!volume.storage().equals(storage)) {
       throw ApiException.parameter(
           "volume",
@@ -253,7 +253,7 @@ final class ContentMethods implements MethodSet {
     Optional<Content> content = DirectoryLayout.content(volume);
     StorageVolume row =
         content.isPresent()
-            ? storages.files(volume.storage()).find(volume).map(StorageVolume::of).orElse(null)
+            ? storages.stored(volume.storage()).find(volume).map(StorageVolume::of).orElse(null)
             : volumeRow(volume).orElse(null);
     if (row == null) {
       throw ObjectKind.VOLUME.missing(volume);
@@ -270,10 +270,10 @@ final class ContentMethods implements MethodSet {
     VolumeId volume = volume(call);
 
     if (call.optional("notes").isPresent()) {
-      storages.files(volume.storage()).note(volume, call.string("notes"));
+      storages.stored(volume.storage()).note(volume, call.string("notes"));
     }
     if (call.optional("protected").isPresent()) {
-      storages.files(volume.storage()).keep(volume, call.flag("protected", false));
+      storages.stored(volume.storage()).keep(volume, call.flag("protected", false));
     }
     return null;
   }

@@ -96,6 +96,13 @@ final class DefinitionParameters {
             "Stored for compatibility with Proxmox VE nodes")
         .optional("sparse", Type.BOOLEAN, "Thin-provision ZFS volumes")
         .optional("subdir", PATH, "Subdirectory of the CIFS share or CephFS to mount")
+        .optional("gc-schedule", LINE, "Type datastore only: schedule of the garbage collection")
+        .optional("verify-schedule", LINE, "Type datastore only: schedule of the verification")
+        .optional("sync-schedule", LINE, "Type datastore only: schedule of the sync")
+        .optional(
+            "sync-to",
+            Type.STORAGE,
+            "Type datastore only: the datastore that new backups are copied to")
         .optional("tagged_only", Type.BOOLEAN, "Only use LVM volumes that have a guest's tag")
         .optional("username", WORD, "User name for authentication");
   }

@@ -24,12 +24,13 @@ import org.quorate.storage.Content;
 import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.StoredFile;
+import org.quorate.storage.StoredFiles;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.image.FileRange;
 import org.quorate.storage.image.ImportVolumes;
 
 /** The files of a file-based storage other than disks. */
-public final class DirectoryFiles {
+public final class DirectoryFiles implements StoredFiles {
   /** Suffixes of a backup's companion files: its notes and its protection marker. */
   private static final String NOTES = ".notes";
 
@@ -84,17 +85,17 @@ public final class DirectoryFiles {
     return new DirectoryFiles(definition, node, _ -> {}, DirectoryLayout.DUMP);
   }
 
-  /** How messages name a file: by its volume ID, or by its path if it is on no storage. */
+  @Override
   public String label(VolumeId id) {
     return layout.equals(DirectoryLayout.DUMP) ? path(id).toString() : id.toString();
   }
 
-  /** The directory of a content type; it need not exist. */
+  @Override
   public Path directory(Content content) {
     return root.resolve(layout.directory(content)).normalize();
   }
 
-  /** Stores the log of a backup, which is removed with it, and returns the log's path. */
+  @Override
   public Path log(VolumeId id, String text) throws IOException {
     // As on Proxmox VE, the suffix takes the place of the archive's.
     Path archive = backup(id);
@@ -106,7 +107,7 @@ public final class DirectoryFiles {
     return file;
   }
 
-  /** The files of one content type, ordered by name. */
+  @Override
   public List<StoredFile> list(Content content) throws IOException {
     List<StoredFile> files = new ArrayList<>();
     for (String name : DirectoryStorage.names(root.resolve(layout.directory(content)))) {
@@ -121,7 +122,7 @@ public final class DirectoryFiles {
     return files;
   }
 
-  /** Looks up the file; empty if it does not exist. */
+  @Override
   public Optional<StoredFile> find(VolumeId id) throws IOException {
     Content content = content(id);
     Path path = path(id);
@@ -196,7 +197,7 @@ public final class DirectoryFiles {
     return ImportVolumes.open(file, path(file));
   }
 
-  /** Sets a backup's notes; empty text removes them. */
+  @Override
   public void note(VolumeId id, String text) throws IOException {
     Path file = beside(backup(id), NOTES);
     if (text.isEmpty()) {
@@ -219,7 +220,7 @@ public final class DirectoryFiles {
     Fsync.syncName(file);
   }
 
-  /** Sets or clears a backup's protection against removal. */
+  @Override
   public void keep(VolumeId id, boolean kept) throws IOException {
     Path file = beside(backup(id), KEPT);
     if (!kept) {
@@ -238,22 +239,14 @@ public final class DirectoryFiles {
     return path(id);
   }
 
-  /** Checks what {@link #delete} checks, without changing anything. */
+  @Override
   public void requireRemovable(VolumeId id) throws IOException {
     requireContent(content(id));
-    if (find(id).filter(StoredFile::kept).isPresent()) {
-      throw new InvalidInput(
-          Message.of(
-              "backup.protected",
-              "backup '{volume}' is protected: remove the protection first with 'pvesh set /nodes/{node}/storage/{storage}/content/{volume} --protected 0'",
-              id,
-              node,
-              id.storage()));
-    }
+    find(id).ifPresent(file -> file.requireUnprotected(node));
     guard.require(id);
   }
 
-  /** Removes the file; succeeds if it no longer exists. */
+  @Override
   public void delete(VolumeId id) throws IOException {
     requireRemovable(id);
     Path path = path(id);
@@ -311,16 +304,21 @@ public final class DirectoryFiles {
     return PartialFile.of(id, path);
   }
 
-  /** Files of a content type that the storage does not allow may belong to another cluster. */
+  @Override
   public void requireContent(Content content) {
-    if (!definition.content().contains(content.word())) {
-      throw new InvalidInput(
-          Message.of(
-              "storage.content-not-configured",
-              "storage '{storage}' is not configured for content type '{content}'",
-              definition.id(),
-              content.word()));
-    }
+    definition.requireContent(content);
+  }
+
+  @Override
+  public void requireNewBackups() {
+    requireContent(Content.BACKUP);
+  }
+
+  @Override
+  public List<String> backupNames() throws IOException {
+    return DirectoryStorage.names(directory(Content.BACKUP)).stream()
+        .filter(Content.BACKUP::takes)
+        .toList();
   }
 
   /** Removes the partial files of a daemon that crashed. */
@@ -338,7 +336,7 @@ public final class DirectoryFiles {
                     Message.of("volume.not-a-file", "'{volume}' is not a file on a storage", id)));
   }
 
-  /** The file's path; it need not exist. */
+  @Override
   public Path path(VolumeId id) {
     return root.resolve(layout.path(id)).normalize();
   }

@@ -16,6 +16,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.storage.Content;
 import org.quorate.storage.StorageDefinition;
+import org.quorate.storage.StoredFiles;
 import org.quorate.storage.process.BoundedQueries;
 
 /** The backup archives that this node can see. It returns even if a storage hangs. */
@@ -76,9 +77,9 @@ public final class BackupInventory {
   }
 
   private Optional<List<String>> names(StorageDefinition storage) throws IOException {
-    Path directory = storages.files(storage.id()).directory(Content.BACKUP);
+    StoredFiles files = storages.stored(storage.id());
     return Files.isDirectory(storage.directory())
-        ? Optional.of(names(directory))
+        ? Optional.of(files.backupNames())
         : Optional.empty();
   }
 

@@ -12,7 +12,7 @@ import org.quorate.storage.BackupName;
 import org.quorate.storage.Content;
 import org.quorate.storage.Retention;
 import org.quorate.storage.StoredFile;
-import org.quorate.storage.directory.DirectoryFiles;
+import org.quorate.storage.StoredFiles;
 
 /** Applies a retention policy to the backups on one storage. */
 public final class BackupPruning {
@@ -34,7 +34,7 @@ public final class BackupPruning {
   public Map<StoredFile, String> mark(
       Retention retention, Optional<String> type, Optional<String> vmid, Filter filter)
       throws IOException {
-    DirectoryFiles files = storages.files(storage);
+    StoredFiles files = storages.stored(storage);
     files.requireContent(Content.BACKUP);
     List<StoredFile> backups = new ArrayList<>();
     for (StoredFile file : files.list(Content.BACKUP)) {
@@ -57,7 +57,7 @@ public final class BackupPruning {
     for (Map.Entry<StoredFile, String> mark : marks.entrySet()) {
       log.line(mark.getValue() + " " + mark.getKey().id());
       if (mark.getValue().equals("remove")) {
-        storages.files(storage).delete(mark.getKey().id());
+        storages.stored(storage).delete(mark.getKey().id());
       }
     }
   }

@@ -12,6 +12,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
 import org.quorate.model.config.StorageTrait;
 import org.quorate.storage.StorageDefinition;
+import org.quorate.storage.StoredFiles;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.mount.Mounts;
 
@@ -43,6 +44,24 @@ public final class Datastores {
     StorageDefinition definition = storages.definition(id);
     mounts.require(definition);
     return Datastore.open(definition.directory().normalize(), Optional.empty());
+  }
+
+  /** For adding backups: also refuses a read-only datastore, and a key that was never exported. */
+  public Datastore openForWriting(StorageId id) throws IOException {
+    Datastore store = open(id);
+    store.requireWritable();
+    return store;
+  }
+
+  /**
+   * For work that reads no content and adds no backup, and thus also works if the key is missing.
+   */
+  public Datastore openWithoutKey(StorageId id) throws IOException {
+    return open(id);
+  }
+
+  StoredFiles files(StorageDefinition storage) throws IOException {
+    return new DatastoreFiles(this, storage, openWithoutKey(storage.id()), node);
   }
 
   /** Empty if the volume is of another kind. */

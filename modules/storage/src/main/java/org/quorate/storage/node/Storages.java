@@ -11,12 +11,14 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.quorate.datastore.Datastore;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.config.FileText;
+import org.quorate.model.config.StorageTrait;
 import org.quorate.model.io.ExplainedIOException;
 import org.quorate.model.process.OperationGuard;
 import org.quorate.model.tree.Mount;
@@ -30,6 +32,7 @@ import org.quorate.storage.NameClaim;
 import org.quorate.storage.Storage;
 import org.quorate.storage.StorageConfig;
 import org.quorate.storage.StorageDefinition;
+import org.quorate.storage.StoredFiles;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeAction;
 import org.quorate.storage.VolumeChanges;
@@ -349,14 +352,16 @@ public final class Storages {
   /** The volume's path; the volume need not exist. */
   public Path path(VolumeId volume) throws IOException {
     if (volume.backupId().isPresent()) {
-      return datastores().open(volume.storage()).directory(volume.backupId().get());
+      return datastores().openWithoutKey(volume.storage()).directory(volume.backupId().get());
     }
     return storage(volume.storage()).path(volume);
   }
 
   /** As {@link Storage#address}. */
   public String address(VolumeId volume) throws IOException {
-    return storage(volume.storage()).address(volume);
+    return volume.backupId().isPresent()
+        ? path(volume).toString()
+        : storage(volume.storage()).address(volume);
   }
 
   /** As {@link ImageStorage#image}. */
@@ -647,7 +652,20 @@ public final class Storages {
   }
 
   /**
-   * The storage's files other than disks.
+   * What the storage holds besides disks.
+   *
+   * @throws InvalidInput when it supports only disks
+   */
+  public StoredFiles stored(StorageId storage) throws IOException {
+    StorageDefinition definition = definition(storage);
+    return definition.has(StorageTrait.DEDUPLICATED)
+        ? datastores().files(definition)
+        : files(storage);
+  }
+
+  /**
+   * As {@link #stored}, for callers that read or write single files, which a datastore does not
+   * have.
    *
    * @throws InvalidInput when it supports only disks
    */
@@ -726,6 +744,9 @@ public final class Storages {
       mounts.require(definition);
       if (definition.flag("create-base-path", definition.flag("mkdir", true))) {
         Files.createDirectories(definition.directory());
+      }
+      if (definition.has(StorageTrait.DEDUPLICATED)) {
+        Datastore.create(definition.directory());
       }
     }
   }

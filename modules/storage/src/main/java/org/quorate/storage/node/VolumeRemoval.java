@@ -51,7 +51,7 @@ public final class VolumeRemoval {
               user.get()));
     }
     if (file) {
-      storages.files(volume.storage()).requireRemovable(volume);
+      storages.stored(volume.storage()).requireRemovable(volume);
     } else {
       storages.requireFreeable(volume);
     }
@@ -60,7 +60,7 @@ public final class VolumeRemoval {
   /** Removes a volume that {@link #check} has accepted. */
   public void remove(VolumeId volume, Progress log) throws IOException, InterruptedException {
     if (DirectoryLayout.content(volume).isPresent()) {
-      storages.files(volume.storage()).delete(volume);
+      storages.stored(volume.storage()).delete(volume);
     } else {
       storages.free(volume);
     }
@@ -69,7 +69,7 @@ public final class VolumeRemoval {
 
   private boolean isThere(VolumeId volume, boolean file) throws IOException {
     if (file) {
-      return storages.files(volume.storage()).find(volume).isPresent();
+      return storages.stored(volume.storage()).find(volume).isPresent();
     }
     return storages.list(volume.storage()).stream().anyMatch(one -> one.id().isSameAs(volume));
   }

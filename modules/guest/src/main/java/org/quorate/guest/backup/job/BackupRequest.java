@@ -27,7 +27,7 @@ import org.quorate.storage.Content;
 import org.quorate.storage.Retention;
 import org.quorate.storage.StorageConfig;
 import org.quorate.storage.StorageDefinition;
-import org.quorate.storage.directory.DirectoryFiles;
+import org.quorate.storage.StoredFiles;
 import org.quorate.storage.node.Storages;
 
 /**
@@ -277,10 +277,13 @@ public record BackupRequest(
    *
    * @throws InvalidInput if it cannot store backups
    */
-  DirectoryFiles open(Storages storages) throws IOException {
-    return dumpDirectory.isPresent()
-        ? storages.dumpDirectory(dumpDirectory.get())
-        : storages.files(target(storages.config(), false).id());
+  StoredFiles open(Storages storages) throws IOException {
+    StoredFiles files =
+        dumpDirectory.isPresent()
+            ? storages.dumpDirectory(dumpDirectory.get())
+            : storages.stored(target(storages.config(), false).id());
+    files.requireNewBackups();
+    return files;
   }
 
   /** The directory of the archives; a hook script may still have to mount it. */

@@ -1,7 +1,7 @@
 package org.quorate.guest.backup.job;
 
 import java.io.IOException;
-import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.time.LocalDateTime;
@@ -29,8 +29,8 @@ import org.quorate.storage.BackupName;
 import org.quorate.storage.Content;
 import org.quorate.storage.Retention;
 import org.quorate.storage.StoredFile;
+import org.quorate.storage.StoredFiles;
 import org.quorate.storage.VolumeId;
-import org.quorate.storage.directory.DirectoryFiles;
 import org.quorate.storage.node.Storages;
 
 /** One guest's part of a run of vzdump: its hook phases, archive, notes and pruning. Used once. */
@@ -47,7 +47,7 @@ final class GuestBackup {
       InstantSource clock,
       BackupReport.Recorder report) {}
 
-  private record Archive(DirectoryFiles files, VolumeId id) {}
+  private record Archive(StoredFiles files, VolumeId id) {}
 
   private final Run run;
   private final BackupRequest request;
@@ -94,7 +94,11 @@ final class GuestBackup {
     try {
       name = name().orElse("");
       Archive made = save();
-      long bytes = Files.size(made.files().path(made.id()));
+      long bytes =
+          made.files()
+              .find(made.id())
+              .orElseThrow(() -> new NoSuchFileException(made.files().label(made.id())))
+              .bytes();
       hook.run(Phase.BACKUP_END);
       VzdumpLines.finished(vmid, bytes, report.seconds(), run.clock().instant()).forEach(log::line);
       report.succeeded(vmid, name, made.files().label(made.id()), bytes);
@@ -152,7 +156,7 @@ final class GuestBackup {
     hook = hook.forGuest(mode, vmid, log).with("HOSTNAME", name);
     hook.run(Phase.BACKUP_START);
 
-    DirectoryFiles files = request.open(run.storages()); // checked before a guest is shut down
+    StoredFiles files = request.open(run.storages()); // checked before a guest is shut down
     Archive made;
     if (mode.equals("stop") && driver.running(vmid)) {
       made = whileShutDown(files, name);
@@ -168,7 +172,7 @@ final class GuestBackup {
     return made;
   }
 
-  private Archive whileShutDown(DirectoryFiles files, String name)
+  private Archive whileShutDown(StoredFiles files, String name)
       throws IOException, InterruptedException {
     driver.requireConfiguredVolumes(vmid); // the shutdown would discard a deleted file
     hook.run(Phase.PRE_STOP);
@@ -202,7 +206,7 @@ final class GuestBackup {
   }
 
   private Archive write(
-      DirectoryFiles files,
+      StoredFiles files,
       String name,
       BackupOptions.PointInTime pointInTime,
       Optional<BackupOptions.Restart> restart)
@@ -244,7 +248,7 @@ final class GuestBackup {
   }
 
   private void prune(Archive made) throws IOException {
-    DirectoryFiles files = made.files();
+    StoredFiles files = made.files();
     LocalDateTime time = BackupName.parse(made.id().name()).orElseThrow().time();
     Retention retention =
         request
@@ -262,7 +266,7 @@ final class GuestBackup {
     }
   }
 
-  private List<StoredFile> backups(DirectoryFiles files) throws IOException {
+  private List<StoredFile> backups(StoredFiles files) throws IOException {
     List<StoredFile> own = new ArrayList<>();
     for (StoredFile file : files.list(Content.BACKUP)) {
       boolean named =

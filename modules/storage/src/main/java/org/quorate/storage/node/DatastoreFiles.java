@@ -1,0 +1,208 @@
+package org.quorate.storage.node;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.quorate.datastore.BackupId;
+import org.quorate.datastore.Datastore;
+import org.quorate.datastore.format.Manifest;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
+import org.quorate.model.NodeName;
+import org.quorate.storage.Content;
+import org.quorate.storage.StorageDefinition;
+import org.quorate.storage.StoredFile;
+import org.quorate.storage.StoredFiles;
+import org.quorate.storage.VolumeId;
+
+/** The backups of a datastore as a storage's content. Nothing here needs the key. */
+final class DatastoreFiles implements StoredFiles {
+  private static final String NOTES = "notes";
+  private static final String PROTECTED = "protected";
+  private static final String LOG = "log";
+
+  /** Every list of a storage holds the notes of all its backups. */
+  private static final int MAX_NOTES_CHARS = 64 << 10;
+
+  private final Datastores datastores;
+  private final StorageDefinition definition;
+  private final Datastore store;
+  private final NodeName node;
+
+  DatastoreFiles(
+      Datastores datastores, StorageDefinition definition, Datastore store, NodeName node) {
+    this.datastores = datastores;
+    this.definition = definition;
+    this.store = store;
+    this.node = node;
+  }
+
+  @Override
+  public List<StoredFile> list(Content content) throws IOException {
+    return content == Content.BACKUP ? read(store.list()) : List.of();
+  }
+
+  @Override
+  public List<StoredFile> group(VolumeId backup) throws IOException {
+    BackupId id = name(backup);
+    return read(store.list(id.type(), id.id()));
+  }
+
+  @Override
+  public List<String> backupNames() throws IOException {
+    return store.list().stream().map(BackupId::toString).toList();
+  }
+
+  private List<StoredFile> read(List<BackupId> backups) throws IOException {
+    List<StoredFile> files = new ArrayList<>();
+    for (BackupId backup : backups) {
+      find(VolumeId.of(definition.id(), backup)).ifPresent(files::add);
+    }
+    return files;
+  }
+
+  @Override
+  public Optional<StoredFile> find(VolumeId id) throws IOException {
+    BackupId backup = name(id);
+    Optional<Manifest> manifest;
+    try {
+      manifest = Optional.of(store.backup(backup).manifest());
+    } catch (IOException | InvalidInput unreadable) {
+      store.requirePresent();
+      if (!store.contains(backup)) {
+        return Optional.empty();
+      }
+      manifest = Optional.empty();
+    }
+    return Optional.of(
+        new StoredFile(
+            id,
+            Content.BACKUP,
+            manifest.stream()
+                .flatMap(one -> one.files().stream())
+                .mapToLong(Manifest.Entry::size)
+                .sum(),
+            backup.time().getEpochSecond(),
+            notes(backup),
+            isProtected(backup),
+            manifest.isEmpty(),
+            manifest.map(Manifest::fingerprint).orElse("")));
+  }
+
+  private String notes(BackupId backup) {
+    try {
+      String text = store.annotation(backup, NOTES).orElse("");
+      return text.substring(0, Math.min(text.length(), MAX_NOTES_CHARS));
+    } catch (IOException unreadable) {
+      return ""; // the backup is still listed
+    }
+  }
+
+  private boolean isProtected(BackupId backup) {
+    try {
+      return store.annotation(backup, PROTECTED).isPresent();
+    } catch (IOException unknown) {
+      return true;
+    }
+  }
+
+  @Override
+  public Path path(VolumeId id) {
+    return store.directory(name(id));
+  }
+
+  @Override
+  public Path directory(Content content) {
+    return store.root();
+  }
+
+  @Override
+  public String label(VolumeId id) {
+    return id.toString();
+  }
+
+  @Override
+  public void requireContent(Content content) {
+    definition.requireContent(content);
+  }
+
+  @Override
+  public void requireNewBackups() throws IOException {
+    requireContent(Content.BACKUP);
+    var usable = datastores.openForWriting(definition.id());
+  }
+
+  @Override
+  public Path log(VolumeId id, String text) throws IOException {
+    store.annotate(existing(id), LOG, Optional.of(text));
+    return path(id).resolve("." + LOG);
+  }
+
+  @Override
+  public void note(VolumeId id, String text) throws IOException {
+    store.annotate(existing(id), NOTES, Optional.of(text).filter(one -> !one.isEmpty()));
+  }
+
+  @Override
+  public void keep(VolumeId id, boolean kept) throws IOException {
+    BackupId backup = existing(id);
+    if (kept && !isProtected(backup)) {
+      requireBelowLimit(id, backup);
+    }
+    store.annotate(backup, PROTECTED, kept ? Optional.of("") : Optional.empty());
+  }
+
+  private void requireBelowLimit(VolumeId id, BackupId backup) throws IOException {
+    Optional<Long> limit =
+        definition
+            .option("max-protected-backups")
+            .filter(text -> text.matches("[0-9]{1,10}"))
+            .map(Long::valueOf);
+    if (limit.isPresent()
+        && store.list(backup.type(), backup.id()).stream().filter(this::isProtected).count()
+            >= limit.get()) {
+      throw new InvalidInput(
+          Message.of(
+              "datastore.protected-limit",
+              "cannot protect '{volume}': the storage's limit is {limit} per guest. Remove another backup's protection, or raise 'max-protected-backups'",
+              id,
+              limit.get()));
+    }
+  }
+
+  @Override
+  public void requireRemovable(VolumeId id) throws IOException {
+    requireContent(Content.BACKUP);
+    store.requireWritable();
+    find(id).ifPresent(file -> file.requireUnprotected(node));
+  }
+
+  @Override
+  public void delete(VolumeId id) throws IOException {
+    requireRemovable(id);
+    store.remove(name(id));
+  }
+
+  private BackupId existing(VolumeId id) throws IOException {
+    requireContent(Content.BACKUP);
+    if (!store.contains(name(id))) {
+      throw new InvalidInput(
+          Message.of("backup.volume-missing", "backup '{volume}' does not exist", id));
+    }
+    return name(id);
+  }
+
+  static BackupId name(VolumeId id) {
+    return id.backupId()
+        .orElseThrow(
+            () ->
+                new InvalidInput(
+                    Message.of(
+                        "datastore.invalid-volume",
+                        "'{volume}' is not a valid volume name for a datastore: use backup/vm/ID/TIME, as 'pvesm list {storage}' shows it",
+                        id,
+                        id.storage())));
+  }
+}
