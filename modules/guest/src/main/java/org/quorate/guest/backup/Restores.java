@@ -104,18 +104,22 @@ public final class Restores extends GuestRestores<VmConfig> {
     return open(archive).config();
   }
 
-  private static VmBackup open(Path archive) throws IOException {
+  private VmBackup open(Path archive) throws IOException {
     String name = String.valueOf(archive.getFileName());
     if (BackupName.parse(name)
         .filter(backup -> backup.type().equals(GuestType.CONTAINER.apiName()))
         .isPresent()) {
-      throw new InvalidInput(
-          Message.of(
-              "restore.container-backup",
-              "'{name}' is a container's backup: use 'pct restore'",
-              name));
+      throw ofContainer(name);
     }
-    return VmBackup.of(archive);
+    return VmBackup.of(storages, archive);
+  }
+
+  static InvalidInput ofContainer(String name) {
+    return new InvalidInput(
+        Message.of(
+            "restore.container-backup",
+            "'{name}' is a container's backup: use 'pct restore'",
+            name));
   }
 
   /** Runs the checks of {@link #restore} that do not read the disks. */

@@ -13,13 +13,23 @@ import org.quorate.model.Progress;
 import org.quorate.model.config.FileText;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.Volume;
+import org.quorate.storage.VolumeId;
 import org.quorate.storage.archive.BackupArchive.Verification;
+import org.quorate.storage.node.Storages;
 
 /**
- * A VM's backup in either format. It holds no file open. The methods throw {@link InvalidInput} for
- * a damaged archive or another kind of file.
+ * A VM's backup in any format. It holds no file open. The methods throw {@link InvalidInput} for a
+ * damaged archive or another kind of file.
  */
-public sealed interface VmBackup permits TarBackup, VmaBackup {
+public sealed interface VmBackup permits DatastoreBackup, TarBackup, VmaBackup {
+  /** Opens an archive, or the directory of a backup in a datastore. */
+  static VmBackup of(Storages storages, Path path) throws IOException {
+    Optional<VolumeId> volume = storages.datastores().volumeAt(path);
+    return volume.isEmpty()
+        ? of(path)
+        : DatastoreBackup.of(storages.datastores().backup(volume.get()).orElseThrow());
+  }
+
   /** Recognizes the format. */
   static VmBackup of(Path archive) throws IOException {
     if (!Files.isRegularFile(archive)) {

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
@@ -15,7 +14,6 @@ import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.volume.DiskCopy;
 import org.quorate.model.Message;
 import org.quorate.model.Progress;
-import org.quorate.model.Quoted;
 import org.quorate.model.config.FileText;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.Volume;
@@ -78,13 +76,7 @@ record VmaBackup(Path archive, VmaHeader header) implements VmBackup {
   @Override
   public Map<String, DiskSize> disks() throws IOException {
     requirePlausibleLength();
-    Map<String, DiskSize> sizes = new HashMap<>();
-    parsed().disks().forEach((key, device) -> sizes.put(key, volumeSize(device)));
-    return sizes;
-  }
-
-  private static DiskSize volumeSize(VmaDevice device) {
-    return DiskSize.inSectors(Math.max(1, device.bytes()));
+    return parsed().sizes();
   }
 
   /** A few bytes must not make a restore allocate the terabytes that a header claims. */
@@ -116,15 +108,7 @@ record VmaBackup(Path archive, VmaHeader header) implements VmBackup {
   @Override
   public void prepareRestore(Progress progress) {
 
-    VmaConfig config = parsed();
-    config.skipped().forEach(progress::warn);
-    for (VmaDevice device : header.devices()) {
-      if (!config.disks().containsValue(device)) {
-        progress.warn(
-            "'%s' in the backup is not restored: it is no disk of the archived configuration"
-                .formatted(Quoted.of(device.name())));
-      }
-    }
+    parsed().warnOfOmissions(header.devices(), progress);
   }
 
   @Override

@@ -13,12 +13,14 @@ import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
+import org.quorate.model.Progress;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.DriveKeys;
 import org.quorate.model.config.PropertyString;
 import org.quorate.model.io.ErrorText;
 import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.DiskFormat;
+import org.quorate.storage.DiskSize;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.vma.VmaDevice;
@@ -43,6 +45,25 @@ record VmaConfig(VmConfig config, Map<String, VmaDevice> disks, List<String> ski
 
   /** One line; the storage and the format may be empty. */
   private record Hint(VmaDevice device, String storage, String format) {}
+
+  /** The sizes of the volumes, by option. */
+  Map<String, DiskSize> sizes() {
+    Map<String, DiskSize> sizes = new HashMap<>();
+    disks.forEach((key, device) -> sizes.put(key, DiskSize.inSectors(Math.max(1, device.bytes()))));
+    return sizes;
+  }
+
+  /** Logs the drives and devices that are not restored. */
+  void warnOfOmissions(List<VmaDevice> devices, Progress progress) {
+    skipped.forEach(progress::warn);
+    for (VmaDevice device : devices) {
+      if (!disks.containsValue(device)) {
+        progress.warn(
+            "'%s' in the backup is not restored: it is no disk of the archived configuration"
+                .formatted(Quoted.of(device.name())));
+      }
+    }
+  }
 
   /** The name of an option's device. */
   static String deviceName(String key) {

@@ -7,7 +7,7 @@ import java.nio.channels.SocketChannel;
 
 /**
  * One end of an NBD connection with QEMU, and the protocol's numbers. Source: doc/proto.md of the
- * NBD project, with fixed newstyle negotiation and simple replies.
+ * NBD project, with fixed newstyle negotiation.
  */
 record NbdSocket(SocketChannel channel) implements Closeable {
   static final long GREETING_MAGIC = 0x4e42444d41474943L;
@@ -18,15 +18,46 @@ record NbdSocket(SocketChannel channel) implements Closeable {
 
   static final int REQUEST_MAGIC = 0x25609513;
   static final int REQUEST_BYTES = 28;
+  static final int READ = 0;
   static final int WRITE = 1;
   static final int DISCONNECT = 2;
   static final int FLUSH = 3;
   static final int WRITE_ZEROES = 6;
+  static final int BLOCK_STATUS = 7;
 
   static final int REPLY_MAGIC = 0x67446698;
   static final int REPLY_BYTES = 16;
+  static final int EPERM = 1;
   static final int EIO = 5;
+  static final int EINVAL = 22;
   static final int ENOSPC = 28;
+
+  /** The header of a client's request. */
+  record Request(int command, long cookie, long offset, long length) {
+    boolean isWithin(long bytes) {
+      return offset >= 0 && offset <= bytes - length;
+    }
+  }
+
+  Request nextRequest() throws IOException {
+    ByteBuffer header = receive(REQUEST_BYTES);
+    if (header.getInt() != REQUEST_MAGIC) {
+      throw unexpected();
+    }
+    int command = header.getInt() & 0xffff; // the flags are only hints
+    return new Request(
+        command, header.getLong(), header.getLong(), Integer.toUnsignedLong(header.getInt()));
+  }
+
+  /** Sends the header of a simple reply. */
+  void reply(Request request, int error) throws IOException {
+    send(
+        ByteBuffer.allocate(REPLY_BYTES)
+            .putInt(REPLY_MAGIC)
+            .putInt(error)
+            .putLong(request.cookie())
+            .flip());
+  }
 
   void send(ByteBuffer message) throws IOException {
     while (message.hasRemaining()) {

@@ -2,12 +2,14 @@ package org.quorate.guest.restore;
 
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import org.quorate.datastore.format.Manifest;
 import org.quorate.guest.GuestConfig;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.vmfiles.GuestSettings;
@@ -161,7 +163,7 @@ public abstract class GuestRestores<C extends GuestConfig> {
       Path archive, VmId vmid, Planner<C> planner, GuestPlacement placement, Progress progress)
       throws IOException, InterruptedException {
     try (GuestLocks.Held held = guests.locker().lock(vmid)) {
-      FileVersion version = FileVersion.of(archive);
+      FileVersion version = version(archive);
       // Before the checks: a guest that appears after them makes the reservation fail.
       Optional<C> old = guests.store().read(vmid);
       Extraction<C> extraction = planner.plan();
@@ -176,7 +178,7 @@ public abstract class GuestRestores<C extends GuestConfig> {
         boolean done = false;
         try {
           Restored<C> restored = extraction.into(allocated);
-          if (!FileVersion.of(archive).equals(version)) {
+          if (!version(archive).equals(version)) {
             throw new IOException(
                 "cannot restore %s: '%s' changed during the restore. Try again when nothing writes to it"
                     .formatted(guests.label(vmid), archive));
@@ -217,6 +219,11 @@ public abstract class GuestRestores<C extends GuestConfig> {
         }
       }
     }
+  }
+
+  /** The directory of a backup in a datastore also changes with its notes. */
+  private static FileVersion version(Path archive) throws IOException {
+    return FileVersion.of(Files.isDirectory(archive) ? archive.resolve(Manifest.FILE) : archive);
   }
 
   private RecordedVolumes<C> reserveFree(VmId vmid) throws IOException, InterruptedException {

@@ -1,0 +1,144 @@
+package org.quorate.guest.backup;
+
+import static java.util.Objects.requireNonNull;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.quorate.datastore.StoredBackup;
+import org.quorate.datastore.format.Manifest;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.volume.DiskCopy;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
+import org.quorate.model.Progress;
+import org.quorate.model.config.FileText;
+import org.quorate.storage.DiskSize;
+import org.quorate.storage.Volume;
+import org.quorate.storage.archive.BackupArchive;
+import org.quorate.storage.vma.VmaDevice;
+import org.quorate.storage.vma.VmaExtent;
+
+/**
+ * A VM's backup in a datastore. Proxmox VE names and maps its disks as in a VMA archive, whose
+ * classes therefore read the configuration and write the volumes.
+ */
+public final class DatastoreBackup implements VmBackup {
+  private static final String CONFIG = "qemu-server.conf.blob";
+  private static final String FIREWALL = "fw.conf.blob";
+  private static final String INDEX = ".img.fidx";
+
+  private final StoredBackup stored;
+  private final byte[] configFile;
+  private final List<VmaDevice> devices = new ArrayList<>();
+
+  private DatastoreBackup(StoredBackup stored) throws IOException {
+    this.stored = stored;
+    configFile = stored.blob(CONFIG);
+    for (Manifest.Entry file : stored.manifest().files()) {
+      String name = file.filename();
+      if (name.endsWith(INDEX)) {
+        devices.add(
+            new VmaDevice(
+                devices.size() + 1,
+                name.substring(0, name.length() - INDEX.length()),
+                file.size()));
+      }
+    }
+  }
+
+  /** Reads the configuration; refuses a backup of anything but a VM. */
+  public static DatastoreBackup of(StoredBackup stored) throws IOException {
+    return switch (stored.id().type()) {
+      case "vm" -> new DatastoreBackup(stored);
+      case "ct" -> throw Restores.ofContainer(stored.id().toString());
+      default ->
+          throw new InvalidInput(
+              Message.of(
+                  "restore.no-vm-backup",
+                  "'{name}' is not a VM's backup: list the backups with 'pvesm list STORAGE'",
+                  stored.id()));
+    };
+  }
+
+  public StoredBackup stored() {
+    return stored;
+  }
+
+  /** The disks' index files, by option. */
+  public SortedMap<String, String> indexNames() {
+    SortedMap<String, String> names = new TreeMap<>();
+    parsed().disks().forEach((key, device) -> names.put(key, device.name() + INDEX));
+    return names;
+  }
+
+  private VmaConfig parsed() {
+    return VmaConfig.parse(stored.id().toString(), configFile, devices);
+  }
+
+  @Override
+  public byte[] configFile() {
+    return configFile.clone();
+  }
+
+  @Override
+  public Optional<FileText> firewallRules() throws IOException {
+    return stored.file(FIREWALL).isEmpty()
+        ? Optional.empty()
+        : Optional.of(FileText.of(stored.blob(FIREWALL)));
+  }
+
+  @Override
+  public VmConfig config() {
+    return parsed().config();
+  }
+
+  @Override
+  public Map<String, DiskSize> disks() {
+    return parsed().sizes();
+  }
+
+  @Override
+  public BackupArchive.Verification verify(Progress progress)
+      throws IOException, InterruptedException {
+    var intact = firewallRules();
+    for (VmaDevice device : devices) {
+      copy(device, VmaVolumes.DISCARD, "verifying " + device.name(), progress);
+    }
+    return BackupArchive.Verification.VERIFIED;
+  }
+
+  /** The indexes confirm the manifest's sizes before a volume is allocated. */
+  @Override
+  public void prepareRestore(Progress progress) throws IOException {
+    for (String name : indexNames().values()) {
+      var intact = stored.index(name);
+    }
+    parsed().warnOfOmissions(devices, progress);
+  }
+
+  @Override
+  public void extract(SequencedMap<String, Volume> volumes, RestoreTarget target, Progress progress)
+      throws IOException, InterruptedException {
+    Map<String, VmaDevice> disks = parsed().disks();
+    try (VmaVolumes sink = new VmaVolumes(target)) {
+      for (Map.Entry<String, Volume> disk : volumes.entrySet()) {
+        VmaDevice device = requireNonNull(disks.get(disk.getKey()));
+        sink.open(disk.getKey(), device, disk.getValue());
+        copy(device, sink, disk.getKey(), progress);
+      }
+      sink.finish();
+    }
+  }
+
+  private void copy(VmaDevice device, VmaExtent.Sink sink, String activity, Progress progress)
+      throws IOException, InterruptedException {
+    new ChunkCopy(stored, device, sink)
+        .run(stored.index(device.name() + INDEX), DiskCopy.percent(activity, progress));
+  }
+}
