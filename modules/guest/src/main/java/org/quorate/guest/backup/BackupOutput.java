@@ -4,9 +4,10 @@ import java.io.IOException;
 import java.util.List;
 import org.quorate.guest.blocks.BlockLayer;
 import org.quorate.storage.Volume;
+import org.quorate.storage.image.Image;
 
-/** Writes a VM's archive in one format. */
-sealed interface BackupOutput permits TarOutput, VmaOutput {
+/** Writes a VM's backup in one format. */
+sealed interface BackupOutput permits TarOutput, VmaOutput, DatastoreOutput {
   /**
    * A disk as of the backup's point in time.
    *
@@ -15,9 +16,17 @@ sealed interface BackupOutput permits TarOutput, VmaOutput {
    */
   record Source(String key, Volume volume, BlockLayer blocks, String node) {}
 
+  /** Announces a drive of the running guest, before the point in time. */
+  default void trackAttached(String key, Volume volume, BlockLayer guest)
+      throws IOException, InterruptedException {}
+
+  /** Announces a disk that no QEMU has open, before the storage daemon opens it. */
+  default void trackIdle(String key, Volume volume, BlockLayer daemon, Image image)
+      throws IOException, InterruptedException {}
+
   /** Writes the configuration and the disks. */
   void write(String config, List<Source> disks) throws IOException, InterruptedException;
 
-  /** Completes the file and flushes it, after the disks have been released. */
-  void finish() throws IOException;
+  /** Completes an archive and flushes it, after the disks have been released. */
+  default void finish() throws IOException {}
 }

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,10 +27,11 @@ import org.quorate.guest.BackupOptions;
 import org.quorate.guest.ConfigLock;
 import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
+import org.quorate.guest.backup.chunks.ChunkedBackup;
 import org.quorate.guest.blocks.BlockLayer;
+import org.quorate.guest.blocks.ChunkBitmaps;
 import org.quorate.guest.blocks.CompressedCopy;
 import org.quorate.guest.blocks.DurableWrites;
-import org.quorate.guest.blocks.FleecingSpace;
 import org.quorate.guest.blocks.PointInTimeView;
 import org.quorate.guest.blocks.StorageDaemon;
 import org.quorate.guest.blocks.StreamedCopy;
@@ -51,6 +53,7 @@ import org.quorate.model.VmId;
 import org.quorate.model.process.OperationGuard;
 import org.quorate.model.process.Program;
 import org.quorate.model.process.Uninterruptible;
+import org.quorate.model.replication.LocalDisks;
 import org.quorate.operations.journal.Journal;
 import org.quorate.operations.journal.Operation;
 import org.quorate.operations.journal.OperationKind;
@@ -66,7 +69,7 @@ import org.quorate.storage.image.Image;
 import org.quorate.storage.node.Storages;
 import org.quorate.storage.node.VolumeChains;
 
-/** Creates backup archives of guests, also while they run. */
+/** Backs up VMs to archives or datastores, also while they run. */
 public final class Backups {
 
   /** Without quorum a configuration cannot be unlocked. */
@@ -122,7 +125,31 @@ public final class Backups {
       throws IOException, InterruptedException {
     locker.holds().requireNotHeld(vmid);
     try (OperationGuard guard = locker.holds().guard(vmid)) { // most of it runs without the lock
-      return archive(vmid, request, now, progress);
+      return request.dumpDirectory().isEmpty()
+              && storages.datastores().isDatastore(request.storage())
+          ? toDatastore(vmid, request, now, progress)
+          : archive(vmid, request, now, progress);
+    }
+  }
+
+  private VolumeId toDatastore(
+      VmId vmid, BackupOptions request, LocalDateTime now, Progress progress)
+      throws IOException, InterruptedException {
+    try (ChunkedBackup chunks = new ChunkedBackup(storages, vmid, request, progress)) {
+      Running backup = lock(vmid);
+      try {
+        chunks.begin();
+        String generation = LocalDisks.of(backup.config.text(), storage -> false).generation();
+        Target target =
+            new Target(
+                new DatastoreOutput(chunks, generation, store.rules(vmid)),
+                new FleecingFiles.BesideDisks(
+                    settings, storages, request.files().temporaryDirectory()));
+        save(vmid, backup.config, request, target, progress);
+      } finally {
+        backup.end();
+      }
+      return chunks.commit(now.atZone(ZoneId.systemDefault()).toInstant());
     }
   }
 
@@ -138,7 +165,12 @@ public final class Backups {
               FileChannel.open(archive.path(), StandardOpenOption.READ, StandardOpenOption.WRITE)) {
         progress.line("creating archive '" + files.label(archive.id()) + "'");
         BackupOutput output = output(vmid, archive, channel, request, now, progress);
-        save(vmid, config, request, new Target(output, files, name, archive.path()), progress);
+        save(
+            vmid,
+            config,
+            request,
+            new Target(output, new FleecingFiles.BesideArchive(files, name, archive.path())),
+            progress);
         output.finish();
         archive.keep();
         // Older backups may be pruned next, so the new name has to be durable too.
@@ -190,7 +222,7 @@ public final class Backups {
     };
   }
 
-  private record Target(BackupOutput output, DirectoryFiles files, String name, Path partial) {}
+  private record Target(BackupOutput output, FleecingFiles fleecing) {}
 
   /** A backup of this daemon that has locked its guest. */
   private final class Running {
@@ -316,6 +348,7 @@ public final class Backups {
     try (StorageDaemon daemon = StorageDaemon.start(settings.run())) {
       List<BackupOutput.Source> sources = new ArrayList<>();
       for (Disk disk : disks) {
+        target.output().trackIdle(disk.key(), disk.volume(), daemon.blocks(), disk.image());
         sources.add(opened(daemon, disk, disk.image()));
       }
       target.output().write(saved(vmid, config).text(), sources);
@@ -324,16 +357,14 @@ public final class Backups {
 
   private static Optional<String> restartObstacle(VmConfig config, List<Disk> disks, Target target)
       throws IOException {
-    long bytes = 0;
+    Map<String, Volume> volumes = new HashMap<>();
     for (Disk disk : disks) {
       if (config.pending().concerns(disk.key())) {
         return Optional.of("its start applies a pending change of " + disk.key());
       }
-      bytes += disk.volume().size().bytes();
+      volumes.put(disk.key(), disk.volume());
     }
-    return FleecingSpace.sufficesForBoot(Files.getFileStore(target.partial()), bytes)
-        ? Optional.empty()
-        : Optional.of("the backup storage has too little free space for fleecing");
+    return target.fleecing().bootObstacle(volumes);
   }
 
   /** Returns false if the guest has not run, and nothing was written to the archive. */
@@ -369,7 +400,7 @@ public final class Backups {
     private final Target target;
 
     /** Each disk's fleecing image or copy; filled by {@link #allocate}. */
-    private final Map<String, PartialFile> aside = new HashMap<>();
+    private final Map<String, FleecingFiles.Temporary> aside = new HashMap<>();
 
     /** Set by {@link #prepare}. */
     private @Nullable PointInTimeView view;
@@ -382,11 +413,16 @@ public final class Backups {
 
     void allocate() throws IOException {
       for (Disk disk : disks) {
-        aside.put(disk.key(), target.files().receive(Content.BACKUP, target.name()));
+        aside.put(disk.key(), target.fleecing().create(disk.key(), disk.volume()));
       }
     }
 
     PointInTimeView prepare() throws IOException, InterruptedException {
+      for (Disk disk : disks) {
+        if (disk.seen() && !disk.pending()) {
+          target.output().trackAttached(disk.key(), disk.volume(), processes.blocks(vmid));
+        }
+      }
       view = PointInTimeView.prepare(processes.blocks(vmid), drives(disks, aside));
       return view;
     }
@@ -409,6 +445,7 @@ public final class Backups {
           String key = disk.key();
           String copy = requireNonNull(aside.get(key)).path().toString();
           if (disk.pending()) {
+            target.output().trackIdle(disk.key(), disk.volume(), daemon.blocks(), disk.image());
             sources.add(opened(daemon, disk, disk.image()));
           } else if (disk.seen()) {
             sources.add(new BackupOutput.Source(key, disk.volume(), blocks, taken.node(key)));
@@ -421,8 +458,8 @@ public final class Backups {
         throw taken.explain(failed);
       }
       // A fleecing image that lost a write may have supplied wrong blocks.
-      for (PartialFile file : aside.values()) {
-        file.sync();
+      for (FleecingFiles.Temporary file : aside.values()) {
+        file.writes().flush();
       }
     }
 
@@ -435,15 +472,15 @@ public final class Backups {
           view.abandon();
         }
       } finally {
-        for (PartialFile file : aside.values()) {
-          file.close();
+        for (FleecingFiles.Temporary file : aside.values()) {
+          file.removal().close();
         }
       }
     }
   }
 
   private static SortedMap<String, PointInTimeView.Drive> drives(
-      List<Disk> disks, Map<String, PartialFile> aside) {
+      List<Disk> disks, Map<String, FleecingFiles.Temporary> aside) {
     SortedMap<String, PointInTimeView.Drive> drives = new TreeMap<>();
     for (Disk disk : disks) {
       if (disk.seen() && !disk.pending()) {
@@ -457,10 +494,12 @@ public final class Backups {
   }
 
   /** Copies a disk that another process has open but is not writing to. */
-  private static void copy(Disk disk, PartialFile to) throws IOException, InterruptedException {
+  private static void copy(Disk disk, FleecingFiles.Temporary to)
+      throws IOException, InterruptedException {
     if (disk.image().isLocal()) {
-      try (InputStream in = Files.newInputStream(Path.of(disk.image().address()))) {
-        in.transferTo(to.out());
+      try (InputStream in = Files.newInputStream(Path.of(disk.image().address()));
+          OutputStream out = Files.newOutputStream(to.path())) {
+        in.transferTo(out);
       }
       return;
     }
@@ -495,6 +534,7 @@ public final class Backups {
           BlockLayer blocks = processes.blocks(vmid);
           CompressedCopy.release(blocks);
           StreamedCopy.release(blocks);
+          new ChunkBitmaps(blocks).release();
           PointInTimeView.release(blocks);
         }
         unlock(vmid);

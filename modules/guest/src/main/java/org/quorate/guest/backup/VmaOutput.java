@@ -2,6 +2,7 @@ package org.quorate.guest.backup;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -73,7 +74,10 @@ record VmaOutput(
             disk.blocks(),
             disk.node(),
             options.bytesPerSecond(),
-            new DeviceSink(writer, header.devices().get(index)),
+            new DeviceSink(
+                writer,
+                header.devices().get(index),
+                ByteBuffer.allocate(StreamedCopy.CLUSTER_BYTES)),
             DiskCopy.percent(disk.key(), progress));
       } catch (IOException failed) {
         throw new IOException(
@@ -84,10 +88,16 @@ record VmaOutput(
   }
 
   /** A backup job and the format have the same cluster size. */
-  private record DeviceSink(VmaWriter writer, VmaDevice device) implements StreamedCopy.Sink {
+  private record DeviceSink(VmaWriter writer, VmaDevice device, ByteBuffer received)
+      implements StreamedCopy.Sink {
     @Override
-    public void data(long cluster, byte[] bytes) throws IOException {
-      writer.cluster(device, cluster, bytes);
+    public ByteBuffer buffer(long cluster) {
+      return received;
+    }
+
+    @Override
+    public void data(long cluster) throws IOException {
+      writer.cluster(device, cluster, received.array());
     }
 
     @Override

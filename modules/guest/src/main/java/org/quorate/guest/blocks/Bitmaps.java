@@ -60,25 +60,43 @@ public final class Bitmaps {
         Map.of("node", node, "name", name, "persistent", persistent, "granularity", GRANULARITY));
   }
 
-  /** Adds a bitmap that also marks what another one of the node marks, in one atomic step. */
-  public void addCopy(String node, String name, String original, boolean persistent)
+  /**
+   * Adds a bitmap that tracks writes from now on and marks what others of the node mark, in one
+   * atomic step.
+   *
+   * @param persistent whether to store it in the image, if possible
+   * @return whether it is stored; a raw, read-only or qcow2 version 2 image stores none
+   */
+  public boolean track(String node, String name, boolean persistent, List<String> originals)
       throws IOException, InterruptedException {
-    blocks.execute("transaction", copying(node, name, node, original, persistent));
+    try {
+      if (originals.isEmpty()) { // QEMU 7.2 crashes when a transaction merges nothing
+        add(node, name, persistent);
+      } else {
+        blocks.execute("transaction", merging(node, name, originals, persistent, GRANULARITY));
+      }
+      return persistent;
+    } catch (QmpException refused) {
+      if (!persistent) {
+        throw refused;
+      }
+      return track(node, name, false, originals);
+    }
   }
 
   /** The arguments of a transaction that adds a copy of a bitmap of any node of the same size. */
   public static Map<String, Object> copying(
       String node, String name, String from, String original, boolean persistent) {
+    return merging(
+        node, name, List.of(Map.of("node", from, "name", original)), persistent, GRANULARITY);
+  }
+
+  /** As {@link #copying}; each original is a bitmap's name, or a map with its node and name. */
+  static Map<String, Object> merging(
+      String node, String name, List<?> originals, boolean persistent, int granularity) {
     Map<String, Object> add =
-        Map.of("node", node, "name", name, "persistent", persistent, "granularity", GRANULARITY);
-    Map<String, Object> merge =
-        Map.of(
-            "node",
-            node,
-            "target",
-            name,
-            "bitmaps",
-            List.of(Map.of("node", from, "name", original)));
+        Map.of("node", node, "name", name, "persistent", persistent, "granularity", granularity);
+    Map<String, Object> merge = Map.of("node", node, "target", name, "bitmaps", originals);
     return Map.of(
         "actions",
         List.of(

@@ -28,12 +28,13 @@ public final class FleecingSpace {
   }
 
   /**
-   * Whether an archive of full disks fits while the guest overwrites a tenth of them, which is
-   * ample for a boot.
+   * Whether an archive fits while the guest overwrites a tenth of its disks, which is ample for a
+   * boot.
    */
-  public static boolean sufficesForBoot(FileStore store, long diskBytes) throws IOException {
+  public static boolean sufficesForBoot(FileStore store, long archiveBytes, long diskBytes)
+      throws IOException {
     return store.getUsableSpace() - reserveBytes(store.getTotalSpace())
-        >= diskBytes + diskBytes / 10;
+        >= archiveBytes + diskBytes / 10;
   }
 
   /**

@@ -1,8 +1,9 @@
 package org.quorate.guest.blocks;
 
+import static org.quorate.guest.blocks.StreamedCopy.CLUSTER_BYTES;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 
 /** The server's side of one NBD connection to an export that can only be written. */
 final class NbdReceiver {
@@ -12,7 +13,6 @@ final class NbdReceiver {
   private final NbdSocket socket;
   private final long bytes;
   private final StreamedCopy.Sink sink;
-  private final byte[] cluster = new byte[StreamedCopy.CLUSTER_BYTES];
 
   NbdReceiver(NbdSocket socket, long bytes, StreamedCopy.Sink sink) {
     this.socket = socket;
@@ -39,18 +39,19 @@ final class NbdReceiver {
   private void write(int command, long offset, long length) throws IOException {
     long end = offset + length;
     if ((command != NbdSocket.WRITE && command != NbdSocket.WRITE_ZEROES)
-        || offset % cluster.length != 0
-        || (end % cluster.length != 0 && end != bytes)) {
+        || offset % CLUSTER_BYTES != 0
+        || (end % CLUSTER_BYTES != 0 && end != bytes)) {
       throw NbdSocket.unexpected();
     }
-    for (long at = offset; at < end; at += cluster.length) {
+    for (long at = offset; at < end; at += CLUSTER_BYTES) {
       if (command == NbdSocket.WRITE_ZEROES) {
-        sink.zeros(at / cluster.length);
+        sink.zeros(at / CLUSTER_BYTES);
       } else {
-        int count = (int) Math.min(cluster.length, end - at);
-        socket.fill(ByteBuffer.wrap(cluster, 0, count));
-        Arrays.fill(cluster, count, cluster.length, (byte) 0);
-        sink.data(at / cluster.length, cluster);
+        int count = (int) Math.min(CLUSTER_BYTES, end - at);
+        ByteBuffer cluster = sink.buffer(at / CLUSTER_BYTES);
+        socket.fill(cluster.slice(0, count));
+        cluster.put(count, new byte[CLUSTER_BYTES - count]);
+        sink.data(at / CLUSTER_BYTES);
       }
     }
   }

@@ -21,7 +21,7 @@ import org.quorate.storage.block.ProgramRunner;
  * @param scratch the temporary path of that image
  */
 public record RebuiltBitmap(BlockLayer blocks, String node, DiskSize size, Path scratch) {
-  private static final String RECALLED = "recalled";
+  static final String RECALLED = "recalled";
 
   /** qemu-io writes less than 2 GiB at once. */
   private static final int PARTS_AT_ONCE = 1024;
@@ -48,22 +48,10 @@ public record RebuiltBitmap(BlockLayer blocks, String node, DiskSize size, Path 
               "file",
               Map.of("driver", "file", "filename", scratch.toString())));
       List<Object> both = List.of(RECALLED, Map.of("node", RECALLED, "name", RECALLED));
-      blocks.execute(
-          "transaction",
-          Map.of(
-              "actions",
-              List.of(
-                  action(
-                      "add",
-                      Map.of("node", node, "name", name, "granularity", Bitmaps.GRANULARITY)),
-                  action("merge", Map.of("node", node, "target", name, "bitmaps", both)))));
+      blocks.execute("transaction", Bitmaps.merging(node, name, both, false, Bitmaps.GRANULARITY));
     } finally {
-      tidy();
+      Uninterruptible.run(this::tidy);
     }
-  }
-
-  private static Map<String, Object> action(String what, Map<String, Object> data) {
-    return Map.of("type", "block-dirty-bitmap-" + what, "data", data);
   }
 
   private void write(BitSet parts) throws IOException, InterruptedException {

@@ -3,10 +3,13 @@ package org.quorate.guest.blocks;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.BitSet;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
@@ -26,11 +29,18 @@ public final class StreamedCopy {
 
   private static final String JOB = "backup-stream";
   private static final String TARGET = "backup-receiver";
+  private static final String SELECTION = "backup-selection";
+
+  /** QEMU starts its requests in order, so this also limits the chunks that are incomplete. */
+  private static final int CHUNK_REQUESTS = 8;
 
   /** Receives the clusters by number, in any order, on another thread. */
   public interface Sink {
-    /** The array is reused. The node's last cluster is filled up with zeros. */
-    void data(long cluster, byte[] bytes) throws IOException;
+    /** Where to put a cluster: {@link #CLUSTER_BYTES} from position 0. */
+    ByteBuffer buffer(long cluster) throws IOException;
+
+    /** The buffer is complete. The node's last cluster is filled up with zeros. */
+    void data(long cluster) throws IOException;
 
     void zeros(long cluster) throws IOException;
   }
@@ -54,10 +64,44 @@ public final class StreamedCopy {
   public static void run(
       BlockLayer blocks, String node, long bytesPerSecond, Sink sink, IntConsumer percent)
       throws IOException, InterruptedException {
-    new StreamedCopy(blocks, sink).run(node, bytesPerSecond, percent);
+    new StreamedCopy(blocks, sink)
+        .run(node, Map.of("sync", "full", "speed", bytesPerSecond), percent);
   }
 
-  private void run(String node, long bytesPerSecond, IntConsumer percent)
+  /**
+   * Copies some chunks of a node that does not change, and that the caller removes afterwards.
+   *
+   * @param chunks as in {@link ChunkBitmaps}
+   */
+  public static void chunks(
+      BlockLayer blocks,
+      String node,
+      BitSet chunks,
+      long bytesPerSecond,
+      Sink sink,
+      IntConsumer percent)
+      throws IOException, InterruptedException {
+    Map<String, Object> options =
+        new HashMap<>(
+            Map.of(
+                "sync",
+                "full",
+                "speed",
+                bytesPerSecond,
+                "x-perf",
+                Map.of("max-workers", CHUNK_REQUESTS)));
+    if (chunks.cardinality() < ChunkBitmaps.count(blocks.size(node))) {
+      Bitmaps bitmaps = new Bitmaps(blocks);
+      if (bitmaps.of(node, true).contains(SELECTION)) {
+        bitmaps.remove(node, SELECTION);
+      }
+      new ChunkBitmaps(blocks).add(node, SELECTION, chunks);
+      options.putAll(Map.of("sync", "bitmap", "bitmap", SELECTION, "bitmap-mode", "never"));
+    }
+    new StreamedCopy(blocks, sink).run(node, options, percent);
+  }
+
+  private void run(String node, Map<String, Object> options, IntConsumer percent)
       throws IOException, InterruptedException {
     long bytes = blocks.size(node);
     Path socket = socket(blocks);
@@ -69,8 +113,8 @@ public final class StreamedCopy {
           Thread.ofPlatform().daemon().name("backup-receiver").start(() -> receive(server, bytes));
       Map<String, Object> address = Map.of("type", "unix", "path", socket.toString());
       blocks.add(Map.of("driver", "nbd", "node-name", TARGET, "server", address));
-      Map<String, Object> job =
-          Map.of("device", node, "target", TARGET, "sync", "full", "speed", bytesPerSecond);
+      Map<String, Object> job = new HashMap<>(options);
+      job.putAll(Map.of("device", node, "target", TARGET));
       blocks.run(JOB, "blockdev-backup", job, percent);
     } catch (IOException failed) {
       Exception cause = failure;

@@ -256,12 +256,14 @@ public record Reattach(
     return change;
   }
 
-  /** The storages of a stopped guest without replication are not touched, because they may hang. */
+  /** The storages of a stopped guest that nothing copies are not touched, because they may hang. */
   private void removeTemporaryFiles(VmId vmid, boolean running) {
     try {
       Set<VolumeId> disks =
           store.read(vmid).map(config -> GuestDisks.owned(vmid, config)).orElse(Set.of());
-      if (running || store.catalogs().read(vmid).isPresent()) {
+      if (running
+          || store.read(vmid).filter(Backups::isLocked).isPresent()
+          || store.catalogs().read(vmid).isPresent()) {
         for (VolumeId disk : disks) {
           PointInTimeDisks.removeLeftOver(settings, storages, disk);
         }

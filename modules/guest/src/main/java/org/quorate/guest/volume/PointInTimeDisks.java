@@ -286,7 +286,8 @@ public final class PointInTimeDisks implements AutoCloseable {
     return beside(settings, storages, disk.volume().id());
   }
 
-  private static Path beside(GuestSettings settings, Storages storages, VolumeId id)
+  /** Where a disk's fleecing image goes. */
+  public static Path beside(GuestSettings settings, Storages storages, VolumeId id)
       throws IOException {
     boolean local = storages.address(id).startsWith("/");
     Path path = local ? storages.path(id) : Path.of(id.own().name());

@@ -14,7 +14,7 @@ import org.quorate.storage.image.ImageStorage;
 /** Snapshots inside a qcow2 file. */
 public final class QcowSnapshots implements VolumeSnapshots {
   private static final Pattern BITMAP =
-      Pattern.compile("\"name\": \"((?:replica|rest)-[0-9a-f-]+)\",\\s*\"granularity\"");
+      Pattern.compile("\"name\": \"((?:replica|rest|backup)-[0-9a-f-]+)\",\\s*\"granularity\"");
 
   private final ImageStorage storage;
   private final VolumeId disk;
@@ -58,7 +58,7 @@ public final class QcowSnapshots implements VolumeSnapshots {
     run(file, "-a", name);
   }
 
-  /** QEMU can roll back only after replication's dirty bitmaps are removed. */
+  /** QEMU can roll back only after the dirty bitmaps of replication and backups are removed. */
   private void forgetChanges(String file) throws IOException {
     String info = succeed(List.of("qemu-img", "info", "-f", "qcow2", "--output=json", file));
     Matcher bitmap = BITMAP.matcher(info);

@@ -42,7 +42,8 @@ public final class StoppedDiskTracker {
     return directory.resolve(guest + ENDING);
   }
 
-  private static String line(SyncPoint point, VolumeId volume, Path disk) throws IOException {
+  /** A text that changes with every write to the disk. */
+  public static String line(SyncPoint point, VolumeId volume, Path disk) throws IOException {
     BasicFileAttributes now = Files.readAttributes(disk, BasicFileAttributes.class);
     long nanos = now.lastModifiedTime().to(TimeUnit.NANOSECONDS);
     return point.id() + " " + volume + " " + now.size() + " " + nanos;

@@ -10,7 +10,6 @@ import org.quorate.guest.blocks.Bitmaps;
 import org.quorate.guest.blocks.BlockLayer;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.qemu.RunFiles;
-import org.quorate.guest.qmp.QmpException;
 import org.quorate.guest.replication.Replica.Phase;
 import org.quorate.guest.replication.SyncBase;
 import org.quorate.guest.replication.SyncPoint;
@@ -179,11 +178,7 @@ record ReplicaPromotion(
     Bitmaps bitmaps = new Bitmaps(blocks);
     try {
       String own = blocks.own(drive);
-      try {
-        bitmaps.addCopy(own, name, SINCE_ARRIVAL, disk.format() == DiskFormat.QCOW2);
-      } catch (QmpException notStorable) { // read-only, or qcow2 version 2
-        bitmaps.addCopy(own, name, SINCE_ARRIVAL, false);
-      }
+      bitmaps.track(own, name, disk.format() == DiskFormat.QCOW2, List.of(SINCE_ARRIVAL));
       bitmaps.remove(own, SINCE_ARRIVAL);
     } catch (IOException no) {
       ReplicaTakeover.logFullSync(disk, no);

@@ -3,6 +3,7 @@ package org.quorate.guest.replication.source;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.guest.blocks.Bitmaps;
 import org.quorate.guest.blocks.DiskTransfer;
 import org.quorate.guest.blocks.Mirrors;
-import org.quorate.guest.qmp.QmpException;
+import org.quorate.guest.blocks.StoredChanges;
 import org.quorate.guest.replication.Replica;
 import org.quorate.guest.replication.SyncBase;
 import org.quorate.guest.replication.SyncPoint;
@@ -42,6 +43,7 @@ final class DiskSync {
   private final boolean idle;
   private final String identity;
   private final StoredChanges stored;
+  private final Path scratch;
 
   /** What the transfer starts from; set by {@link #plan}. */
   private SyncBase basis = SyncBase.NOTHING;
@@ -81,7 +83,8 @@ final class DiskSync {
     this.open = open;
     this.idle = idle;
     this.identity = identity;
-    this.stored = new StoredChanges(settings, storages, vmid, disk.volume(), job, progress);
+    this.stored = new StoredChanges(storages, disk.volume(), progress);
+    this.scratch = settings.replicas().resolve("." + vmid + ".recalled");
   }
 
   String key() {
@@ -131,7 +134,8 @@ final class DiskSync {
   private Set<String> reliableBitmaps(Replica there) throws IOException, InterruptedException {
     Bitmaps bitmaps = new Bitmaps(open.blocks(disk));
     String own = open.own(disk);
-    stored.recall(there, open.blocks(disk), own);
+    stored.forget(marks -> SyncBase.useless(job, there, marks));
+    stored.recall(SyncBase.REPLICA.bitmap(job, there).orElse(""), open.blocks(disk), own, scratch);
     restoreSavedBitmap(there);
     Set<String> reliable = new HashSet<>(bitmaps.of(own, true));
     Set<String> useless = SyncBase.useless(job, there, reliable);
@@ -174,7 +178,7 @@ final class DiskSync {
   /** Has the storage track changes; call before the point is taken. */
   void markOnStorage(SyncPoint point) throws IOException {
     if (disk.seen() && basis != SyncBase.SAME) {
-      stored.mark(point.forDisk(identity));
+      stored.mark(since(point));
     }
   }
 
@@ -184,16 +188,8 @@ final class DiskSync {
       replicas.still().note(vmid, point, copy().volume(), path());
     }
     if (disk.seen()) {
-      Bitmaps bitmaps = new Bitmaps(open.blocks(disk));
-      try {
-        bitmaps.add(open.own(disk), since(point), persistent);
-      } catch (QmpException refused) {
-        if (!persistent) {
-          throw refused;
-        }
-        persistent = false; // qcow2 version 2 cannot store bitmaps
-        bitmaps.add(open.own(disk), since(point), false);
-      }
+      persistent =
+          new Bitmaps(open.blocks(disk)).track(open.own(disk), since(point), persistent, List.of());
     }
   }
 

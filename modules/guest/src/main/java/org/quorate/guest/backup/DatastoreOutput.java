@@ -1,0 +1,49 @@
+package org.quorate.guest.backup;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.quorate.guest.backup.chunks.ChunkedBackup;
+import org.quorate.guest.blocks.BlockLayer;
+import org.quorate.guest.files.RulesFile;
+import org.quorate.model.config.FileText;
+import org.quorate.storage.Volume;
+import org.quorate.storage.image.Image;
+
+/**
+ * Writes a VM's files into a datastore.
+ *
+ * @param generation of the guest, as in replication
+ */
+record DatastoreOutput(ChunkedBackup backup, String generation, RulesFile firewall)
+    implements BackupOutput {
+  @Override
+  public void trackAttached(String key, Volume volume, BlockLayer guest)
+      throws IOException, InterruptedException {
+    backup.trackAttached(key, volume, generation, guest);
+  }
+
+  @Override
+  public void trackIdle(String key, Volume volume, BlockLayer daemon, Image image)
+      throws IOException, InterruptedException {
+    backup.trackIdle(key, volume, generation, daemon, image);
+  }
+
+  @Override
+  public void write(String config, List<Source> sources) throws IOException, InterruptedException {
+    backup.addBlob("qemu-server.conf.blob", config.getBytes(StandardCharsets.UTF_8));
+    Optional<FileText> rules = firewall.read();
+    if (rules.isPresent()) {
+      backup.addBlob("fw.conf.blob", rules.get().bytes());
+    }
+    List<ChunkedBackup.Disk> disks = new ArrayList<>();
+    for (Source disk : sources) {
+      disks.add(
+          new ChunkedBackup.Disk(
+              disk.key(), disk.blocks(), disk.node(), disk.blocks().size(disk.node())));
+    }
+    backup.write(disks);
+  }
+}

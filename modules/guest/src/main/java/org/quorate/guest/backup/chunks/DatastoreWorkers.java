@@ -1,0 +1,132 @@
+package org.quorate.guest.backup.chunks;
+
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.quorate.datastore.format.Index;
+import org.quorate.model.StorageId;
+import org.quorate.model.io.ErrorText;
+import org.quorate.model.process.Uninterruptible;
+
+/**
+ * The threads through which one backup uses its datastore. They hash and compress in parallel, and
+ * a hung file system blocks only them: the task can still be stopped, and release the guest.
+ */
+final class DatastoreWorkers {
+  /** Two more than the cores, because each waits for its flush; each takes up to 16 MiB. */
+  static final int THREADS = Math.min(8, Runtime.getRuntime().availableProcessors() + 2);
+
+  /** Longer than the failover of a file server. */
+  private static final Duration STALL_TIMEOUT = Duration.ofMinutes(5);
+
+  /** After that, the cleanup continues in the background. */
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
+
+  private final StorageId storage;
+  private final ExecutorService threads =
+      Executors.newFixedThreadPool(
+          THREADS, Thread.ofPlatform().daemon().name("backup-worker").factory());
+
+  /** The buffers that are not in use. */
+  private final Queue<ByteBuffer> buffers = new ConcurrentLinkedQueue<>();
+
+  private final Arena memory = Arena.ofShared();
+
+  /** The submitted work that has not ended; guarded by this object. */
+  private int pending;
+
+  /** The first failure of submitted work; guarded by this object. */
+  private @Nullable Throwable failure;
+
+  DatastoreWorkers(StorageId storage) {
+    this.storage = storage;
+  }
+
+  /** Room for a chunk, with undefined content. */
+  ByteBuffer buffer() {
+    return Objects.requireNonNullElseGet(
+        buffers.poll(), () -> memory.allocate(Index.CHUNK_BYTES).asByteBuffer());
+  }
+
+  void recycle(ByteBuffer buffer) {
+    buffers.add(buffer);
+  }
+
+  /** Runs one step, and throws what it throws. */
+  <T> T call(Uninterruptible.Work<T> work) throws IOException, InterruptedException {
+    FutureTask<T> task = new FutureTask<>(work::run);
+    submit(task::run);
+    awaitBacklog(0);
+    return Uninterruptible.resultOf(task);
+  }
+
+  /** A failure is thrown by the next wait. */
+  synchronized void submit(Uninterruptible.Action work) {
+    pending++;
+    threads.execute(
+        () -> {
+          try {
+            work.run();
+            ended(null);
+          } catch (IOException | InterruptedException | RuntimeException | LinkageError failed) {
+            ended(failed);
+          }
+        });
+  }
+
+  private synchronized void ended(@Nullable Throwable failed) {
+    pending--;
+    failure = failure == null ? failed : failure;
+    notifyAll();
+  }
+
+  /** Waits until at most this much work is pending. */
+  void awaitBacklog(int most) throws IOException, InterruptedException {
+    if (!reachesBacklog(most, STALL_TIMEOUT)) {
+      throw new IOException(
+          "datastore '%s' has not responded for %d minutes: check its file system"
+              .formatted(storage, STALL_TIMEOUT.toMinutes()));
+    }
+  }
+
+  /** As {@link #awaitBacklog}; false if the time passes first. */
+  synchronized boolean reachesBacklog(int most, Duration timeout)
+      throws IOException, InterruptedException {
+    long endNanos = System.nanoTime() + timeout.toNanos();
+    while (failure == null && pending > most && endNanos - System.nanoTime() > 0) {
+      TimeUnit.NANOSECONDS.timedWait(this, endNanos - System.nanoTime());
+    }
+    if (failure != null) {
+      throw new IOException(
+          "cannot write to datastore '%s': %s. Check that it is mounted and has free space"
+              .formatted(storage, ErrorText.describe(failure)),
+          failure);
+    }
+    return pending <= most;
+  }
+
+  /** Stops the threads, and runs the cleanup when the last one has ended. */
+  void close(Runnable cleanup) throws IOException {
+    threads.shutdownNow();
+    Thread closing =
+        Thread.ofPlatform()
+            .daemon()
+            .name("backup-cleanup")
+            .start(
+                () -> {
+                  threads.close();
+                  memory.close();
+                  cleanup.run();
+                });
+    Uninterruptible.run(() -> closing.join(CLOSE_TIMEOUT.toMillis()));
+  }
+}

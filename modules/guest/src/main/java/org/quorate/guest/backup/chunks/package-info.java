@@ -1,0 +1,2 @@
+/** A VM's disks as chunks in a datastore, of which only the changed ones are read. */
+package org.quorate.guest.backup.chunks;
