@@ -38,6 +38,14 @@ public record BackupName(String type, VmId vmid, LocalDateTime time) {
         .or(() -> parse(backup.name()).map(name -> name.type() + name.vmid()));
   }
 
+  /** The time of a backup that has a {@link #group}, in this node's time zone. */
+  public static LocalDateTime localTime(VolumeId backup) {
+    return backup
+        .backupId()
+        .map(id -> LocalDateTime.ofInstant(id.time(), ZoneId.systemDefault()))
+        .orElseGet(() -> parse(backup.name()).orElseThrow().time());
+  }
+
   private static BackupName of(BackupId id) {
     GuestType type = id.type().equals(BackupId.VM) ? GuestType.VM : GuestType.CONTAINER;
     return new BackupName(

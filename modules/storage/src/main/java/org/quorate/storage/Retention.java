@@ -1,6 +1,8 @@
 package org.quorate.storage;
 
 import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.time.temporal.IsoFields;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -100,18 +102,27 @@ public record Retention(Map<Rule, Integer> counts) {
 
   /** The backups to keep. */
   public <T> Set<T> kept(List<T> backups, Function<T, LocalDateTime> time) {
+    return kept(backups, time, time);
+  }
+
+  /**
+   * @param order unlike the local time, it need not repeat an hour when daylight saving time ends
+   */
+  private <T> Set<T> kept(
+      List<T> backups, Function<T, LocalDateTime> time, Function<T, LocalDateTime> order) {
     if (counts.isEmpty()) {
       return new HashSet<>(backups);
     }
     List<T> latestFirst = new ArrayList<>(backups);
-    latestFirst.sort(Comparator.comparing(time).reversed());
+    latestFirst.sort(Comparator.comparing(order).reversed());
     Set<T> kept = new HashSet<>();
     for (Rule rule : Rule.values()) {
+      Function<T, String> period = rule.period.compose(rule == Rule.LAST ? order : time);
       Set<String> covered = new HashSet<>();
-      kept.forEach(one -> covered.add(rule.period.apply(time.apply(one))));
+      kept.forEach(one -> covered.add(period.apply(one)));
       int left = counts.getOrDefault(rule, 0);
       for (T backup : latestFirst) {
-        if (left > 0 && covered.add(rule.period.apply(time.apply(backup)))) {
+        if (left > 0 && covered.add(period.apply(backup))) {
           kept.add(backup);
           left--;
         }
@@ -130,22 +141,40 @@ public record Retention(Map<Rule, Integer> counts) {
     Map<String, List<StoredFile>> guests = new TreeMap<>();
     Map<StoredFile, String> marks = new LinkedHashMap<>();
     for (StoredFile file : backups) {
-      Optional<BackupName> name = BackupName.parse(file.id().name());
+      Optional<String> name = BackupName.group(file.id());
       if (name.isEmpty() || file.kept()) {
         marks.put(file, name.isEmpty() ? "renamed" : "protected");
-      } else if (name.get().time().isAfter(now)) {
+      } else if (isAfter(file, now)) {
         marks.put(file, "keep");
       } else {
-        guests
-            .computeIfAbsent(name.get().type() + name.get().vmid(), key -> new ArrayList<>())
-            .add(file);
+        guests.computeIfAbsent(name.get(), key -> new ArrayList<>()).add(file);
       }
     }
     for (List<StoredFile> own : guests.values()) {
-      Set<StoredFile> kept =
-          kept(own, file -> BackupName.parse(file.id().name()).orElseThrow().time());
+      Set<StoredFile> kept = keptFiles(own);
+      kept.addAll(keptFiles(own.stream().filter(file -> !file.damaged()).toList()));
       own.forEach(file -> marks.put(file, kept.contains(file) ? "keep" : "remove"));
     }
     return marks;
+  }
+
+  private Set<StoredFile> keptFiles(List<StoredFile> files) {
+    return kept(files, file -> BackupName.localTime(file.id()), Retention::namedTime);
+  }
+
+  /** UTC in a datastore. */
+  private static LocalDateTime namedTime(StoredFile file) {
+    return file.id()
+        .backupId()
+        .map(id -> LocalDateTime.ofInstant(id.time(), ZoneOffset.UTC))
+        .orElseGet(() -> BackupName.localTime(file.id()));
+  }
+
+  /** Whether a backup is certainly dated after a local time. */
+  public static boolean isAfter(StoredFile file, LocalDateTime time) {
+    return file.id().backupId().isPresent()
+        ? file.createdSeconds()
+            > time.atZone(ZoneId.systemDefault()).withLaterOffsetAtOverlap().toEpochSecond()
+        : namedTime(file).isAfter(time);
   }
 }

@@ -52,7 +52,10 @@ public record StorageDefinition(
       List.of("images", "rootdir", "vztmpl", "iso", "snippets", "backup");
 
   public StorageDefinition {
-    content = Set.copyOf(content);
+    content =
+        StorageTrait.DEDUPLICATED.appliesTo(type)
+            ? Set.of(Content.BACKUP.word())
+            : Set.copyOf(content);
     nodes = Set.copyOf(nodes);
     options = Map.copyOf(options);
     if (StorageTrait.HOST_DIRECTORY.appliesTo(type) && path.isEmpty()) {

@@ -66,6 +66,7 @@ public record StorageType(
                       "max-protected-backups",
                       "prune-backups",
                       "encryption-key",
+                      "namespace",
                       "verify-schedule",
                       "gc-schedule",
                       "sync-to",

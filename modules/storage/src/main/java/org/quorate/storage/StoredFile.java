@@ -1,6 +1,8 @@
 package org.quorate.storage;
 
 import java.time.ZoneId;
+import java.util.Optional;
+import org.quorate.datastore.BackupId;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
@@ -54,6 +56,15 @@ public record StoredFile(
         .filter(_ -> content == Content.BACKUP)
         .map(name -> name.time().atZone(ZoneId.systemDefault()).toEpochSecond())
         .orElse(changedSeconds);
+  }
+
+  /**
+   * {@code qemu}, {@code lxc} or {@code host}; empty unless it is a backup whose name tells that.
+   */
+  public Optional<String> backupType() {
+    return id.isHostBackup()
+        ? Optional.of(BackupId.HOST)
+        : BackupName.parse(id.name()).filter(_ -> content == Content.BACKUP).map(BackupName::type);
   }
 
   /** Proxmox VE's name of its format, derived from the file name. */

@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.quorate.model.GuestType;
+import org.quorate.model.VmId;
 
 /** What a storage holds besides disks: the files of a directory, or the backups of a datastore. */
 public interface StoredFiles {
@@ -38,6 +40,9 @@ public interface StoredFiles {
 
   /** Refuses if it is known that no backup can be added now. */
   void requireNewBackups() throws IOException;
+
+  /** Refuses if no further backup of the guest may be protected. */
+  default void requireProtectable(GuestType type, VmId vmid) throws IOException {}
 
   /** Stores the log of a backup, which is removed with it, and returns the log's path. */
   Path log(VolumeId id, String text) throws IOException;

@@ -41,7 +41,16 @@ public final class BackupJobMethods implements MethodSet {
   private static final int MAX_RUNS = 100;
   private static final Set<String> FLAGS =
       Set.of(
-          "all", "enabled", "protected", "quiet", "remove", "repeat-missed", "stdexcludes", "stop");
+          "all",
+          "boot-test",
+          "cluster-config",
+          "enabled",
+          "protected",
+          "quiet",
+          "remove",
+          "repeat-missed",
+          "stdexcludes",
+          "stop");
 
   record BackupJobRow(
       String id,
@@ -76,7 +85,7 @@ public final class BackupJobMethods implements MethodSet {
             ALL,
             "Create a backup job.",
             options(Parameters.builder().optional("id", Type.text(100), "Job ID")).build(),
-            MAY_CHANGE.and(BackupRights.HOST_PATHS),
+            MAY_CHANGE.and(BackupRights.HOST_PATHS, BackupRights.NEW_CLUSTER_CONFIG),
             this::create),
         new Method(
             Verb.GET,
@@ -91,7 +100,7 @@ public final class BackupJobMethods implements MethodSet {
             "Change a backup job.",
             options(Parameters.builder().optional("delete", Type.LIST, "Settings to delete"))
                 .build(),
-            MAY_CHANGE.and(BackupRights.HOST_PATHS),
+            MAY_CHANGE.and(BackupRights.HOST_PATHS, BackupRights.changedClusterConfig(file)),
             this::change),
         new Method(
             Verb.DELETE, ONE, "Remove a backup job.", Parameters.none(), MAY_CHANGE, this::delete),

@@ -19,6 +19,8 @@ import org.quorate.api.Verb;
 import org.quorate.api.disclosure.GuestView;
 import org.quorate.api.rights.StorageRights;
 import org.quorate.api.rights.VolumeRights;
+import org.quorate.datastore.BackupId;
+import org.quorate.datastore.StoredBackup;
 import org.quorate.guest.backup.VmBackup;
 import org.quorate.guest.backup.job.BackupDefaults;
 import org.quorate.guest.backup.job.BackupPeers;
@@ -172,9 +174,15 @@ public final class BackupMethods implements MethodSet {
   private String config(Call call) throws IOException {
     VolumeId volume = VolumeId.parse(call.string("volume"));
 
-    if (volume.content() != Content.BACKUP) {
+    if (volume.content() != Content.BACKUP || volume.isHostBackup()) {
       throw ApiException.parameter(
           "volume", Message.of("backup.not-a-backup", "The volume is not a guest backup."));
+    }
+    Optional<StoredBackup> stored = storages.datastores().backup(volume);
+    if (stored.isPresent()) {
+      String name =
+          stored.get().id().type().equals(BackupId.VM) ? "qemu-server.conf.blob" : "pct.conf.blob";
+      return GuestView.text(call, FileText.of(stored.get().blob(name)).text());
     }
     Path file = storages.path(volume);
     byte[] config =

@@ -4,6 +4,7 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Type;
 import org.quorate.guest.ArchiveFormat;
 import org.quorate.guest.backup.job.BackupRequest;
+import org.quorate.guest.backup.job.DatastoreOptions;
 import org.quorate.guest.backup.job.IgnoredOption;
 
 /** The parameters of vzdump and of backup jobs. */
@@ -76,6 +77,14 @@ final class BackupParameters {
             ArchiveFormat.OPTION,
             Type.oneOf("tar", "vma"),
             "VMs: tar (the default, with checksums) or vma, which Proxmox VE can restore")
+        .optional(
+            DatastoreOptions.BOOT_TEST,
+            Type.BOOLEAN,
+            "Datastores: boot each new backup of a VM without a network, and record the result")
+        .optional(
+            DatastoreOptions.CLUSTER_CONFIG,
+            Type.BOOLEAN,
+            "Datastores: back up the cluster configuration, including its secrets (default: 1 in a job with an encrypted datastore)")
         .optional("node", Type.NODE, "Only run on this node");
     for (String name :
         new String[] {

@@ -9,11 +9,42 @@ import org.quorate.api.Permission;
 import org.quorate.api.rights.VolumeRights;
 import org.quorate.guest.backup.job.BackupRequest;
 import org.quorate.guest.backup.job.BackupRunner;
+import org.quorate.guest.backup.job.DatastoreOptions;
 import org.quorate.model.Message;
+import org.quorate.model.config.Section;
+import org.quorate.model.tree.SectionFile;
 
 /** The permission rules of vzdump. */
 record BackupRights(BackupRunner backups) {
   static final Permission HOST_PATHS = Permission.rootOnly().ifGiven("dumpdir", "script", "tmpdir");
+
+  /** Whoever controls an unencrypted datastore can read the secrets that are saved there. */
+  static final Permission NEW_CLUSTER_CONFIG =
+      Permission.guarded(
+          "only root@pam can enable `cluster-config`",
+          call -> requireRootIf(call, call.flag(DatastoreOptions.CLUSTER_CONFIG, false)));
+
+  static Permission changedClusterConfig(SectionFile jobs) {
+    return Permission.guarded(
+        "only root@pam can enable `cluster-config`, or change the storage of a job that has it",
+        call -> {
+          Optional<Section> job = jobs.read().section(call.path("id"));
+          boolean before =
+              job.filter(one -> one.flag(DatastoreOptions.CLUSTER_CONFIG, false)).isPresent();
+          boolean moved =
+              call.list("delete").contains("storage")
+                  || (call.optional("storage").isPresent()
+                      && !call.optional("storage").equals(job.flatMap(one -> one.get("storage"))));
+          requireRootIf(
+              call, call.flag(DatastoreOptions.CLUSTER_CONFIG, before) && (!before || moved));
+        });
+  }
+
+  private static void requireRootIf(Call call, boolean exposesSecrets) {
+    if (exposesSecrets && !call.isRoot()) {
+      throw ApiException.denied(VolumeRights.HOST_BACKUP);
+    }
+  }
 
   Permission run() {
     return Permission.guarded(
@@ -23,7 +54,8 @@ record BackupRights(BackupRunner backups) {
             this::requireRun)
         .and(
             Permission.on("/", "Sys.Modify").ifGiven("bwlimit", "ionice", "performance"),
-            Permission.rootOnly().ifGiven("dumpdir", "job-id", "script", "tmpdir"));
+            Permission.rootOnly().ifGiven("dumpdir", "job-id", "script", "tmpdir"),
+            NEW_CLUSTER_CONFIG);
   }
 
   Permission defaults() {

@@ -37,7 +37,7 @@ public enum OptionView {
       monhost mountpoint namespace nocow nodes nowritecache options path pool port portal
       preallocation prune-backups saferemove saferemove-stepsize saferemove_throughput server share
       shared skip-cert-verification smbversion snapshot-as-volume-chain sparse subdir tagged_only
-      target thinpool username vgname zfs-base-path
+      target thinpool username vgname zfs-base-path (gc|sync|verify)-schedule sync-to
       """),
 
   /** A section of status.cfg. */

@@ -14,6 +14,7 @@ import org.quorate.model.StorageId;
 import org.quorate.storage.Content;
 import org.quorate.storage.StoredFile;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.key.KeyRing;
 import org.quorate.storage.node.Storages;
 import org.quorate.storage.usage.Reference;
 
@@ -31,6 +32,29 @@ public record StorageRights(Storages storages) {
   public static final Permission FETCH =
       Permission.on("/nodes/{node}", "Sys.AccessNetwork")
           .or(Permission.on("/", "Sys.Audit", "Sys.Modify"));
+
+  /** A sync reads all backups of one storage, and writes and prunes those of another. */
+  public static final Permission SYNC_TARGET =
+      Permission.guarded(
+              "Datastore.Allocate on this storage and on the target",
+              call -> {
+                call.require(
+                    "/storage/" + call.variableOrParameter("storage"), VolumeRights.ALLOCATE);
+                call.require("/storage/" + call.string("sync-to"), VolumeRights.ALLOCATE);
+              })
+          .ifGiven("sync-to");
+
+  public static final Permission KEY_REMOVAL =
+      Permission.guarded(
+          "only root@pam can delete `encryption-key`",
+          call -> {
+            if (!call.isRoot() && call.list("delete").contains(KeyRing.OPTION)) {
+              throw ApiException.denied(
+                  Message.of(
+                      "permission.datastore-key",
+                      "only root@pam can change a storage's encryption key"));
+            }
+          });
 
   /** For lists whose rows have a {@code volid}. */
   public Permission visibleVolumes() {

@@ -14,13 +14,19 @@ import org.quorate.storage.VolumeId;
 
 /**
  * Decides who may use a volume, by its kind, its owner and the use. docs/reference/permissions.md
- * has the table. {@code Datastore.Allocate} permits every use that fits the volume's kind.
+ * has the table. {@code Datastore.Allocate} permits every use that fits the volume's kind, except
+ * of a backup of the cluster configuration.
  */
 public final class VolumeRights {
   public static final String ALLOCATE = "Datastore.Allocate";
   public static final String SPACE = "Datastore.AllocateSpace";
   private static final String TEMPLATE = "Datastore.AllocateTemplate";
   private static final String AUDIT = "Datastore.Audit";
+
+  public static final Message HOST_BACKUP =
+      Message.of(
+          "permission.host-backup",
+          "only root@pam can manage backups of the cluster configuration, which contain its secrets");
 
   /** What a volume is wanted for. */
   public sealed interface Use {
@@ -85,6 +91,9 @@ public final class VolumeRights {
   private static Optional<Message> refusal(Call call, VolumeId volume, Use use) throws IOException {
     if (call.isRoot()) {
       return Optional.empty();
+    }
+    if (volume.isHostBackup()) {
+      return Optional.of(HOST_BACKUP);
     }
     Optional<Message> expected = expectedKind(volume, use);
     if (expected.isPresent()) {
@@ -161,12 +170,19 @@ public final class VolumeRights {
     }
     Optional<Long> claimed = call.claimed(guest.get());
     return unless(
-        claimed.isEmpty() || written.seconds() >= claimed.get(),
+        claimed.isEmpty() || writtenSeconds(volume, written) >= claimed.get(),
         Message.of(
             "permission.former-guest",
             "{path}, {privilege}: the backup belongs to a former guest with this VMID",
             storage,
             ALLOCATE));
+  }
+
+  /** Notes, verifications and syncs change the time of a backup's directory, but not its name. */
+  private static long writtenSeconds(VolumeId volume, Written written) throws IOException {
+    return volume.backupId().isPresent()
+        ? volume.backupId().get().time().getEpochSecond()
+        : written.seconds();
   }
 
   private static boolean belongs(VolumeId volume, VmId guest) {

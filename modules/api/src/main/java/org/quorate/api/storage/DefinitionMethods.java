@@ -17,14 +17,19 @@ import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.disclosure.OptionView;
+import org.quorate.api.rights.StorageRights;
+import org.quorate.model.Message;
 import org.quorate.model.Secret;
 import org.quorate.model.StorageId;
 import org.quorate.model.config.Flag;
+import org.quorate.model.config.StorageTrait;
 import org.quorate.model.json.OptionValue;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.StorageType;
 import org.quorate.storage.config.StorageEditor;
 import org.quorate.storage.config.StorageFile;
+import org.quorate.storage.key.KeyRing;
+import org.quorate.storage.node.StorageStatus;
 import org.quorate.storage.node.Storages;
 
 /** {@code /storage}: what storage.cfg defines. */
@@ -50,7 +55,7 @@ final class DefinitionMethods implements MethodSet {
   private static final Permission MAY_CHANGE = Permission.on(ALL, "Datastore.Allocate");
 
   /** Never written to storage.cfg, which every user of the host can read. */
-  private static final Set<String> SECRET = Set.of("password", "keyring");
+  private static final Set<String> SECRET = Set.of("password", "keyring", KeyRing.OPTION);
 
   private static final List<String> LISTS = List.of("content", "nodes", "monhost");
 
@@ -67,7 +72,10 @@ final class DefinitionMethods implements MethodSet {
   private final StorageFile file;
   private final StorageEditor editor;
 
-  DefinitionMethods(Storages storages, StorageFile file) {
+  private final StorageStatus status;
+
+  DefinitionMethods(Storages storages, StorageFile file, StorageStatus status) {
+    this.status = status;
     this.storages = storages;
     this.file = file;
     this.editor = new StorageEditor(storages, file, OptionView.STORAGE::toStore);
@@ -91,10 +99,14 @@ final class DefinitionMethods implements MethodSet {
             "Add a storage.",
             DefinitionParameters.defining(
                     Parameters.builder()
-                        .required("type", Type.text(20), "Storage type: dir, nfs, lvmthin, rbd, …")
+                        .required(
+                            "type",
+                            Type.text(20),
+                            "Storage type: dir, nfs, lvmthin, rbd, datastore, …")
                         .required("storage", Type.STORAGE, "Storage ID"))
                 .build(),
-            MAY_CHANGE,
+            MAY_CHANGE.and(
+                Permission.rootOnly().ifGiven(KeyRing.OPTION), StorageRights.SYNC_TARGET),
             Answering.with(ChangedStorage.class, this::create)),
         new Method(
             Verb.GET,
@@ -116,7 +128,7 @@ final class DefinitionMethods implements MethodSet {
                             Type.text(64),
                             "Reject the change if storage.cfg no longer has this digest"))
                 .build(),
-            MAY_CHANGE,
+            MAY_CHANGE.and(StorageRights.KEY_REMOVAL, StorageRights.SYNC_TARGET),
             Answering.with(ChangedStorage.class, this::change)),
         new Method(
             Verb.DELETE,
@@ -148,6 +160,8 @@ final class DefinitionMethods implements MethodSet {
         .shown(call, storage.options())
         .forEach((key, value) -> options.put(key, OptionValue.of(json(key, value))));
     options.keySet().removeAll(Set.of("content", "digest"));
+    KeyRing.fingerprint(storage)
+        .ifPresent(value -> options.put(KeyRing.OPTION, OptionValue.of(value)));
     if (storage.isDirectory()) {
       options.put("path", OptionValue.of(storage.directory().toString()));
     }
@@ -178,24 +192,48 @@ final class DefinitionMethods implements MethodSet {
     return new StorageEditor.Settings(
         options,
         call.optional("password").map(Secret::of),
-        call.optional("keyring").map(Secret::of));
+        call.optional("keyring").map(Secret::of),
+        call.optional(KeyRing.OPTION).map(Secret::of));
   }
 
   private ChangedStorage create(Call call) throws IOException {
     StorageId id = new StorageId(call.string("storage"));
     StorageType type = StorageType.of(call.string("type"));
     editor.create(id, type, settings(call));
+    StorageDefinition added = editor.definition(id);
+    if (added.has(StorageTrait.DEDUPLICATED)) {
+      status.prepared(added);
+      storages.datastores().keys().status(added).reason().ifPresent(call::warn);
+      storages.datastores().lackingKey(added).ifPresent(call::warn);
+    }
     return new ChangedStorage(id.value(), type.name());
   }
 
   private ChangedStorage change(Call call) throws IOException {
     StorageDefinition storage = definition(call);
     editor.update(storage, settings(call), call.list("delete"), call.optional("digest"));
+    if (call.list("delete").contains(KeyRing.OPTION)) {
+      warnOfKeptKey(call, storage);
+    }
     return new ChangedStorage(storage.id().value(), storage.type());
   }
 
   private @Nullable Object delete(Call call) throws IOException {
-    editor.remove(definition(call).id());
+    StorageDefinition storage = definition(call);
+    editor.remove(storage.id());
+    warnOfKeptKey(call, storage);
     return null;
+  }
+
+  private static void warnOfKeptKey(Call call, StorageDefinition storage) {
+    KeyRing.fingerprint(storage)
+        .ifPresent(
+            fingerprint ->
+                call.warn(
+                    Message.of(
+                        "datastore.key.kept",
+                        "the backups of storage '{storage}' still need its key, which is kept in /etc/pve/{file}",
+                        storage.id(),
+                        KeyRing.keyFile(fingerprint))));
   }
 }

@@ -24,13 +24,7 @@ final class DefinitionParameters {
 
   private static Parameters.Builder notHere(Parameters.Builder to) {
     return to.notHere(SAN, "comstar_hg", "comstar_tg", "lio_tpg", "nowritecache", "zfs-base-path")
-        .notHere(
-            BACKUP_SERVER,
-            "encryption-key",
-            "fingerprint",
-            "master-pubkey",
-            "port",
-            "skip-cert-verification");
+        .notHere(BACKUP_SERVER, "fingerprint", "master-pubkey", "port", "skip-cert-verification");
   }
 
   /** The parameters that can be changed later. */
@@ -52,6 +46,10 @@ final class DefinitionParameters {
         .optional("domain", WORD, "CIFS domain")
         .optional(
             "format", Type.oneOf("raw", "qcow2", "subvol", "vmdk"), "Default format of new disks")
+        .optional(
+            "encryption-key",
+            Type.text(16_384),
+            "Type datastore only, when it is added: an exported key (for pvesm, its file), or autogen for a new one")
         .optional("fs-name", WORD, "CephFS file system name")
         .optional("fuse", Type.BOOLEAN, "Mount CephFS with FUSE")
         .optional(
@@ -64,11 +62,14 @@ final class DefinitionParameters {
         .optional(
             "max-protected-backups",
             Type.integer(-1, 1 << 30),
-            "Maximum number of protected backups per guest")
+            "Type datastore only: maximum number of protected backups per guest")
         .optional("mkdir", Type.BOOLEAN, "Create the base directory if it is missing")
         .optional("monhost", Type.LIST, "Monitor addresses of an external Ceph cluster")
         .optional("mountpoint", PATH, "Mount point of the ZFS dataset")
-        .optional("namespace", WORD, "RBD namespace")
+        .optional(
+            "namespace",
+            WORD,
+            "RBD namespace, or a namespace in a datastore of Proxmox Backup Server")
         .optional("nocow", Type.BOOLEAN, "Disable copy-on-write for disks on Btrfs")
         .optional("nodes", Type.LIST, "Nodes on which the storage is available (default: all)")
         .optional("options", LINE, "Mount options; see mount(8)")

@@ -12,7 +12,7 @@ public record PruneMark(String volid, long ctime, String mark, String type, Opti
         file.id().toString(),
         file.createdSeconds(),
         mark,
-        name.map(BackupName::type).orElse("unknown"),
+        file.backupType().orElse("unknown"),
         name.map(backup -> (long) backup.vmid().value()));
   }
 }

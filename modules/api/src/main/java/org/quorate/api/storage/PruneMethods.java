@@ -14,6 +14,7 @@ import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.rights.StorageRights;
 import org.quorate.api.rights.VolumeRights;
+import org.quorate.datastore.BackupId;
 import org.quorate.model.GuestType;
 import org.quorate.model.Message;
 import org.quorate.model.StorageId;
@@ -43,8 +44,8 @@ final class PruneMethods implements MethodSet {
                 "Retention options, such as keep-last=3 (default: the storage's retention)")
             .optional(
                 "type",
-                Type.oneOf(GuestType.VM.apiName(), GuestType.CONTAINER.apiName()),
-                "Only consider backups of this guest type")
+                Type.oneOf(GuestType.VM.apiName(), GuestType.CONTAINER.apiName(), BackupId.HOST),
+                "Only consider backups of this guest type; host is the cluster configuration")
             .optional("vmid", Type.VMID, "Only consider backups of this guest")
             .build();
     return List.of(

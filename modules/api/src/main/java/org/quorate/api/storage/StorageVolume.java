@@ -56,7 +56,7 @@ public record StorageVolume(
         file.createdSeconds(),
         name.map(one -> (long) one.vmid().value()).orElse(null),
         null,
-        name.map(BackupName::type).orElse(null),
+        file.backupType().orElse(null),
         backup ? file.kept() : null,
         backup && !file.notes().isEmpty() ? file.notes() : null,
         null,

@@ -69,7 +69,11 @@ final class Completion {
   }
 
   private static Stream<String> paths(CommandSession session, String typed) {
-    String parent = typed.substring(0, typed.lastIndexOf('/') + 1);
+    // A volume's name contains slashes.
+    String parent =
+        typed
+            .substring(0, typed.lastIndexOf('/') + 1)
+            .replaceFirst("(/storage/[^/]+/content/).*", "$1");
     try {
       return new ApiTree(session)
           .below(Pvesh.normal(parent)).stream()

@@ -45,7 +45,11 @@ final class PruneCommand {
               ? option(keep, "0..1", "Retention: keep all backups")
               : option(keep, "1", "Retention: the number of backups to keep"));
     }
-    spec.addOption(option("type", "1", "Prune only the backups of this guest type: qemu or lxc"));
+    spec.addOption(
+        option(
+            "type",
+            "1",
+            "Prune only the backups of this guest type: qemu, lxc, or host for the cluster configuration"));
     spec.addOption(option("vmid", "1", "Prune only the backups of this guest"));
     spec.addOption(option("dry-run", "0..1", "Only show what would be pruned"));
     return spec;

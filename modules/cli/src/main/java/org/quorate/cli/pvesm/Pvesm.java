@@ -3,6 +3,7 @@ package org.quorate.cli.pvesm;
 import java.util.List;
 import org.quorate.api.Verb;
 import org.quorate.api.local.CommandSession;
+import org.quorate.api.storage.DatastoreSetupMethods;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.KeyFile;
@@ -48,6 +49,8 @@ public final class Pvesm implements Program {
             .converted(VOLUME_CHAIN, Pvesm::volumeChain)
             .with(Unsupported.option("on-volume-remove", NO_DISCARD))
             .show(StorageText::quiet)
+            .converted("encryption-key", KeyCommands::readOrGenerate)
+            .example("pvesm add datastore store --path /mnt/pve/filer/store --shared 1")
             .example("pvesm add rbd ceph-pool --pool vm-pool")
             .example(
                 "pvesm add rbd other --monhost 10.0.3.1,10.0.3.2 --keyring /root/admin.keyring"),
@@ -59,10 +62,14 @@ public final class Pvesm implements Program {
             .show(StorageText::quiet)
             .example("pvesm set local --content images,iso,backup"),
         ApiCommand.of("remove", Verb.DELETE, "/storage/{storage}").arguments("storage"),
+        ApiCommand.of("init", Verb.POST, DatastoreSetupMethods.INITIALIZE)
+            .arguments("storage")
+            .example("pvesm init store"),
         ApiCommand.of("extractconfig", Verb.GET, "/nodes/{node}/vzdump/extractconfig")
             .arguments("volume")
             .example("pvesm extractconfig local:backup/vzdump-qemu-100-….tar.zst"));
     pvesm.addSubcommand("free", VolumeCommands.free(session));
+    pvesm.addSubcommand("key", KeyCommands.spec(session, arguments));
     pvesm.addSubcommand("path", VolumeCommands.path(session));
     pvesm.addSubcommand("export", CopyCommands.export(session));
     pvesm.addSubcommand("import", CopyCommands.take(session));
@@ -75,7 +82,7 @@ public final class Pvesm implements Program {
     scan(scan, "", session, arguments);
     Unsupported.commands(
         scan,
-        "Quorate cannot use Proxmox Backup Server. Store backups on a storage of type nfs or cifs",
+        "Quorate cannot use Proxmox Backup Server. Store backups on a storage of type datastore, nfs or cifs",
         "pbs");
     Unsupported.commands(pvesm, "Quorate does not load Proxmox VE's storage plugins", "apiinfo");
     pvesm.addSubcommand("scan", scan);

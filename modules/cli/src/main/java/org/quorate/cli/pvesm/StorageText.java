@@ -9,6 +9,7 @@ import org.quorate.api.local.CommandSession;
 import org.quorate.api.storage.StorageVolume;
 import org.quorate.cli.output.Rows;
 import org.quorate.cli.schema.ApiCommand;
+import org.quorate.model.config.StorageTrait;
 import org.quorate.model.json.JsonData;
 import org.quorate.storage.node.StorageStatusRow;
 import picocli.CommandLine.ParseResult;
@@ -54,7 +55,11 @@ final class StorageText {
                     + storage.storage()
                     + "' has been unavailable on this node for "
                     + storage.absent()
-                    + " s");
+                    + " s"
+                    + (storage.reason() != null
+                            && StorageTrait.DEDUPLICATED.appliesTo(storage.type())
+                        ? ": " + storage.reason()
+                        : ""));
       }
     }
     return 0;
@@ -63,7 +68,10 @@ final class StorageText {
   static int list(CommandSession session, @Nullable Object answer, ParseResult parsed) {
     List<StorageVolume> rows = JsonData.readList(Rows.by("volid", answer), StorageVolume.class);
     int width = rows.stream().mapToInt(row -> row.volid().length()).max().orElse(0);
-    String form = "%-" + Math.max(width, "Volid".length()) + "s %-7s %-8s %14s %s%n";
+    int formatWidth =
+        rows.stream().mapToInt(row -> row.format().length()).reduce("tar.zst".length(), Math::max);
+    String form =
+        "%-" + Math.max(width, "Volid".length()) + "s %-" + formatWidth + "s %-8s %14s %s%n";
     session.out().printf(form, "Volid", "Format", "Type", "Size", "VMID");
     for (StorageVolume row : rows) {
       session

@@ -58,7 +58,7 @@ final class VolumeCommands {
     if (storage.isEmpty() || volume.startsWith(storage + ":")) {
       return volume;
     }
-    if (volume.contains(":")) {
+    if (volume.matches("[^/]*:.*")) {
       throw new InvalidInput(
           "volume '%s' is not on storage '%s': omit --storage"
               .formatted(Quoted.of(volume), Quoted.of(storage)));

@@ -42,6 +42,13 @@ public final class VolumeCopy {
    * @throws Refused if the kinds of volume differ, the disk is in use, or the file exists
    */
   public void check(VolumeId from, VolumeId to) throws IOException {
+    if (from.backupId().isPresent()) {
+      throw new Refused(
+          Message.of(
+              "datastore.no-copy",
+              "'{volume}' is not a file: copy it to another datastore with 'pvesm sync'",
+              from));
+    }
     Optional<Content> content = DirectoryLayout.content(from);
     if (!content.equals(DirectoryLayout.content(to))) {
       throw Refused.parameter(

@@ -86,7 +86,8 @@ public final class ReferenceTable {
               entries(ANY, Kind.STORAGE.noun())
                   .defines(Kind.STORAGE)
                   .needs(Kind.NODE, "nodes")
-                  .needs(Kind.STORAGE, "base", property(VOLUME))),
+                  .needs(Kind.STORAGE, "base", property(VOLUME))
+                  .needs(Kind.STORAGE, "sync-to")),
           sections(
               "jobs.cfg",
               BACKUP_JOB,

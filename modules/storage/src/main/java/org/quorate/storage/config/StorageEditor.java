@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.quorate.datastore.format.DatastoreKey;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.ObjectKind;
@@ -12,10 +13,13 @@ import org.quorate.model.Secret;
 import org.quorate.model.StorageId;
 import org.quorate.model.config.DefaultValues;
 import org.quorate.model.config.Section;
+import org.quorate.model.config.StorageTrait;
 import org.quorate.storage.Retention;
 import org.quorate.storage.StorageConfig;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.StorageType;
+import org.quorate.storage.key.KeyRing;
+import org.quorate.storage.key.KeyText;
 import org.quorate.storage.node.Storages;
 
 /** Adds, changes and removes the storages of storage.cfg. */
@@ -51,9 +55,14 @@ public final class StorageEditor {
    * @param options by their names in storage.cfg; an empty value removes the option
    * @param password of a CIFS user
    * @param keyring of a Ceph client
+   * @param key of a new datastore, or {@link DatastoreKeys#GENERATE}; in a change, only the present
+   *     fingerprint
    */
   public record Settings(
-      Map<String, String> options, Optional<Secret> password, Optional<Secret> keyring) {}
+      Map<String, String> options,
+      Optional<Secret> password,
+      Optional<Secret> keyring,
+      Optional<Secret> key) {}
 
   private final Storages storages;
   private final StorageFile file;
@@ -85,13 +94,31 @@ public final class StorageEditor {
     if (section.get("content").isEmpty()) {
       section = section.with("content", type.content().getFirst());
     }
+    if (StorageTrait.DEDUPLICATED.appliesTo(type.name())) {
+      DatastoreSettings.require(id, settings.options(), storages.config());
+      if (section.get("shared").isEmpty()
+          && storages.datastores().isOnSharedStorage(StorageDefinition.of(section))) {
+        section = section.with("shared", "1");
+      }
+    } else if (settings.key().isPresent()) {
+      throw Refused.parameter(KeyRing.OPTION, type.refusal(KeyRing.OPTION, "").orElseThrow());
+    }
+    Optional<DatastoreKey> imported =
+        settings
+            .key()
+            .filter(text -> !text.equals(Secret.of(DatastoreKeys.GENERATE)))
+            .map(KeyText::parse);
     StorageDefinition fresh = StorageDefinition.of(section);
     requireNew(id);
     boolean defined = false;
     try {
       storeSecrets(settings, fresh);
       storages.prepare(fresh);
-      Section written = section;
+      Section written =
+          settings.key().isEmpty()
+              ? section
+              : section.with(
+                  KeyRing.OPTION, new DatastoreKeys(storages, file).storeForNew(fresh, imported));
       file.edit(
           Optional.empty(),
           config -> {
@@ -181,6 +208,19 @@ public final class StorageEditor {
       StorageDefinition storage, Settings settings, List<String> delete, Optional<String> digest)
       throws IOException {
     StorageType type = StorageType.defined(storage.type());
+    if (settings.key().isPresent()
+        && !settings.key().equals(KeyRing.fingerprint(storage).map(Secret::of))) {
+      throw Refused.parameter(
+          KeyRing.OPTION,
+          type.refusal(KeyRing.OPTION, "")
+              .orElse(
+                  Message.of(
+                      "datastore.key.not-settable",
+                      "Use 'pvesm key create' or 'pvesm key import' to change a datastore's key.")));
+    }
+    if (storage.has(StorageTrait.DEDUPLICATED)) {
+      DatastoreSettings.require(storage.id(), settings.options(), storages.config());
+    }
     file.edit(
         digest,
         config -> {

@@ -1,11 +1,14 @@
 package org.quorate.storage.config;
 
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import org.quorate.datastore.format.DatastoreKey;
+import org.quorate.model.Secret;
 import org.quorate.model.StorageId;
 import org.quorate.model.config.Section;
 import org.quorate.model.config.SectionConfig;
@@ -13,6 +16,8 @@ import org.quorate.model.tree.FileLock;
 import org.quorate.model.tree.SectionFile;
 import org.quorate.model.tree.Tree;
 import org.quorate.storage.StorageConfig;
+import org.quorate.storage.key.KeyRing;
+import org.quorate.storage.key.KeyText;
 
 /** {@code storage.cfg} and the storages' credentials, which only root can read. */
 public final class StorageFile {
@@ -70,12 +75,31 @@ public final class StorageFile {
     secret("priv/ceph", storage + ending, text.endsWith("\n") ? text : text + "\n");
   }
 
+  /** Stores a datastore's key. Another key that was copied into its file is moved aside. */
+  void datastoreKey(DatastoreKey key) throws IOException {
+    String path = KeyRing.keyFile(key.fingerprint());
+    Optional<DatastoreKey> present = tree.read(path).map(Secret::of).flatMap(KeyRing::valid);
+    if (present.isPresent()) {
+      if (present.get().master().equals(key.master())) {
+        return;
+      }
+      tree.move(path, KeyRing.keyFile(present.get().fingerprint()) + ".found");
+    }
+    tree.directories(KeyRing.DIRECTORY);
+    tree.write(path, KeyText.format(key).reveal());
+  }
+
+  /** Records that the administrator has a copy of the key. */
+  void keyExported(DatastoreKey key) throws IOException {
+    tree.write(KeyRing.exportFile(key.fingerprint()), Instant.now().getEpochSecond() + "\n");
+  }
+
   private void secret(String directory, String name, String text) throws IOException {
     tree.directories(directory);
     tree.write(directory + "/" + name, text);
   }
 
-  /** Deletes all credentials of a storage. */
+  /** Deletes all credentials of a storage. A datastore's key stays, as its backups do. */
   public void forget(StorageId storage) throws IOException {
     for (String path :
         new String[] {

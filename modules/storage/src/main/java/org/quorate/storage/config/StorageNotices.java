@@ -2,6 +2,7 @@ package org.quorate.storage.config;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.FileNotice;
@@ -9,6 +10,7 @@ import org.quorate.model.config.FileText;
 import org.quorate.model.config.KnownOptions;
 import org.quorate.model.config.Section;
 import org.quorate.model.config.SectionConfig;
+import org.quorate.model.config.StorageTrait;
 import org.quorate.storage.StorageConfig;
 import org.quorate.storage.StorageType;
 
@@ -44,7 +46,7 @@ public final class StorageNotices {
                           "option-notice.storage-incomplete",
                           "cannot be used: it has no '{key}'",
                           key)));
-      if (section.get("content").isEmpty()) {
+      if (section.get("content").isEmpty() && type.content().size() > 1) {
         problems.add(
             Message.of(
                 "option-notice.storage-content",
@@ -70,6 +72,28 @@ public final class StorageNotices {
   }
 
   private static KnownOptions options(StorageType type) {
+    KnownOptions common = commonOptions(type);
+    return StorageTrait.DEDUPLICATED.appliesTo(type.name())
+        ? common
+            .checked(
+                "max-protected-backups",
+                value ->
+                    value.matches("-1|[0-9]{1,10}")
+                        ? Optional.empty()
+                        : Optional.of(
+                            Message.of(
+                                "option-notice.number",
+                                "has an invalid value: use a whole number")))
+            .checked(
+                String.join(" ", DatastoreSettings.SCHEDULES),
+                value ->
+                    DatastoreSettings.scheduleProblem(value)
+                        .map(
+                            why -> Message.of("option-notice.invalid", "is invalid: {cause}", why)))
+        : common;
+  }
+
+  private static KnownOptions commonOptions(StorageType type) {
     return KnownOptions.of(type.options())
         .checked(
             "content",

@@ -47,7 +47,7 @@ public final class BackupPruning {
 
   private static boolean isAsked(StoredFile file, Optional<String> type, Optional<String> vmid) {
     Optional<BackupName> name = BackupName.parse(file.id().name());
-    return type.map(one -> name.filter(n -> n.type().equals(one)).isPresent()).orElse(true)
+    return type.map(one -> file.backupType().equals(Optional.of(one))).orElse(true)
         && vmid.map(one -> name.filter(n -> n.vmid().toString().equals(one)).isPresent())
             .orElse(true);
   }

@@ -8,9 +8,11 @@ import java.util.Optional;
 import org.quorate.datastore.BackupId;
 import org.quorate.datastore.Datastore;
 import org.quorate.datastore.format.Manifest;
+import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
+import org.quorate.model.VmId;
 import org.quorate.storage.Content;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.StoredFile;
@@ -130,7 +132,6 @@ final class DatastoreFiles implements StoredFiles {
 
   @Override
   public void requireNewBackups() throws IOException {
-    requireContent(Content.BACKUP);
     var usable = datastores.openForWriting(definition.id());
   }
 
@@ -149,33 +150,37 @@ final class DatastoreFiles implements StoredFiles {
   public void keep(VolumeId id, boolean kept) throws IOException {
     BackupId backup = existing(id);
     if (kept && !isProtected(backup)) {
-      requireBelowLimit(id, backup);
+      requireBelowLimit(backup.type(), backup.id());
     }
     store.annotate(backup, PROTECTED, kept ? Optional.of("") : Optional.empty());
   }
 
-  private void requireBelowLimit(VolumeId id, BackupId backup) throws IOException {
+  @Override
+  public void requireProtectable(GuestType type, VmId vmid) throws IOException {
+    requireBelowLimit(type.serviceType(), vmid.toString());
+  }
+
+  private void requireBelowLimit(String type, String id) throws IOException {
     Optional<Long> limit =
         definition
             .option("max-protected-backups")
             .filter(text -> text.matches("[0-9]{1,10}"))
             .map(Long::valueOf);
     if (limit.isPresent()
-        && store.list(backup.type(), backup.id()).stream().filter(this::isProtected).count()
-            >= limit.get()) {
+        && store.list(type, id).stream().filter(this::isProtected).count() >= limit.get()) {
       throw new InvalidInput(
           Message.of(
               "datastore.protected-limit",
-              "cannot protect '{volume}': the storage's limit is {limit} per guest. Remove another backup's protection, or raise 'max-protected-backups'",
-              id,
+              "cannot protect another backup of {group}: storage '{storage}' allows {limit}. Remove a backup's protection, or raise 'max-protected-backups'",
+              type + "/" + id,
+              definition.id(),
               limit.get()));
     }
   }
 
   @Override
   public void requireRemovable(VolumeId id) throws IOException {
-    requireContent(Content.BACKUP);
-    store.requireWritable();
+    Datastores.requireWritable(definition.id(), store);
     find(id).ifPresent(file -> file.requireUnprotected(node));
   }
 
@@ -186,7 +191,7 @@ final class DatastoreFiles implements StoredFiles {
   }
 
   private BackupId existing(VolumeId id) throws IOException {
-    requireContent(Content.BACKUP);
+    Datastores.requireWritable(definition.id(), store);
     if (!store.contains(name(id))) {
       throw new InvalidInput(
           Message.of("backup.volume-missing", "backup '{volume}' does not exist", id));

@@ -1,30 +1,47 @@
 package org.quorate.storage.node;
 
 import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.quorate.datastore.BackupId;
 import org.quorate.datastore.Datastore;
 import org.quorate.datastore.StoredBackup;
+import org.quorate.datastore.format.DatastoreKey;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
 import org.quorate.model.config.StorageTrait;
+import org.quorate.model.io.Fsync;
+import org.quorate.storage.Content;
 import org.quorate.storage.StorageDefinition;
+import org.quorate.storage.StoredFile;
 import org.quorate.storage.StoredFiles;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.key.KeyRing;
 import org.quorate.storage.mount.Mounts;
 
 /** Opens the storages of type {@code datastore} on this node. */
 public final class Datastores {
+  /**
+   * Exists once a backup was encrypted, so that a storage that has lost its option writes no plain
+   * ones.
+   */
+  private static final String ENCRYPTED = ".encrypted";
+
   private final Storages storages;
-  private final Mounts mounts;
+  private final DatastoreDirectories directories;
+  private final KeyRing keys;
   private final NodeName node;
 
-  Datastores(Storages storages, Mounts mounts, NodeName node) {
+  Datastores(Storages storages, Mounts mounts, NodeName node, KeyRing keys) {
     this.storages = storages;
-    this.mounts = mounts;
+    this.directories = new DatastoreDirectories(storages, mounts, node);
+    this.keys = keys;
     this.node = node;
   }
 
@@ -32,36 +49,127 @@ public final class Datastores {
     return storages.definition(id).has(StorageTrait.DEDUPLICATED);
   }
 
-  /** With the storage's key, if it has one. */
-  public Datastore open(StorageId id) throws IOException {
-    if (!isDatastore(id)) {
+  /** Returns the storage, unless it has another type. */
+  public static StorageDefinition requireDatastore(StorageDefinition storage) {
+    if (!storage.has(StorageTrait.DEDUPLICATED)) {
       throw new InvalidInput(
           Message.of(
               "datastore.other-type",
               "storage '{storage}' is not a datastore: add one with 'pvesm add datastore'",
-              id));
+              storage.id()));
     }
-    StorageDefinition definition = storages.definition(id);
-    mounts.require(definition);
-    return Datastore.open(definition.directory().normalize(), Optional.empty());
+    return storage;
+  }
+
+  public KeyRing keys() {
+    return keys;
+  }
+
+  public boolean isUsableHere(StorageDefinition storage) {
+    return storage.refusal(node).isEmpty();
+  }
+
+  /** Whether its directory is inside that of a shared storage. */
+  public boolean isOnSharedStorage(StorageDefinition storage) throws IOException {
+    return directories.parents(storage).stream().anyMatch(StorageDefinition::shared);
+  }
+
+  /** Creates an empty datastore in the storage's directory, unless there is one. */
+  public void initialize(StorageDefinition storage) throws IOException {
+    directories.initialize(requireDatastore(storage));
+    var present = open(storage, Optional.empty());
+  }
+
+  /**
+   * With the storage's key, if it has one.
+   *
+   * @throws InvalidInput if that key is missing or damaged
+   */
+  public Datastore open(StorageId id) throws IOException {
+    StorageDefinition storage = storages.definition(id);
+    return open(storage, keys.key(storage));
+  }
+
+  Datastore open(StorageDefinition storage, Optional<DatastoreKey> key) throws IOException {
+    directories.activate(requireDatastore(storage));
+    return Datastore.open(DatastoreDirectories.root(storage), key);
   }
 
   /** For adding backups: also refuses a read-only datastore, and a key that was never exported. */
   public Datastore openForWriting(StorageId id) throws IOException {
-    Datastore store = open(id);
-    store.requireWritable();
+    StorageDefinition storage = storages.definition(id);
+    Datastore store = open(storage, keys.key(storage));
+    requireWritable(id, store);
+    Optional<Message> refusal = keys.status(storage).reason();
+    if (refusal.isPresent()) {
+      throw new InvalidInput(refusal.get());
+    }
+    Path marker = store.root().resolve(ENCRYPTED);
+    if (store.key().isEmpty()) {
+      if (!Files.notExists(marker)) {
+        throw new InvalidInput(keyNeeded(id));
+      }
+    } else if (!Files.exists(marker)) {
+      try {
+        Fsync.syncName(Files.createFile(marker));
+      } catch (FileAlreadyExistsException byAnotherNode) {
+        Fsync.syncName(marker);
+      }
+    }
     return store;
+  }
+
+  /** A warning if the datastore is encrypted, and its storage has no key. */
+  public Optional<Message> lackingKey(StorageDefinition storage) {
+    return isUsableHere(storage)
+            && !KeyRing.isEncrypted(storage)
+            && Files.exists(storage.directory().resolve(ENCRYPTED))
+        ? Optional.of(keyNeeded(storage.id()))
+        : Optional.empty();
+  }
+
+  private static Message keyNeeded(StorageId id) {
+    return Message.of(
+        "datastore.key.needed",
+        "storage '{storage}' has no key, but its datastore is encrypted and takes no unencrypted backups: import the key with 'pvesm key import {storage} FILE'",
+        id);
   }
 
   /**
    * For work that reads no content and adds no backup, and thus also works if the key is missing.
    */
   public Datastore openWithoutKey(StorageId id) throws IOException {
-    return open(id);
+    return open(storages.definition(id), Optional.empty());
+  }
+
+  /** Whether it is Proxmox Backup Server's, or on a file system that this node cannot write to. */
+  public boolean isReadOnly(StorageId id) throws IOException {
+    Datastore store = openWithoutKey(id);
+    return store.isForeign() || !Files.isWritable(store.root());
+  }
+
+  static void requireWritable(StorageId id, Datastore store) throws IOException {
+    store.requireWritable();
+    if (!Files.isWritable(store.root())) {
+      throw new InvalidInput(
+          Message.of(
+              "datastore.not-writable",
+              "storage '{storage}' is read-only on this node: check the mount options and permissions of '{path}'",
+              id,
+              store.root()));
+    }
+  }
+
+  /** The keys of the readable backups; an empty text stands for unencrypted ones. */
+  public Set<String> fingerprints(StorageDefinition storage) throws IOException {
+    return files(storage).list(Content.BACKUP).stream()
+        .filter(file -> !file.damaged())
+        .map(StoredFile::fingerprint)
+        .collect(Collectors.toSet());
   }
 
   StoredFiles files(StorageDefinition storage) throws IOException {
-    return new DatastoreFiles(this, storage, openWithoutKey(storage.id()), node);
+    return new DatastoreFiles(this, storage, open(storage, Optional.empty()), node);
   }
 
   /** Empty if the volume is of another kind. */
@@ -72,11 +180,9 @@ public final class Datastores {
 
   /** The inverse of {@link Storages#path} for a backup in a datastore; empty for any other path. */
   public Optional<VolumeId> volumeAt(Path path) throws IOException {
-    for (StorageDefinition storage : storages.config().storages()) {
-      Path root = storage.directory().normalize();
-      if (storage.has(StorageTrait.DEDUPLICATED)
-          && storage.refusal(node).isEmpty()
-          && path.startsWith(root)) {
+    for (StorageDefinition storage : directories.usable()) {
+      Path root = DatastoreDirectories.root(storage);
+      if (path.startsWith(root)) {
         Optional<BackupId> id = BackupId.parse(root.relativize(path).toString());
         if (id.isPresent()) {
           return Optional.of(VolumeId.of(storage.id(), id.get()));

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import org.quorate.model.config.StorageTrait;
 import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.storage.StorageDefinition;
@@ -23,7 +24,7 @@ public final class NewDirectories {
   private final Path fstab;
 
   /** The directories that need not be looked at again by this process; added by any thread. */
-  private final Set<Path> settled = ConcurrentHashMap.newKeySet();
+  private final Set<String> settled = ConcurrentHashMap.newKeySet();
 
   /**
    * @param state the node's persistent state, normally {@code /var/lib/quorate}
@@ -39,17 +40,19 @@ public final class NewDirectories {
    * @throws IOException if it is new and cannot be created
    */
   void createIfNew(StorageDefinition storage) throws IOException {
-    if (!storage.isDirectory() || storage.shared() || settled.contains(storage.directory())) {
+    if (storage.shared()) {
+      remember(storage);
+    }
+    if (!storage.isDirectory() || storage.shared() || settled.contains(entry(storage))) {
       return;
     }
     Path directory = storage.directory();
-    if (Files.notExists(directory)) {
-      if (awaitsMount(directory)) {
+    if (storage.has(StorageTrait.DEDUPLICATED) || Files.notExists(directory)) {
+      if (awaitsMount(storages, fstab, directory)) {
         return;
       }
       // Release 0.3.0 kept no record, but a guest's volumes show that it had the directory.
-      if (!lines(record).contains(directory.toString())
-          && !storages.usage().isUsedHere(storage.id())) {
+      if (!lines(record).contains(entry(storage)) && !storages.usage().isUsedHere(storage.id())) {
         storages.createBasePath(storage);
       }
     }
@@ -58,26 +61,36 @@ public final class NewDirectories {
 
   /** From now on, the storage is not new. */
   void remember(StorageDefinition storage) {
-    if (storage.isDirectory() && !storage.shared() && !settled.contains(storage.directory())) {
+    // A vanished datastore must not become new by losing its option 'shared'.
+    if (storage.isDirectory()
+        && (!storage.shared() || storage.has(StorageTrait.DEDUPLICATED))
+        && !settled.contains(entry(storage))) {
       try {
-        add(storage.directory());
+        add(entry(storage));
       } catch (IOException full) {
         // The storage works without the record, which the next query writes.
       }
     }
   }
 
-  private synchronized void add(Path directory) throws IOException {
+  /** A new datastore may be in a directory that another type of storage has had. */
+  private static String entry(StorageDefinition storage) {
+    return storage.has(StorageTrait.DEDUPLICATED)
+        ? "datastore " + storage.directory().normalize()
+        : storage.directory().toString();
+  }
+
+  private synchronized void add(String entry) throws IOException {
     Set<String> known = new TreeSet<>(lines(record));
-    if (known.add(directory.toString())) {
+    if (known.add(entry)) {
       Files.createDirectories(record.resolveSibling(""));
       DurableFile.write(record, (String.join("\n", known) + "\n").getBytes(StandardCharsets.UTF_8));
     }
-    settled.add(directory);
+    settled.add(entry);
   }
 
   /** Whether fstab(5) mounts a file system at or above the directory, and it is not mounted. */
-  private boolean awaitsMount(Path directory) throws IOException {
+  static boolean awaitsMount(Storages storages, Path fstab, Path directory) throws IOException {
     for (String line : lines(fstab)) {
       String[] fields = line.strip().split("\\s+", -1);
       if (fields.length > 1 && !fields[0].startsWith("#") && fields[1].matches("/.+")) {

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.quorate.model.NodeName;
 import org.quorate.model.config.FileNotice;
+import org.quorate.model.config.StorageTrait;
 import org.quorate.storage.StorageConfig;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.directory.DirectoryFiles;
@@ -21,7 +22,9 @@ public final class StorageFileNotices {
   public static List<FileNotice> read(StorageConfig config, NodeName node) {
     List<FileNotice> notices = new ArrayList<>();
     for (StorageDefinition storage : config.storages()) {
-      if (storage.isDirectory() && storage.refusal(node).isEmpty()) {
+      if (storage.isDirectory()
+          && !storage.has(StorageTrait.DEDUPLICATED)
+          && storage.refusal(node).isEmpty()) {
         try {
           new DirectoryFiles(storage, node, _ -> {})
               .notices().stream().limit(MAX_PER_STORAGE).forEach(notices::add);

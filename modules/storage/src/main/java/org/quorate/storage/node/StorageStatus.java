@@ -5,11 +5,14 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
+import org.quorate.model.config.StorageTrait;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.io.ExplainedIOException;
 import org.quorate.storage.Storage;
@@ -24,6 +27,9 @@ public final class StorageStatus {
   private final DataPaths paths;
 
   private final Optional<NewDirectories> directories;
+
+  /** Whether each datastore was read-only at its last query; set by the query threads. */
+  private final Map<StorageId, Boolean> readOnly = new ConcurrentHashMap<>();
 
   /** A status that creates no directories. */
   public StorageStatus(Storages storages, NodeName node) {
@@ -50,7 +56,17 @@ public final class StorageStatus {
     if (space.total() == 0 && storage.isDirectory() && Files.notExists(storage.directory())) {
       throw new ExplainedIOException(StorageUnavailable.noDirectory(storage.directory()));
     }
+    if (storage.has(StorageTrait.DEDUPLICATED)) {
+      readOnly.put(storage.id(), storages.datastores().isReadOnly(storage.id()));
+    }
     return space;
+  }
+
+  /** This node has prepared the storage, so its directory is not created again if it vanishes. */
+  public void prepared(StorageDefinition storage) {
+    if (storage.refusal(node).isEmpty()) {
+      directories.ifPresent(all -> all.remember(storage));
+    }
   }
 
   /** Whether the target node has the same volumes on this storage as this node. */
@@ -130,7 +146,8 @@ public final class StorageStatus {
         parts.formats()
             ? new StorageStatusRow.StorageFormats(storage.defaultFormat(), storage.formats())
             : null,
-        found == null ? null : found.state().name().toLowerCase(Locale.ROOT));
+        found == null ? null : found.state().name().toLowerCase(Locale.ROOT),
+        active && storage.has(StorageTrait.DEDUPLICATED) ? readOnly.get(storage.id()) : null);
   }
 
   /** If only its management fails, running guests work, but a start may not. */

@@ -11,6 +11,7 @@ import org.quorate.model.Message;
  * @param storage left out if the request names it
  * @param absent the seconds since an enabled storage was last available
  * @param reason why it is absent, or not known to be reachable
+ * @param readOnly only for an active datastore
  */
 public record StorageStatusRow(
     @Nullable String storage,
@@ -26,7 +27,8 @@ public record StorageStatusRow(
     @Nullable Long absent,
     @Nullable Message reason,
     @Nullable StorageFormats formats,
-    @Nullable String reachability) {
+    @Nullable String reachability,
+    @Nullable Boolean readOnly) {
   /** The formats of its disks. */
   public record StorageFormats(@JsonProperty("default") String usual, List<String> supported) {}
 }

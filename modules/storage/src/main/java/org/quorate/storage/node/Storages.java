@@ -11,7 +11,6 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import org.quorate.datastore.Datastore;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
@@ -48,6 +47,7 @@ import org.quorate.storage.directory.DirectoryStorage;
 import org.quorate.storage.image.Image;
 import org.quorate.storage.image.ImageStorage;
 import org.quorate.storage.iscsi.IscsiStorage;
+import org.quorate.storage.key.KeyRing;
 import org.quorate.storage.mount.Mounts;
 import org.quorate.storage.nfs.NfsStorage;
 import org.quorate.storage.usage.Aliases;
@@ -243,7 +243,7 @@ public final class Storages {
 
   /** The storages of type {@code datastore}. */
   public Datastores datastores() {
-    return new Datastores(this, mounts, node);
+    return new Datastores(this, mounts, node, new KeyRing(etcPve));
   }
 
   /** How the nodes sign the volumes that they hold. */
@@ -671,6 +671,13 @@ public final class Storages {
    */
   public DirectoryFiles files(StorageId storage) throws IOException {
     StorageDefinition definition = definition(storage);
+    if (definition.has(StorageTrait.DEDUPLICATED)) {
+      throw new InvalidInput(
+          Message.of(
+              "datastore.no-files",
+              "storage '{storage}' is a datastore, which holds no files: add backups with vzdump or 'pvesm sync', or use another storage",
+              storage));
+    }
     if (!hasFiles(definition)) {
       throw new InvalidInput(
           definition.isDirectory()
@@ -734,19 +741,22 @@ public final class Storages {
     }
   }
 
+  boolean responds(Path path) throws IOException {
+    return search.responds(path);
+  }
+
   boolean isMounted(Path point) throws IOException {
     return mounts.isMounted(point);
   }
 
   /** Creates the directory of a file-based storage, unless its definition forbids that. */
   void createBasePath(StorageDefinition definition) throws IOException {
-    if (hasFiles(definition)) {
+    if (definition.has(StorageTrait.DEDUPLICATED)) {
+      datastores().initialize(definition);
+    } else if (hasFiles(definition)) {
       mounts.require(definition);
       if (definition.flag("create-base-path", definition.flag("mkdir", true))) {
         Files.createDirectories(definition.directory());
-      }
-      if (definition.has(StorageTrait.DEDUPLICATED)) {
-        Datastore.create(definition.directory());
       }
     }
   }
@@ -795,6 +805,7 @@ public final class Storages {
     return config().storages().stream()
         .filter(one -> one.refusal(node).isEmpty())
         .filter(one -> one.isDirectory() || one.type().equals("lvm"))
+        .filter(one -> !one.has(StorageTrait.DEDUPLICATED))
         .map(StorageDefinition::id)
         .toList();
   }
@@ -893,6 +904,9 @@ public final class Storages {
   private ImageStorage driver(StorageDefinition definition) throws IOException {
     if (NfsStorage.isNeeded(definition)) {
       return new NfsStorage(definition);
+    }
+    if (definition.has(StorageTrait.DEDUPLICATED)) {
+      var present = datastores().open(definition, Optional.empty());
     }
     if (definition.isDirectory()) {
       mounts.require(definition);

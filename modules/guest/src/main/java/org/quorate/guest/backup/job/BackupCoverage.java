@@ -114,6 +114,9 @@ public final class BackupCoverage {
   private Predicate<VmId> selection(Section job) {
     try {
       BackupRequest request = BackupRequest.of(job.properties());
+      if (request.datastore().withoutGuests()) {
+        return _ -> false;
+      }
       Set<VmId> excluded = new HashSet<>(request.exclude());
       if (request.guests().isEmpty() && request.pool().isEmpty()) {
         return vmid -> !excluded.contains(vmid);

@@ -33,6 +33,7 @@ public record BackupDefaults(
   static final Set<String> NOT_DEFAULTS =
       Set.of(
           "all",
+          "cluster-config",
           "comment",
           "dow",
           "enabled",

@@ -4,11 +4,14 @@ import java.io.IOException;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.ObjectKind;
+import org.quorate.model.StorageId;
 import org.quorate.model.config.FileNotice;
 import org.quorate.model.config.Section;
 import org.quorate.model.config.SectionConfig;
@@ -18,6 +21,7 @@ import org.quorate.model.tree.Tree;
 import org.quorate.operations.schedule.JobSchedule;
 import org.quorate.storage.StorageConfig;
 import org.quorate.storage.StorageDefinition;
+import org.quorate.storage.key.KeyRing;
 
 /** The cluster's backup jobs, from {@code jobs.cfg} and {@code vzdump.cron}, and which can run. */
 public final class BackupJobList {
@@ -27,7 +31,12 @@ public final class BackupJobList {
   private final CronJobs cron;
   private final StorageConfig storages;
 
-  private BackupJobList(String jobs, String crontab, StorageConfig storages) {
+  /** Why the key of a datastore prevents backups. */
+  private final Map<StorageId, Message> keyProblems;
+
+  private BackupJobList(
+      String jobs, String crontab, StorageConfig storages, Map<StorageId, Message> keyProblems) {
+    this.keyProblems = keyProblems;
     configured =
         SectionConfig.parse(jobs).sections().stream()
             .filter(job -> job.type().equals(BackupJobs.TYPE))
@@ -38,14 +47,21 @@ public final class BackupJobList {
 
   /** From the texts of {@code jobs.cfg} and {@code vzdump.cron}. */
   public static BackupJobList of(String jobs, String crontab, StorageConfig storages) {
-    return new BackupJobList(jobs, crontab, storages);
+    return new BackupJobList(jobs, crontab, storages, Map.of());
   }
 
   private static BackupJobList of(Tree tree) throws IOException {
-    return of(
-        tree.read(FILE).orElse(""),
-        tree.read(CronJobs.FILE).orElse(""),
-        tree.file(StorageConfig.PATH).map(StorageConfig::parse).orElseGet(StorageConfig::absent));
+    StorageConfig storages =
+        tree.file(StorageConfig.PATH).map(StorageConfig::parse).orElseGet(StorageConfig::absent);
+    Map<StorageId, Message> keyProblems = new HashMap<>();
+    for (StorageDefinition storage : storages.storages()) {
+      new KeyRing(tree.root())
+          .status(storage)
+          .reason()
+          .ifPresent(why -> keyProblems.put(storage.id(), why));
+    }
+    return new BackupJobList(
+        tree.read(FILE).orElse(""), tree.read(CronJobs.FILE).orElse(""), storages, keyProblems);
   }
 
   public static BackupJobList read(SectionFile jobs) throws IOException {
@@ -77,8 +93,14 @@ public final class BackupJobList {
       return List.of();
     }
     List<Message> problems = new ArrayList<>();
+    List<IgnoredOption> ignored = new ArrayList<>(IgnoredOption.noticed(job.properties()));
     try {
-      var usable = planned(job);
+      BackupRequest request = planned(job);
+      if (job.get("storage").isPresent()) {
+        request.ignoredByTarget(storages).stream()
+            .filter(IgnoredOption::important)
+            .forEach(ignored::add);
+      }
     } catch (InvalidInput cannot) {
       problems.add(
           Message.of(
@@ -87,15 +109,14 @@ public final class BackupJobList {
               job.id(),
               ErrorText.message(cannot)));
     }
-    IgnoredOption.noticed(job.properties())
-        .forEach(
-            option ->
-                problems.add(
-                    Message.of(
-                        "backup.job.notice",
-                        "backup job '{id}': {option}",
-                        job.id(),
-                        option.message())));
+    ignored.forEach(
+        option ->
+            problems.add(
+                Message.of(
+                    "backup.job.notice",
+                    "backup job '{id}': {option}",
+                    job.id(),
+                    option.message())));
     return problems;
   }
 
@@ -168,6 +189,11 @@ public final class BackupJobList {
 
   /** As {@link BackupRequest#plannedTarget}, with the cluster's storages. */
   Optional<StorageDefinition> target(BackupRequest request) {
-    return request.plannedTarget(storages);
+    Optional<StorageDefinition> target = request.plannedTarget(storages);
+    Optional<Message> problem = target.map(storage -> keyProblems.get(storage.id()));
+    if (problem.isPresent()) {
+      throw new InvalidInput(problem.get());
+    }
+    return target;
   }
 }

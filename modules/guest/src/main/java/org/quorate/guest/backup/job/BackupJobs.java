@@ -170,6 +170,16 @@ public final class BackupJobs {
     BackupRequest request;
     List<VmId> here;
     try {
+      BackupRequest whole = BackupRequest.of(options, backups.defaults());
+      if (backups.savesConfiguration(whole)
+          && !(begins
+              && backups.isConfigurationNode(
+                  whole, job.get("node").isPresent() ? Set.of(node) : nodes.online().get()))) {
+        if (whole.datastore().withoutGuests()) {
+          return;
+        }
+        options.put(DatastoreOptions.CLUSTER_CONFIG, "0");
+      }
       request = BackupRequest.of(options, backups.defaults());
       if (due.isPresent()) {
         runs.open(job.id(), due.get(), selected(job, request));

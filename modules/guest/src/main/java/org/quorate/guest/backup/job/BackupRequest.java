@@ -23,11 +23,14 @@ import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Flag;
 import org.quorate.model.config.Section;
+import org.quorate.model.config.StorageTrait;
 import org.quorate.storage.Content;
 import org.quorate.storage.Retention;
 import org.quorate.storage.StorageConfig;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.StoredFiles;
+import org.quorate.storage.key.KeyRing;
+import org.quorate.storage.node.Datastores;
 import org.quorate.storage.node.Storages;
 
 /**
@@ -65,6 +68,7 @@ public record BackupRequest(
     Duration lockWait,
     boolean stopOthers,
     BackupRecipients recipients,
+    DatastoreOptions datastore,
     List<String> warnings,
     List<String> remarks,
     List<String> fileRemarks) {
@@ -107,10 +111,18 @@ public record BackupRequest(
     List<VmId> exclude = ids(options.getOrDefault("exclude", ""));
     String pool = options.getOrDefault("pool", "");
     // vzdump(1): exclude assumes all.
-    if (guests.isEmpty() && pool.isEmpty() && exclude.isEmpty() && !isSet(options, "all", false)) {
+    boolean withoutGuests =
+        guests.isEmpty() && pool.isEmpty() && exclude.isEmpty() && !isSet(options, "all", false);
+    if (withoutGuests && !isSet(options, DatastoreOptions.CLUSTER_CONFIG, false)) {
       throw new InvalidInput(
           Message.of(
               "backup.no-guests", "no guests selected: specify VMIDs, --all 1 or --pool NAME"));
+    }
+    if (withoutGuests && dumpDirectory(options).isPresent()) {
+      throw new InvalidInput(
+          Message.of(
+              "backup.config-to-dumpdir",
+              "cluster-config: it cannot be combined with 'dumpdir': specify a datastore with --storage"));
     }
     List<String> warnings = new ArrayList<>(defaults.warnings());
     List<String> remarks = new ArrayList<>();
@@ -152,6 +164,7 @@ public record BackupRequest(
         lockWait(options),
         isSet(options, "stop", false),
         BackupRecipients.of(options),
+        DatastoreOptions.of(options, withoutGuests),
         warnings,
         remarks,
         fileRemarks);
@@ -172,6 +185,7 @@ public record BackupRequest(
   /** Whether the options only ask to stop the running backups. */
   public static boolean onlyStops(Map<String, String> options) {
     return isSet(options, "stop", false)
+        && !isSet(options, DatastoreOptions.CLUSTER_CONFIG, false)
         && !isSet(options, "all", false)
         && Stream.of("vmid", "pool", "exclude")
             .allMatch(key -> options.getOrDefault(key, "").isBlank());
@@ -236,6 +250,26 @@ public record BackupRequest(
     return dumpDirectory
         .map(path -> Message.of("backup.target.directory", "directory '{path}'", path.normalize()))
         .orElse(Message.of("backup.target.storage", "storage '{storage}'", storage));
+  }
+
+  private Optional<StorageDefinition> targetDatastore(StorageConfig storages) {
+    return storages
+        .storage(storage)
+        .filter(target -> dumpDirectory.isEmpty() && target.has(StorageTrait.DEDUPLICATED));
+  }
+
+  /** Whether it includes the cluster configuration. */
+  public boolean savesConfiguration(StorageConfig storages) {
+    return switch (datastore.configuration()) {
+      case ALWAYS -> datastore.withoutGuests() || targetDatastore(storages).isPresent();
+      case IF_ENCRYPTED -> targetDatastore(storages).filter(KeyRing::isEncrypted).isPresent();
+      case NEVER -> false;
+    };
+  }
+
+  /** The options that have no effect on its type of target. */
+  List<IgnoredOption> ignoredByTarget(StorageConfig storages) {
+    return datastore.ignored(targetDatastore(storages).isPresent());
   }
 
   /** The requested mode, as in vzdump(1). */
@@ -309,6 +343,9 @@ public record BackupRequest(
     StorageDefinition target =
         storages.storage(storage).orElseThrow(() -> new InvalidInput(storages.absence(storage)));
     Message why = Message.EMPTY;
+    if (datastore.withoutGuests()) {
+      Datastores.requireDatastore(target);
+    }
     if (!target.isDirectory()) {
       why =
           Message.of(

@@ -46,11 +46,15 @@ final class BackupRounds {
    */
   private final List<VmId> reported;
 
+  private final ConfigurationBackup configuration;
+
   BackupRounds(
       GuestBackup.Run run,
       Map<VmId, BackupRunner.Source> guests,
       BackupQueue.Place place,
-      Following following) {
+      Following following,
+      Optional<BackupRunner.ConfigurationArchiver> archiver) {
+    this.configuration = new ConfigurationBackup(run, archiver);
     this.run = run;
     this.request = run.request();
     this.report = run.report();
@@ -67,6 +71,14 @@ final class BackupRounds {
   }
 
   void run() throws IOException, InterruptedException {
+    backUpGuests();
+    if (configuration.isDue()) {
+      round();
+    }
+    configuration.requireSuccess();
+  }
+
+  private void backUpGuests() throws IOException, InterruptedException {
     if (pending.isEmpty()) {
       // A node that has none of the guests that a job names has no part in the job.
       if (request.guests().isEmpty() && !request.script().isEmpty()) {
@@ -145,6 +157,7 @@ final class BackupRounds {
         hook = hook.with("DUMPDIR", request.directory(run.storages()).toString());
       }
       hook.run(Phase.JOB_START);
+      configuration.runIfDue();
       int before;
       do {
         before = pending.size();

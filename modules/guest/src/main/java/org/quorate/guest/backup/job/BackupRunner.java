@@ -11,7 +11,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.quorate.guest.BackupOptions;
 import org.quorate.guest.GuestDriver;
@@ -20,10 +22,12 @@ import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
+import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.io.ExplainedIOException;
 import org.quorate.operations.journal.Journal;
+import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.StoredFile;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
@@ -40,6 +44,12 @@ public final class BackupRunner {
     default boolean copiesFiles() {
       return false;
     }
+  }
+
+  /** Writes a backup of the cluster configuration to a datastore. */
+  @FunctionalInterface
+  public interface ConfigurationArchiver {
+    VolumeId take(StorageId storage, Progress progress) throws IOException, InterruptedException;
   }
 
   /** The guests of one type, and what archives them. */
@@ -62,6 +72,9 @@ public final class BackupRunner {
   private final BackupDefaults.Source defaults;
   private final BackupReport.Listener listener;
   private final BackupQueue queue = new BackupQueue();
+
+  /** Set once, by {@link #withConfiguration}. */
+  private volatile Optional<ConfigurationArchiver> configuration = Optional.empty();
 
   /** For a node without vzdump.conf. */
   public BackupRunner(
@@ -115,6 +128,31 @@ public final class BackupRunner {
     this.clock = clock;
   }
 
+  /** Supplies the option {@code cluster-config}, whose backups fail without it. */
+  public void withConfiguration(ConfigurationArchiver archiver) {
+    configuration = Optional.of(archiver);
+  }
+
+  /** Whether the request includes the cluster configuration. */
+  public boolean savesConfiguration(BackupRequest request) throws IOException {
+    return request.savesConfiguration(storages.config());
+  }
+
+  /**
+   * Whether this node saves the configuration if these nodes run the job: each does to a local
+   * datastore, and the first to a shared one.
+   */
+  boolean isConfigurationNode(BackupRequest request, Set<NodeName> running) throws IOException {
+    StorageDefinition target = storages.config().storage(request.storage()).orElse(null);
+    if (target == null) {
+      return true; // the run reports it
+    }
+    Predicate<NodeName> allowed = one -> target.nodes().isEmpty() || target.nodes().contains(one);
+    return allowed.test(node)
+        && (!target.shared()
+            || running.stream().filter(allowed).noneMatch(other -> other.compareTo(node) < 0));
+  }
+
   /** This node's defaults. */
   public BackupDefaults defaults() throws IOException {
     return defaults.read();
@@ -142,7 +180,7 @@ public final class BackupRunner {
 
   /** Those of the guests that the request selects, in ascending order. */
   List<VmId> selected(BackupRequest request, Collection<VmId> guests) {
-    List<VmId> all = new ArrayList<>(guests);
+    List<VmId> all = new ArrayList<>(request.datastore().withoutGuests() ? List.of() : guests);
     all.sort(Comparator.naturalOrder());
     if (!request.guests().isEmpty()) {
       all.retainAll(request.guests());
@@ -300,9 +338,17 @@ public final class BackupRunner {
                 request, storages, journal, node, cluster, ha, prunable, clock, report),
             guests,
             place,
-            following);
+            following,
+            configuration);
     try {
       place.attach();
+      for (IgnoredOption option : request.ignoredByTarget(storages.config())) {
+        if (option.important()) {
+          report.warn(option.text());
+        } else {
+          report.line("INFO: " + option.text());
+        }
+      }
       if (request.stopOthers()) {
         place.stopEarlier(report);
       }

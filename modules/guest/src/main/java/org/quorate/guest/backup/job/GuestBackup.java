@@ -6,8 +6,6 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -25,10 +23,6 @@ import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.process.Uninterruptible;
 import org.quorate.operations.journal.Journal;
-import org.quorate.storage.BackupName;
-import org.quorate.storage.Content;
-import org.quorate.storage.Retention;
-import org.quorate.storage.StoredFile;
 import org.quorate.storage.StoredFiles;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
@@ -45,7 +39,26 @@ final class GuestBackup {
       BackupRunner.Steered ha,
       BackupRunner.Prunable prunable,
       InstantSource clock,
-      BackupReport.Recorder report) {}
+      BackupReport.Recorder report) {
+    /** Gives a new backup its notes and protection. */
+    void annotate(StoredFiles files, VolumeId id, String vmid, String name) throws IOException {
+      files.note(
+          id,
+          request.notes(
+              Map.of(
+                  "vmid",
+                  vmid,
+                  "guestname",
+                  name,
+                  "node",
+                  node.value(),
+                  "cluster",
+                  cluster.get())));
+      if (request.kept()) {
+        files.keep(id, true);
+      }
+    }
+  }
 
   private record Archive(StoredFiles files, VolumeId id) {}
 
@@ -120,7 +133,7 @@ final class GuestBackup {
     if (Thread.interrupted()) {
       throw new InterruptedException();
     }
-    if (hook.isSet()) {
+    if (hook.isSet() || (archive != null && archive.id().backupId().isPresent())) {
       endLog();
     }
     return true;
@@ -157,6 +170,9 @@ final class GuestBackup {
     hook.run(Phase.BACKUP_START);
 
     StoredFiles files = request.open(run.storages()); // checked before a guest is shut down
+    if (request.kept()) {
+      files.requireProtectable(driver.type(), vmid);
+    }
     Archive made;
     if (mode.equals("stop") && driver.running(vmid)) {
       made = whileShutDown(files, name);
@@ -166,9 +182,7 @@ final class GuestBackup {
     if (restartFailure != null) {
       throw restartFailure;
     }
-    if (request.prune()) {
-      prune(made);
-    }
+    RunRetention.apply(run, made.files(), made.id(), log);
     return made;
   }
 
@@ -226,18 +240,11 @@ final class GuestBackup {
     Archive made = new Archive(files, id);
     archive = made;
     String path = files.path(id).toString();
-    hook = hook.with("TARGET", path).with("TARFILE", path); // older scripts read TARFILE
-    files.note(
-        id,
-        request.notes(
-            Map.of(
-                "vmid", vmid.toString(),
-                "guestname", name,
-                "node", run.node().value(),
-                "cluster", run.cluster().get())));
-    if (request.kept()) {
-      files.keep(id, true);
-    }
+    hook = hook.with("TARGET", path);
+    // Older scripts read TARFILE, and would take a datastore's indexes for a complete backup.
+    hook =
+        id.backupId().isPresent() ? hook.with("VOLID", id.toString()) : hook.with("TARFILE", path);
+    run.annotate(files, id, vmid.toString(), name);
     return made;
   }
 
@@ -245,49 +252,5 @@ final class GuestBackup {
   private Optional<String> name() throws IOException {
     Optional<String> name = driver.option(vmid, "name");
     return name.isPresent() ? name : driver.option(vmid, "hostname");
-  }
-
-  private void prune(Archive made) throws IOException {
-    StoredFiles files = made.files();
-    LocalDateTime time = BackupName.parse(made.id().name()).orElseThrow().time();
-    Retention retention =
-        request
-            .retention()
-            .or(() -> storageRules().map(Retention::parse))
-            .orElseGet(() -> new Retention(Map.of()));
-    for (Map.Entry<StoredFile, String> mark : retention.marks(backups(files), time).entrySet()) {
-      VolumeId id = mark.getKey().id();
-      if (mark.getValue().equals("remove")) {
-        files.delete(id);
-        log.line("INFO: removed backup '" + files.label(id) + "'");
-      } else if (BackupName.parse(id.name()).orElseThrow().time().isAfter(time)) {
-        log.line("INFO: '" + files.label(id) + "' is dated in the future and is not pruned");
-      }
-    }
-  }
-
-  private List<StoredFile> backups(StoredFiles files) throws IOException {
-    List<StoredFile> own = new ArrayList<>();
-    for (StoredFile file : files.list(Content.BACKUP)) {
-      boolean named =
-          BackupName.parse(file.id().name())
-              .filter(
-                  name -> name.type().equals(driver.type().apiName()) && name.vmid().equals(vmid))
-              .isPresent();
-      if (named && run.prunable().test(file)) {
-        own.add(file);
-      }
-    }
-    return own;
-  }
-
-  private Optional<String> storageRules() {
-    try {
-      return request.dumpDirectory().isPresent()
-          ? Optional.empty()
-          : run.storages().definition(request.storage()).option("prune-backups");
-    } catch (IOException unreadable) {
-      return Optional.empty();
-    }
   }
 }

@@ -22,7 +22,9 @@ public record IgnoredOption(String name, Message reason, boolean important) {
       Set.of(
           "all",
           "archive-format",
+          "boot-test",
           "bwlimit",
+          "cluster-config",
           "comment",
           "compress",
           "dow",
