@@ -2,6 +2,7 @@ package org.quorate.datastore;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -18,10 +19,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import org.quorate.datastore.format.BlobCodec;
+import org.quorate.datastore.format.DamagedData;
 import org.quorate.datastore.format.Digest;
 import org.quorate.datastore.format.Index;
 import org.quorate.datastore.format.Manifest;
+import org.quorate.model.Message;
+import org.quorate.model.io.ExplainedIOException;
 import org.quorate.model.io.Fsync;
+import org.quorate.model.process.MountEntry;
+import org.quorate.model.process.Uninterruptible;
 
 /**
  * A backup that is being written. It becomes visible by one rename in {@link #commit}; closing it
@@ -30,7 +36,10 @@ import org.quorate.model.io.Fsync;
 public final class BackupWriter implements AutoCloseable {
   private final Datastore store;
   private final UUID uuid = UUID.randomUUID();
-  private final Path work;
+  private final Writers writers;
+  private final String writerName;
+  private final ChunkFiles chunks;
+  private final boolean remote;
   private final Path staged;
   private final List<Manifest.Entry> files = new ArrayList<>();
   private final Map<String, String> attributes = new TreeMap<>();
@@ -44,12 +53,25 @@ public final class BackupWriter implements AutoCloseable {
   private final Map<Integer, Digest> zerosByLength = new ConcurrentHashMap<>();
   private final AtomicLong storedBytes = new AtomicLong();
 
+  /** The chunks that are marked as damaged, until this backup writes them again. */
+  private final Set<Digest> damaged;
+
   BackupWriter(Datastore store) throws IOException {
     this.store = store;
-    work =
-        Files.createDirectory(
-            Directories.ensure(store.root().resolve(Datastore.RUNNING)).resolve(uuid.toString()));
-    staged = Files.createDirectory(work.resolve("backup"));
+    chunks = store.chunks();
+    damaged = chunks.damaged();
+    remote = isRemote(store.root());
+    writers = new Writers(store);
+    writerName = writers.register();
+    staged = writers.staged(writerName);
+  }
+
+  private static boolean isRemote(Path root) {
+    try {
+      return !MountEntry.isLocal(Files.getFileStore(root).type());
+    } catch (IOException unknown) {
+      return true;
+    }
   }
 
   /** The finished backup's {@link Manifest#uuid}. */
@@ -57,9 +79,9 @@ public final class BackupWriter implements AutoCloseable {
     return uuid;
   }
 
-  /** A new name for a temporary file, which is removed at the end. */
+  /** A new name for a temporary file, which is removed after the commit or abort. */
   public Path scratchFile() {
-    return work.resolve(UUID.randomUUID() + ".tmp");
+    return writers.scratch(writerName).resolve(UUID.randomUUID() + ".tmp");
   }
 
   /**
@@ -67,9 +89,28 @@ public final class BackupWriter implements AutoCloseable {
    * known to be damaged.
    */
   public boolean reuse(Digest digest) throws IOException {
-    return Directories.attributes(store.chunkFile(digest))
-        .filter(file -> file.size() > 0)
-        .isPresent();
+    BlobCodec codec = codec();
+    try {
+      return isUsable(digest, codec);
+    } finally {
+      codecs.add(codec);
+    }
+  }
+
+  private boolean isUsable(Digest digest, BlobCodec codec) throws IOException {
+    Progress.checkInterrupt();
+    return !damaged.contains(digest) && chunks.isInPlace(digest, codec, remote);
+  }
+
+  /** Records that reading a chunk failed with {@link DamagedData}, so that it is written again. */
+  public void markDamaged(Digest digest) throws IOException {
+    chunks.markDamaged(digest);
+    damaged.add(digest);
+  }
+
+  /** Reads chunks that have passed {@link #put} or {@link #reuse}. */
+  public IndexReader reader(Index index) {
+    return new IndexReader(store, index, new BlobCodec(store.key()));
   }
 
   /** Stores the remaining bytes as a chunk, unless it exists. They are not consumed. */
@@ -77,21 +118,37 @@ public final class BackupWriter implements AutoCloseable {
     BlobCodec codec = codec();
     try {
       Digest digest = codec.digest(data);
-      Path file = store.chunkFile(digest);
-      Path directory = file.resolveSibling("");
-      if (!reuse(digest)) {
-        ByteBuffer blob = codec.encode(data);
-        Path temporary = scratchFile();
-        Directories.write(temporary, List.of(blob));
-        Directories.ensure(directory);
-        Directories.rename(temporary, file);
-        storedBytes.addAndGet(blob.remaining());
+      if (!isUsable(digest, codec)) {
+        putEncoded(digest, codec.encode(data));
       }
-      unflushed.add(directory); // another unfinished backup may have written it
+      flushAtCommit(digest);
       return digest;
     } finally {
       codecs.add(codec);
     }
+  }
+
+  /** Also for an existing chunk, which another unfinished backup may have written. */
+  void flushAtCommit(Digest digest) {
+    unflushed.add(store.chunkFile(digest).resolveSibling(""));
+  }
+
+  void putEncoded(Digest digest, ByteBuffer blob) throws IOException {
+    Path file = store.chunkFile(digest);
+    Path temporary = scratchFile();
+    try {
+      Directories.write(temporary, List.of(blob));
+      ChunkFiles.stamp(temporary, blob.remaining());
+      Directories.ensure(file.resolveSibling(""));
+      Directories.rename(temporary, file);
+      if (damaged.remove(digest)) {
+        Fsync.syncName(file);
+        chunks.clearDamaged(digest);
+      }
+    } catch (IOException failed) {
+      throw explained(failed);
+    }
+    storedBytes.addAndGet(blob.remaining());
   }
 
   public Digest putZeros(int length) throws IOException {
@@ -114,6 +171,9 @@ public final class BackupWriter implements AutoCloseable {
 
   /** Adds a small file, whose name ends with {@code .blob}. */
   public void addBlob(String name, byte[] content) throws IOException {
+    if (Index.isIndexName(name)) {
+      throw new IllegalArgumentException("invalid name of a blob: " + name);
+    }
     BlobCodec codec = codec();
     try {
       ByteBuffer data = ByteBuffer.wrap(content);
@@ -127,52 +187,165 @@ public final class BackupWriter implements AutoCloseable {
 
   /** Adds an index, each of whose chunks has passed {@link #put} or {@link #reuse}. */
   public void addIndex(String name, Index index) throws IOException {
+    // The garbage collection recognizes indexes by their names.
+    if (!Index.isIndexName(name)) {
+      throw new IllegalArgumentException("invalid name of an index: " + name);
+    }
     add(
         new Manifest.Entry(name, index.bytes(), index.checksum().toString()),
         index.encode(UUID.randomUUID(), Instant.now()));
   }
 
-  private void add(Manifest.Entry entry, List<ByteBuffer> parts) throws IOException {
-    Directories.write(staged.resolve(entry.filename()), parts);
+  synchronized void add(Manifest.Entry entry, List<ByteBuffer> parts) throws IOException {
+    stage(entry.filename(), parts);
     files.add(entry);
   }
 
+  /** Adds a {@link Datastore#annotation}, which appears together with the backup. */
+  public void annotate(String name, String text) throws IOException {
+    stage("." + name, List.of(StandardCharsets.UTF_8.encode(text)));
+  }
+
+  private void stage(String name, List<ByteBuffer> parts) throws IOException {
+    try {
+      Directories.write(staged.resolve(name), parts);
+    } catch (IOException failed) {
+      throw explained(failed);
+    }
+  }
+
   /** Sets one of the {@link Manifest#attributes}. */
-  public void attribute(String name, String value) {
+  public synchronized void attribute(String name, String value) {
     attributes.put(name, value);
   }
 
-  /** Makes the backup durable and visible, under this name or the next free second. */
+  /**
+   * Makes the backup durable and visible, under this name or the next free second. After a failure
+   * it is not listed, unless the datastore failed after the rename; then it is complete.
+   */
   public BackupId commit(BackupId wanted) throws IOException {
-    for (Path directory : unflushed) {
-      Fsync.sync(directory);
+    for (BackupId id = wanted; ; id = new BackupId(id.type(), id.id(), id.time().plusSeconds(1))) {
+      Manifest manifest =
+          new Manifest(Manifest.FORMAT, id.toString(), uuid.toString(), files, attributes, "", "");
+      if (commitAs(id, store.key().map(manifest::signed).orElse(manifest))) {
+        return id;
+      }
     }
-    Fsync.sync(store.root().resolve(Datastore.CHUNKS));
-    Path type = Directories.ensure(store.root().resolve(wanted.type()));
-    Path group = Directories.ensure(type.resolve(wanted.id()));
-    BackupId id = wanted;
-    while (store.contains(id)) {
-      id = new BackupId(id.type(), id.id(), id.time().plusSeconds(1));
-    }
-    Manifest manifest =
-        new Manifest(Manifest.FORMAT, id.toString(), uuid.toString(), files, attributes, "", "");
-    try (BlobCodec plain = new BlobCodec(Optional.empty())) {
-      byte[] json = store.key().map(manifest::signed).orElse(manifest).encode();
-      Directories.write(
-          staged.resolve(Manifest.FILE), List.of(plain.encode(ByteBuffer.wrap(json))));
-    }
-    Fsync.sync(staged);
-    Directories.rename(staged, store.directory(id));
-    for (Path directory : List.of(group, type, store.root())) {
-      Fsync.sync(directory);
-    }
-    return id;
   }
 
+  /** False if the name is taken. */
+  boolean commitAs(BackupId id, Manifest manifest) throws IOException {
+    try {
+      for (Path directory : unflushed) {
+        Progress.checkInterrupt();
+        Fsync.sync(directory);
+      }
+      unflushed.clear();
+      Fsync.sync(store.root().resolve(Datastore.CHUNKS));
+      Directories.ensure(Directories.ensure(store.root().resolve(id.type())).resolve(id.id()));
+      if (Directories.exists(store.directory(id))) {
+        return false;
+      }
+      stageManifest(manifest);
+      requireUndamaged(staged);
+      Progress.checkInterrupt();
+      if (!Uninterruptible.get(() -> publish(id, manifest))) {
+        return false;
+      }
+    } catch (IOException failed) {
+      throw explained(failed);
+    }
+    Uninterruptible.run(() -> confirm(id));
+    return true;
+  }
+
+  private void stageManifest(Manifest manifest) throws IOException {
+    byte[] json = manifest.encode();
+    if (json.length > Manifest.MAX_BYTES) {
+      throw new IllegalArgumentException("a manifest cannot hold " + json.length + " bytes");
+    }
+    try (BlobCodec plain = new BlobCodec(Optional.empty())) {
+      Files.deleteIfExists(staged.resolve(Manifest.FILE));
+      stage(Manifest.FILE, List.of(plain.encode(ByteBuffer.wrap(json))));
+    }
+    Fsync.sync(staged);
+  }
+
+  /** A rename never replaces a directory that has entries. */
+  private boolean publish(BackupId id, Manifest manifest) throws IOException {
+    try {
+      Directories.rename(staged, store.directory(id));
+      return true;
+    } catch (IOException failed) {
+      if (!store.list(id.type(), id.id()).contains(id)) {
+        throw failed;
+      }
+      // NFS can report a failure for a rename that it has done (rename(2), BUGS).
+      return StoredBackup.read(store, id).manifest().equals(manifest);
+    }
+  }
+
+  /** Withdraws a backup that its caller will report as failed. */
+  private void confirm(BackupId id) throws IOException {
+    Path type = store.root().resolve(id.type());
+    try {
+      for (Path directory : List.of(type.resolve(id.id()), type, store.root())) {
+        Fsync.sync(directory);
+      }
+      requireUndamaged(store.directory(id)); // a verification may have ended just before the rename
+    } catch (IOException failed) {
+      Directories.attempt(() -> store.remove(id));
+      throw FreeSpace.explained(store.root(), failed);
+    }
+  }
+
+  /** A verification may have found damage in a chunk since this backup reused it. */
+  private void requireUndamaged(Path directory) throws IOException {
+    Set<Digest> suspects = chunks.damaged();
+    BlobCodec codec = codec();
+    try {
+      for (Manifest.Entry file : files) {
+        if (!suspects.isEmpty() && Index.isIndexName(file.filename())) {
+          Index index = Index.read(directory.resolve(file.filename()));
+          for (int chunk = 0; chunk < index.count(); chunk++) {
+            if (suspects.remove(index.digest(chunk))) {
+              chunks.encoded(index.digest(chunk), codec, false);
+            }
+          }
+        }
+      }
+    } catch (DamagedData found) {
+      throw new DamagedData(
+          Message.of(
+              "datastore.damaged-meanwhile",
+              "{cause}. Run the backup again, which replaces it",
+              found.message()));
+    } finally {
+      codecs.add(codec);
+    }
+  }
+
+  private IOException explained(IOException failure) throws IOException {
+    Progress.checkInterrupt();
+    if (failure instanceof ExplainedIOException) {
+      return failure;
+    }
+    if (writers.list().stream().noneMatch(writer -> writer.name().equals(writerName))) {
+      return new ExplainedIOException(
+          Message.of(
+              "datastore.writer-aborted",
+              "the unfinished backup in '{path}' was aborted by another task: run it again",
+              store.root()),
+          failure);
+    }
+    return FreeSpace.explained(store.root(), failure);
+  }
+
+  /** A failure to clean up does not fail the backup; this host's next one tries again. */
   @Override
   public void close() throws IOException {
+    writers.release(writerName);
     codecs.forEach(BlobCodec::close);
     codecs.clear();
-    Directories.removeTree(work);
   }
 }

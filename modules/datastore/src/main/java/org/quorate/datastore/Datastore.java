@@ -1,33 +1,33 @@
 package org.quorate.datastore;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import org.quorate.datastore.format.DamagedData;
 import org.quorate.datastore.format.DatastoreKey;
 import org.quorate.datastore.format.Digest;
 import org.quorate.datastore.format.Manifest;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
+import org.quorate.model.Quoted;
 import org.quorate.model.io.ExplainedIOException;
 import org.quorate.model.io.Fsync;
-import org.quorate.model.io.ReadLimit;
 
 /** A datastore's directory with the key for it. It holds nothing open, and caches nothing. */
 public final class Datastore {
   static final String CHUNKS = ".chunks";
 
-  /** Has a directory for each backup that is being written. */
-  static final String RUNNING = ".running";
+  /** Proxmox Backup Server nests namespaces at most seven deep. */
+  private static final Pattern NAMESPACE =
+      Pattern.compile("\\w[\\w.-]{0,127}(/\\w[\\w.-]{0,127}){0,6}");
 
-  /** Has the directories of backups whose removal is unfinished. */
-  static final String REMOVED = ".removed";
+  private static final Pattern RECORD_NAME = Pattern.compile("\\w[\\w.-]{0,200}");
 
   /** Only a datastore that Quorate created has this file, and no other is ever changed. */
   private static final String IDENTITY = ".quorate-datastore";
@@ -35,7 +35,11 @@ public final class Datastore {
   private final Path root;
   private final Optional<DatastoreKey> key;
 
-  private Datastore(Path root, Optional<DatastoreKey> key) {
+  /** The parent of {@code vm/}: the root, or a namespace's directory. */
+  private final Path base;
+
+  private Datastore(Path root, Path base, Optional<DatastoreKey> key) {
+    this.base = base;
     this.root = root;
     this.key = key;
   }
@@ -43,21 +47,54 @@ public final class Datastore {
   /** Makes an existing directory a datastore, unless it is one. */
   public static void create(Path root) throws IOException {
     if (!Directories.exists(root.resolve(CHUNKS))) {
-      replace(
-          root.resolve(IDENTITY), (UUID.randomUUID() + "\n").getBytes(StandardCharsets.US_ASCII));
+      Directories.replace(root.resolve(IDENTITY), UUID.randomUUID() + "\n");
+      Directories.ensure(root.resolve(Writers.RUNNING));
+      Directories.ensure(root.resolve(Removals.REMOVED));
+      FreeSpace.reserve(root);
       Fsync.syncName(Directories.ensure(root.resolve(CHUNKS)));
     }
   }
 
   /** With a key, new backups are encrypted. */
   public static Datastore open(Path root, Optional<DatastoreKey> key) throws IOException {
-    Datastore store = new Datastore(root, key);
+    Datastore store = new Datastore(root, root, key);
     store.requirePresent();
     return store;
   }
 
+  /**
+   * The backups of a namespace of Proxmox Backup Server, such as {@code a/b}; empty for the root.
+   */
+  public Datastore inNamespace(String namespace) throws IOException {
+    Path directory = namespaceDirectory(root, namespace);
+    if (!namespace.isEmpty() && !(isForeign() && Directories.isDirectory(directory))) {
+      throw new InvalidInput(
+          Message.of(
+              "datastore.namespace-missing",
+              "'{path}' is not a namespace of Proxmox Backup Server: correct or delete the option 'namespace'",
+              directory));
+    }
+    return new Datastore(root, directory, key);
+  }
+
+  /** The directory that has a namespace's backups. No file is accessed. */
+  public static Path namespaceDirectory(Path root, String namespace) {
+    if (namespace.isEmpty()) {
+      return root;
+    }
+    if (!NAMESPACE.matcher(namespace).matches()) {
+      throw new InvalidInput(
+          Message.of(
+              "datastore.namespace-invalid",
+              "invalid namespace {namespace}: expected up to seven names separated by '/'",
+              Quoted.of(namespace)));
+    }
+    return root.resolve("ns/" + namespace.replace("/", "/ns/"));
+  }
+
   public void requirePresent() throws IOException {
-    if (!Directories.exists(root.resolve(CHUNKS))) {
+    if (!Directories.isDirectory(root.resolve(CHUNKS))) {
+      Directories.refuseLink(root.resolve(CHUNKS));
       throw new ExplainedIOException(
           Message.of(
               "datastore.absent",
@@ -94,14 +131,18 @@ public final class Datastore {
   /** Random, and the same on all nodes that see this directory. */
   public String identity() throws IOException {
     requireWritable();
-    return ReadLimit.kibibytes(1).readString(root.resolve(IDENTITY)).strip();
+    Path file = root.resolve(IDENTITY);
+    return Directories.text(file)
+        .map(String::strip)
+        .filter(RECORD_NAME.asMatchPredicate())
+        .orElseThrow(() -> DamagedData.length().in(file));
   }
 
   /** All finished backups, damaged ones included, in order. */
   public List<BackupId> list() throws IOException {
     List<BackupId> all = new ArrayList<>();
     for (String type : BackupId.TYPES) {
-      for (String id : Directories.names(root.resolve(type))) {
+      for (String id : Directories.names(base.resolve(type))) {
         all.addAll(list(type, id));
       }
     }
@@ -112,7 +153,7 @@ public final class Datastore {
   /** One group's backups, oldest first. */
   public List<BackupId> list(String type, String id) throws IOException {
     List<BackupId> group = new ArrayList<>();
-    for (String time : Directories.names(root.resolve(type).resolve(id))) {
+    for (String time : Directories.names(base.resolve(type).resolve(id))) {
       Optional<BackupId> name = BackupId.parse(type + "/" + id + "/" + time);
       if (name.isPresent() && contains(name.get())) {
         group.add(name.get());
@@ -124,75 +165,157 @@ public final class Datastore {
 
   /** Proxmox Backup Server writes a backup in place, and its manifest last. */
   public boolean contains(BackupId id) throws IOException {
-    return Directories.exists(directory(id).resolve(Manifest.FILE))
-        || (!isForeign() && Directories.exists(directory(id)));
+    Path type = base.resolve(id.type());
+    if (!Directories.isDirectory(type)
+        || !Directories.isDirectory(type.resolve(id.id()))
+        || !Directories.isDirectory(directory(id))) {
+      requirePresent();
+      return false;
+    }
+    return !isForeign() || Directories.exists(directory(id).resolve(Manifest.FILE));
   }
 
   public Path directory(BackupId id) {
-    return root.resolve(id.toString());
+    return base.resolve(id.toString());
   }
 
   /** Reads a backup's manifest, which needs no key. */
   public StoredBackup backup(BackupId id) throws IOException {
-    if (!contains(id)) {
-      throw new InvalidInput(
-          Message.of("backup.volume-missing", "backup '{volume}' does not exist", id));
-    }
+    require(id);
     return StoredBackup.read(this, id);
+  }
+
+  void require(BackupId id) throws IOException {
+    if (contains(id)) {
+      return;
+    }
+    // Another node may have written it since this one cached its absence.
+    Directories.revalidate(base);
+    Path type = base.resolve(id.type());
+    if (!Directories.names(type).contains(id.id()) || !list(id.type(), id.id()).contains(id)) {
+      throw missing(id);
+    }
+  }
+
+  static InvalidInput missing(BackupId id) {
+    return new InvalidInput(
+        Message.of("backup.volume-missing", "backup '{volume}' does not exist", id));
   }
 
   /** Begins a backup. Do so before reading an earlier one whose chunks it will use. */
   public BackupWriter begin() throws IOException {
     requireWritable();
-    return new BackupWriter(this);
+    Directories.attempt(this::clearDeadWriters);
+    FreeSpace.reserve(root);
+    try {
+      return new BackupWriter(this);
+    } catch (IOException failed) {
+      throw FreeSpace.explained(root, failed);
+    }
+  }
+
+  /** The unfinished backups and syncs of all hosts. */
+  public List<RunningWriter> writers() throws IOException {
+    return new Writers(this).list();
+  }
+
+  /** Ends a writer whose host will not return. If it is still running, its backup fails. */
+  public void abortWriter(String name) throws IOException {
+    requireWritable();
+    if (writers().stream().noneMatch(writer -> writer.name().equals(name))) {
+      throw new InvalidInput(
+          Message.of(
+              "datastore.writer-missing",
+              "the datastore has no unfinished backup {name}",
+              Quoted.of(name)));
+    }
+    new Writers(this).abort(name);
+  }
+
+  /** Ends this host's writers whose process is gone. */
+  public void clearDeadWriters() throws IOException {
+    if (!isForeign()) {
+      new Writers(this).clearDead();
+    }
   }
 
   /** Removes a backup at once or not at all. Its chunks remain until the garbage collection. */
   public void remove(BackupId id) throws IOException {
     requireWritable();
-    Path removed = Directories.ensure(root.resolve(REMOVED)).resolve(UUID.randomUUID().toString());
-    try {
-      Directories.rename(directory(id), removed);
-    } catch (NoSuchFileException gone) {
-      requirePresent();
-      return;
+    new Removals(this).remove(id);
+  }
+
+  /**
+   * Prevents a backup's removal by any host until {@link #unpin}; no effect on a foreign datastore.
+   */
+  public void pin(BackupId id, String name) throws IOException {
+    if (!isForeign()) {
+      new Removals(this).pin(id, name);
     }
-    Fsync.syncName(directory(id));
-    Directories.removeTree(removed);
+  }
+
+  public void unpin(BackupId id, String name) throws IOException {
+    if (!isForeign()) {
+      new Removals(this).unpin(id, name);
+    }
+  }
+
+  public List<String> pins(BackupId id) throws IOException {
+    return new Removals(this).pins(id);
   }
 
   /** Reads a small changeable file beside a backup, such as its notes. These are not encrypted. */
   public Optional<String> annotation(BackupId id, String name) throws IOException {
-    try {
-      return Optional.of(
-          new String(
-              ReadLimit.DEFAULT.readBytes(directory(id).resolve("." + name)),
-              StandardCharsets.UTF_8));
-    } catch (NoSuchFileException none) {
-      return Optional.empty();
-    }
+    return Directories.text(recordFile(directory(id), name));
   }
 
   /** Replaces or removes an {@link #annotation}. */
   public void annotate(BackupId id, String name, Optional<String> text) throws IOException {
     requireWritable();
-    Path file = directory(id).resolve("." + name);
+    Path file = recordFile(directory(id), name);
     if (text.isPresent()) {
-      replace(file, text.get().getBytes(StandardCharsets.UTF_8));
-    } else {
+      require(id);
+      save(file, text.get());
+    } else if (contains(id)) {
       Files.deleteIfExists(file);
     }
   }
 
-  static void replace(Path file, byte[] content) throws IOException {
-    Path temporary = file.resolveSibling("." + UUID.randomUUID() + ".tmp");
-    try {
-      Directories.write(temporary, List.of(ByteBuffer.wrap(content)));
-      Directories.rename(temporary, file);
-    } finally {
-      Files.deleteIfExists(temporary);
+  /** What a job last stored under this name, on any host. */
+  public <T> Optional<T> jobRecord(String name, Class<T> type) throws IOException {
+    return Directories.text(recordFile(root, "job-" + name))
+        .flatMap(text -> JsonRecords.parse(text, type));
+  }
+
+  public void saveJobRecord(String name, Record value) throws IOException {
+    requireWritable();
+    save(recordFile(root, "job-" + name), JsonRecords.encode(value));
+  }
+
+  /** A job has not failed because its result finds no room. */
+  void saveResult(String name, Record result, Consumer<String> log) throws IOException {
+    if (!FreeSpace.withReserve(root, () -> saveJobRecord(name, result))) {
+      log.accept("the result was not stored, because the datastore is full");
     }
-    Fsync.syncName(file);
+  }
+
+  private void save(Path file, String text) throws IOException {
+    try {
+      Directories.replace(file, text);
+    } catch (IOException failed) {
+      throw FreeSpace.explained(root, failed);
+    }
+  }
+
+  private static Path recordFile(Path directory, String name) {
+    if (!RECORD_NAME.matcher(name).matches()) {
+      throw new IllegalArgumentException("invalid name " + Quoted.of(name));
+    }
+    return directory.resolve("." + name);
+  }
+
+  ChunkFiles chunks() {
+    return new ChunkFiles(this);
   }
 
   public Path chunkFile(Digest digest) {

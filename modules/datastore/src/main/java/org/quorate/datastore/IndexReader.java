@@ -3,8 +3,6 @@ package org.quorate.datastore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.quorate.datastore.format.BlobCodec;
@@ -49,25 +47,12 @@ public final class IndexReader implements AutoCloseable {
     Digest digest = index.digest(chunk);
     if (last == null || !last.digest().equals(digest)) {
       last = null;
-      last = new Loaded(digest, load(digest, index.length(chunk)));
+      last = new Loaded(digest, store.chunks().content(digest, codec, index.length(chunk)));
     }
     if (last.content().remaining() != index.length(chunk)) {
       throw DamagedData.length().in(store.chunkFile(digest));
     }
     return last.content().asReadOnlyBuffer();
-  }
-
-  private ByteBuffer load(Digest digest, int length) throws IOException {
-    Path file = store.chunkFile(digest);
-    try {
-      ByteBuffer content = codec.read(file, length);
-      if (!codec.digest(content).equals(digest)) {
-        throw DamagedData.checksum().in(file);
-      }
-      return content;
-    } catch (NoSuchFileException none) {
-      throw StoredBackup.missing(store, file);
-    }
   }
 
   /** Fills the buffer from a range that lies within the content. */

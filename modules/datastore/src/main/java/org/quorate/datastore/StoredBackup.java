@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import org.quorate.datastore.format.BlobCodec;
 import org.quorate.datastore.format.DamagedData;
@@ -28,6 +29,17 @@ public final class StoredBackup {
   }
 
   static StoredBackup read(Datastore store, BackupId id) throws IOException {
+    if (!store.isForeign()) {
+      return readOwn(store, id);
+    }
+    try {
+      return readOwn(store, id); // a copy of Quorate's datastore may lack the identity file
+    } catch (DamagedData foreign) {
+      return new StoredBackup(store, id, ForeignManifest.derive(store, id));
+    }
+  }
+
+  private static StoredBackup readOwn(Datastore store, BackupId id) throws IOException {
     Path file = store.directory(id).resolve(Manifest.FILE);
     byte[] json;
     try (BlobCodec plain = new BlobCodec(Optional.empty())) {
@@ -35,16 +47,17 @@ public final class StoredBackup {
     } catch (NoSuchFileException none) {
       throw missing(store, file);
     }
+    Optional<Manifest> own;
     try {
-      return new StoredBackup(
-          store,
-          id,
-          Manifest.parse(json)
-              .filter(own -> own.backup().equals(id.toString()))
-              .orElseThrow(DamagedData::checksum));
+      own = Manifest.parse(json);
     } catch (DamagedData damaged) {
       throw damaged.in(file);
     }
+    return new StoredBackup(
+        store,
+        id,
+        own.filter(found -> found.backup().equals(id.toString()))
+            .orElseThrow(() -> DamagedData.checksum().in(file)));
   }
 
   public Datastore store() {
@@ -75,7 +88,21 @@ public final class StoredBackup {
    * The key for its content, after the manifest was authenticated; empty if it is not encrypted.
    */
   public Optional<DatastoreKey> requireKey() throws IOException {
+    if (manifest.fingerprint().equals(ForeignManifest.UNKNOWN_KEY)) {
+      throw new InvalidInput(
+          Message.of(
+              "datastore.foreign-encrypted",
+              "backup '{backup}' was encrypted for Proxmox Backup Server, which is not supported: restore it with proxmox-backup-client",
+              id));
+    }
     if (!manifest.encrypted()) {
+      if (store.key().isPresent()) {
+        throw new InvalidInput(
+            Message.of(
+                "datastore.unauthenticated",
+                "backup '{backup}' is not encrypted although its storage has a key, so anyone with access to the directory could have written it: if you trust it, read it through a second storage on that path without a key",
+                id));
+      }
       return Optional.empty();
     }
     if (!hasCurrentKey()) {
@@ -116,6 +143,25 @@ public final class StoredBackup {
     }
   }
 
+  List<String> indexNames() {
+    return manifest.files().stream()
+        .map(Manifest.Entry::filename)
+        .filter(Index::isIndexName)
+        .toList();
+  }
+
+  /** A small file as it is stored, checked as far as the key allows. */
+  ByteBuffer encodedBlob(String name, BlobCodec codec) throws IOException {
+    if (hasCurrentKey()) {
+      blob(name);
+    }
+    try {
+      return codec.load(path(name));
+    } catch (NoSuchFileException none) {
+      throw missing(store, path(name));
+    }
+  }
+
   /** Opens the content of one of its indexes; each thread needs its own reader. */
   public IndexReader reader(Index index) throws IOException {
     return new IndexReader(store, index, new BlobCodec(requireKey()));
@@ -131,7 +177,7 @@ public final class StoredBackup {
     }
   }
 
-  private Path path(String name) {
+  Path path(String name) {
     return store.directory(id).resolve(name);
   }
 

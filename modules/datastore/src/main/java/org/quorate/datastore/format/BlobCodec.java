@@ -74,7 +74,7 @@ public final class BlobCodec implements AutoCloseable {
 
   /** Reads a blob without decoding it, which needs no key, and checks its CRC. */
   public ByteBuffer load(Path file) throws IOException {
-    try (FileChannel channel = FileChannel.open(file)) {
+    try (FileChannel channel = RegularFile.open(file)) {
       long size = channel.size();
       if (size < HEADER || size > MAX_BYTES + SEALED_HEADER) {
         throw DamagedData.length();
@@ -97,7 +97,11 @@ public final class BlobCodec implements AutoCloseable {
 
   /** Reads and decodes a blob whose content has at most that length. */
   public ByteBuffer read(Path file, int maxBytes) throws IOException {
-    ByteBuffer blob = load(file);
+    return decode(file, load(file), maxBytes);
+  }
+
+  /** Decodes the last result of {@link #load}, which remains valid. */
+  public ByteBuffer decode(Path file, ByteBuffer blob, int maxBytes) throws DamagedData {
     try {
       if ((header(blob) == SEALED_HEADER) != key.isPresent()) {
         throw DamagedData.format();
@@ -105,7 +109,7 @@ public final class BlobCodec implements AutoCloseable {
       ByteBuffer data = key.isPresent() ? decrypt(blob) : blob.slice(HEADER, blob.limit() - HEADER);
       int length = data.remaining();
       if (blob.getLong(0) == COMPRESSED || blob.getLong(0) == BOTH) {
-        ByteBuffer unpacked = content.take(maxBytes);
+        ByteBuffer unpacked = content.take(Zstd.contentBytes(data, maxBytes));
         length = Zstd.decompress(data, unpacked);
         data = unpacked;
       }
@@ -113,6 +117,16 @@ public final class BlobCodec implements AutoCloseable {
         throw DamagedData.length();
       }
       return data.limit(length);
+    } catch (DamagedData damaged) {
+      throw damaged.in(file);
+    }
+  }
+
+  /** By its magic alone. */
+  public static boolean isEncrypted(Path file) throws IOException {
+    try (FileChannel channel = RegularFile.open(file)) {
+      ByteBuffer magic = ByteBuffer.allocate(Long.BYTES);
+      return channel.read(magic) == Long.BYTES && isEncrypted(magic);
     } catch (DamagedData damaged) {
       throw damaged.in(file);
     }

@@ -14,7 +14,7 @@ import org.quorate.model.Message;
 
 /**
  * The chunks of a disk or stream, in order. In a fixed index ({@code .fidx}), all but the last have
- * one length; a dynamic index ({@code .didx}) has each chunk's end before its digest. Immutable.
+ * one length; a dynamic index ({@code .didx}) has each chunk's end before its digest.
  */
 public final class Index {
   /** The chunk size of disks. */
@@ -55,6 +55,21 @@ public final class Index {
               ByteBuffer.allocate(limited(Math.ceilDiv(bytes, chunkBytes)) * Digest.BYTES),
               bytes,
               chunkBytes);
+    }
+
+    private Fixed(Index index) {
+      this.index = index;
+    }
+
+    /**
+     * Starts from the digests of a fixed index without copying them: {@link #set} changes that one
+     * too.
+     */
+    public static Fixed updating(Index base) {
+      if (!base.isFixed()) {
+        throw new IllegalArgumentException("not a fixed index");
+      }
+      return new Fixed(base);
     }
 
     public void set(int chunk, Digest digest) {
@@ -112,7 +127,7 @@ public final class Index {
 
   /** Reads and checks an index of either kind. */
   public static Index read(Path file) throws IOException {
-    try (FileChannel channel = FileChannel.open(file)) {
+    try (FileChannel channel = RegularFile.open(file)) {
       ByteBuffer header = fill(channel, HEADER);
       boolean fixed = header.getLong(0) == FIXED;
       if (!fixed && header.getLong(0) != DYNAMIC) {
@@ -128,6 +143,28 @@ public final class Index {
         throw DamagedData.checksum();
       }
       return fixed ? fixed(header, entries) : dynamic(entries);
+    } catch (DamagedData damaged) {
+      throw damaged.in(file);
+    }
+  }
+
+  /** An index's entry for a manifest, from its header alone; {@link #read} checks it. */
+  public static Manifest.Entry describe(Path file) throws IOException {
+    try (FileChannel channel = RegularFile.open(file)) {
+      ByteBuffer header = fill(channel, HEADER);
+      long bytes = 0;
+      if (header.getLong(0) == FIXED) {
+        bytes = number(header, SIZE_AT);
+      } else if (header.getLong(0) != DYNAMIC) {
+        throw DamagedData.format();
+      } else if (channel.size() > HEADER) {
+        bytes = number(fill(channel.position(channel.size() - DYNAMIC_ENTRY), Long.BYTES), 0);
+      }
+      if (bytes < 0) {
+        throw DamagedData.length();
+      }
+      return new Manifest.Entry(
+          String.valueOf(file.getFileName()), bytes, Digest.at(header, CHECKSUM_AT).toString());
     } catch (DamagedData damaged) {
       throw damaged.in(file);
     }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.regex.Pattern;
 import org.quorate.model.Quoted;
 import tools.jackson.core.JacksonException;
@@ -56,6 +57,10 @@ public record Manifest(
   public Manifest {
     files = List.copyOf(files);
     attributes = Map.copyOf(attributes);
+    if (!UUID.fromString(uuid).toString().equals(uuid)
+        || files.stream().map(Entry::filename).distinct().count() != files.size()) {
+      throw new IllegalArgumentException("invalid manifest of " + Quoted.of(backup));
+    }
   }
 
   public static boolean isFileName(String name) {

@@ -33,6 +33,9 @@ final class Zstd implements AutoCloseable {
           "ZSTD_decompress",
           FunctionDescriptor.of(JAVA_LONG, ADDRESS, JAVA_LONG, ADDRESS, JAVA_LONG));
 
+  private static final MethodHandle CONTENT_SIZE =
+      function("ZSTD_getFrameContentSize", FunctionDescriptor.of(JAVA_LONG, ADDRESS, JAVA_LONG));
+
   /** Created by the first compression. */
   private MemorySegment context = MemorySegment.NULL;
 
@@ -57,6 +60,17 @@ final class Zstd implements AutoCloseable {
                       MemorySegment.ofBuffer(from),
                       (long) from.remaining(),
                       LEVEL);
+    } catch (Throwable failed) {
+      throw new IllegalStateException(failed);
+    }
+  }
+
+  /** The room that a frame's content needs; the limit if that is less, or if it does not say. */
+  static int contentBytes(ByteBuffer frame, int maxBytes) {
+    try {
+      long bytes =
+          (long) CONTENT_SIZE.invokeExact(MemorySegment.ofBuffer(frame), (long) frame.remaining());
+      return bytes < 0 ? maxBytes : (int) Math.min(bytes, maxBytes);
     } catch (Throwable failed) {
       throw new IllegalStateException(failed);
     }

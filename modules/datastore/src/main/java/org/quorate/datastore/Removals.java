@@ -1,0 +1,131 @@
+package org.quorate.datastore;
+
+import java.io.IOException;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.UUID;
+import java.util.regex.Pattern;
+import org.quorate.model.Message;
+import org.quorate.model.Quoted;
+import org.quorate.model.Refused;
+import org.quorate.model.io.ExplainedIOException;
+import org.quorate.model.io.Fsync;
+
+/**
+ * Removes backups, and pins them against that. A remover creates its destination and then looks for
+ * pins; a pinner creates its pin and then deletes all empty destinations. Thus at most one
+ * succeeds.
+ */
+final class Removals {
+  /** Has the directories of backups whose removal is unfinished. */
+  static final String REMOVED = ".removed";
+
+  private static final String PIN = ".pin-";
+  private static final Pattern PIN_NAME = Pattern.compile("[\\w.-]{1,128}");
+
+  /** An attempt fails only if a pin or a garbage collection begins at that moment. */
+  private static final int ATTEMPTS_MAX = 16;
+
+  private final Datastore store;
+  private final Path removed;
+
+  Removals(Datastore store) {
+    this.store = store;
+    removed = store.root().resolve(REMOVED);
+  }
+
+  void remove(BackupId id) throws IOException {
+    for (int attempt = 0; store.contains(id); attempt++) {
+      if (attempt == ATTEMPTS_MAX) {
+        throw new ExplainedIOException(
+            Message.of(
+                "datastore.busy",
+                "'{path}' keeps being changed by another task: try again",
+                store.directory(id)));
+      }
+      if (tryRemove(id)) {
+        return;
+      }
+    }
+  }
+
+  private boolean tryRemove(BackupId id) throws IOException {
+    Path destination = Directories.ensure(removed).resolve(UUID.randomUUID().toString());
+    boolean guarded = FreeSpace.withReserve(store.root(), () -> Directories.ensure(destination));
+    try {
+      List<String> pins = pins(id);
+      if (!pins.isEmpty()) {
+        throw new Refused(
+            Message.of(
+                "datastore.pinned",
+                "backup '{backup}' is in use by {pins}: wait until that has finished. If it no longer exists, delete its file '.pin-*' in '{path}'",
+                id,
+                pins,
+                store.directory(id)));
+      }
+      // Without room for a directory, freeing space matters more than a pin of this very moment.
+      if (!Directories.renameIfPresent(
+          store.directory(id), guarded ? destination.resolve("backup") : destination)) {
+        return false;
+      }
+      Fsync.syncName(store.directory(id));
+      return true;
+    } finally {
+      Directories.attempt(() -> Directories.removeTree(destination));
+    }
+  }
+
+  /** Completes interrupted removals. */
+  void finish() throws IOException {
+    for (String name : Directories.names(removed)) {
+      Directories.attempt(() -> Directories.removeTree(removed.resolve(name)));
+    }
+  }
+
+  void pin(BackupId id, String name) throws IOException {
+    Path file = pinFile(id, name);
+    store.require(id);
+    Directories.Action mark = () -> Directories.mark(file);
+    try {
+      if (!FreeSpace.withReserve(store.root(), mark)) {
+        mark.run();
+      }
+    } catch (IOException failed) {
+      store.require(id);
+      throw FreeSpace.explained(store.root(), failed);
+    }
+    for (String destination : Directories.currentNames(removed)) {
+      try {
+        Files.deleteIfExists(removed.resolve(destination));
+      } catch (DirectoryNotEmptyException used) {
+        // That removal has happened; the check below tells whether it was this backup's.
+      }
+    }
+    Directories.revalidate(store.directory(id).resolveSibling(""));
+    if (!pins(id).contains(name)) {
+      throw Datastore.missing(id);
+    }
+  }
+
+  void unpin(BackupId id, String name) throws IOException {
+    if (store.contains(id) && Files.deleteIfExists(pinFile(id, name))) {
+      Directories.attempt(() -> Fsync.sync(store.directory(id))); // it may be removed by now
+    }
+  }
+
+  List<String> pins(BackupId id) throws IOException {
+    return Directories.names(store.directory(id)).stream()
+        .filter(name -> name.startsWith(PIN))
+        .map(name -> name.substring(PIN.length()))
+        .toList();
+  }
+
+  private Path pinFile(BackupId id, String name) {
+    if (!PIN_NAME.matcher(name).matches()) {
+      throw new IllegalArgumentException("invalid pin " + Quoted.of(name));
+    }
+    return store.directory(id).resolve(PIN + name);
+  }
+}
