@@ -23,6 +23,7 @@ import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.MigrationOptions;
 import org.quorate.guest.migration.StreamOptions;
 import org.quorate.guest.migration.nodes.Arrival;
+import org.quorate.guest.migration.nodes.ChangedChunks;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.migration.nodes.DiskRequest;
 import org.quorate.guest.migration.nodes.FoundVolume;
@@ -228,6 +229,29 @@ public abstract class TwoNodes {
     @Override
     public int openDisks(Migration migration, Optional<String> network) throws IOException {
       return surely(() -> there.liveMigration().openDisks(migration, network));
+    }
+
+    @Override
+    public void trackWrites(Migration migration, List<String> drives) throws IOException {
+      surely(
+          () -> {
+            there.liveMigration().bitmaps().track(migration.vmid(), migration.id(), drives);
+            return true;
+          });
+    }
+
+    @Override
+    public void adoptBitmaps(Migration migration, String drive, ChangedChunks changes)
+        throws IOException {
+      surely(
+          () -> {
+            there
+                .liveMigration()
+                .bitmaps()
+                .adopt(
+                    migration.vmid(), migration.id(), drive, ChangedChunks.parse(changes.text()));
+            return true;
+          });
     }
 
     @Override

@@ -21,6 +21,7 @@ import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.MigrationId;
 import org.quorate.guest.migration.StreamOptions;
 import org.quorate.guest.migration.live.LiveMigration;
+import org.quorate.guest.migration.nodes.ChangedChunks;
 import org.quorate.guest.migration.nodes.DiskRequest;
 import org.quorate.guest.migration.nodes.StreamAddress;
 import org.quorate.guest.migration.nodes.TargetNode.Resumption;
@@ -133,6 +134,21 @@ final class MigrationTargetMethods {
             identified()
                 .required("entries", Type.text(160_000), "Conntrack entries, separated by commas"),
             this::adoptConnections),
+        method(
+            Verb.POST,
+            INCOMING + "/bitmaps",
+            "Track the writes of an incoming VM for its next backup; used between nodes.",
+            identified().required("disks", Type.text(2048), "Disks, separated by commas"),
+            this::trackWrites),
+        method(
+            Verb.PUT,
+            INCOMING + "/bitmaps",
+            "Add the dirty bitmaps of a migrated VM's backups; used between nodes.",
+            identified()
+                .required("disk", Type.text(16), "Disk, such as scsi0")
+                .required(
+                    "bitmaps", Type.text(ChangedChunks.MAX_CHARS), "Changed chunks: NAME=BASE64,…"),
+            this::adoptBitmaps),
         method(
             Verb.PUT,
             INCOMING,
@@ -273,6 +289,22 @@ final class MigrationTargetMethods {
 
   private @Nullable Object adoptConnections(Call call) throws IOException, InterruptedException {
     migrations.adoptConnections(call.vmid(), List.of(call.string("entries").split(",", -1)));
+    return null;
+  }
+
+  private @Nullable Object trackWrites(Call call) throws IOException, InterruptedException {
+    migrations.bitmaps().track(call.vmid(), id(call), List.of(call.string("disks").split(",", -1)));
+    return null;
+  }
+
+  private @Nullable Object adoptBitmaps(Call call) throws IOException, InterruptedException {
+    migrations
+        .bitmaps()
+        .adopt(
+            call.vmid(),
+            id(call),
+            call.string("disk"),
+            ChangedChunks.parse(call.string("bitmaps")));
     return null;
   }
 

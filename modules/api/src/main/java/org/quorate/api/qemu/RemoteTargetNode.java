@@ -21,6 +21,7 @@ import org.quorate.guest.StartObstacle;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.StreamOptions;
 import org.quorate.guest.migration.nodes.Arrival;
+import org.quorate.guest.migration.nodes.ChangedChunks;
 import org.quorate.guest.migration.nodes.DiskRequest;
 import org.quorate.guest.migration.nodes.FoundVolume;
 import org.quorate.guest.migration.nodes.StreamAddress;
@@ -263,6 +264,18 @@ final class RemoteTargetNode implements TargetNode {
     } catch (Refused unknown) {
       return Set.of(); // 0.2.0: zeros are written
     }
+  }
+
+  @Override
+  public void trackWrites(Migration migration, List<String> drives) throws IOException {
+    var unused = ask(Verb.POST, "/bitmaps", migration, Map.of("disks", String.join(",", drives)));
+  }
+
+  @Override
+  public void adoptBitmaps(Migration migration, String drive, ChangedChunks changes)
+      throws IOException {
+    var unused =
+        ask(Verb.PUT, "/bitmaps", migration, Map.of("disk", drive, "bitmaps", changes.text()));
   }
 
   @Override

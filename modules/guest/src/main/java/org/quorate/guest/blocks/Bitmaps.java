@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.quorate.guest.qmp.QmpException;
 import tools.jackson.databind.JsonNode;
 
@@ -37,6 +38,36 @@ public final class Bitmaps {
       }
     }
     return names;
+  }
+
+  /** Whether any node has a bitmap with such a name. */
+  public boolean any(Predicate<String> name) throws IOException, InterruptedException {
+    return blocks
+        .execute("query-named-block-nodes", Map.of("flat", true))
+        .valueStream()
+        .flatMap(node -> node.path("dirty-bitmaps").valueStream())
+        .anyMatch(bitmap -> name.test(bitmap.path("name").asString("")));
+  }
+
+  /**
+   * Moves a bitmap into or out of its image. A failure may lose the bitmap, but none of its bits.
+   */
+  public void setPersistent(String node, String name, boolean persistent)
+      throws IOException, InterruptedException {
+    if (!PointInTimeView.readOnlyNodes(blocks).contains(node)) {
+      String copy = name + "-copy";
+      removeIfPresent(node, copy);
+      track(node, copy, false, List.of(name));
+      remove(node, name);
+      track(node, name, persistent, List.of(copy));
+      remove(node, copy);
+    }
+  }
+
+  public void removeIfPresent(String node, String name) throws IOException, InterruptedException {
+    if (of(node, true).contains(name) || of(node, false).contains(name)) {
+      remove(node, name);
+    }
   }
 
   /** Whether the bitmap marks nothing, or does not exist. */

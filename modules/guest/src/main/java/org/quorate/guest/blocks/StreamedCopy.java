@@ -91,10 +91,7 @@ public final class StreamedCopy {
                 "x-perf",
                 Map.of("max-workers", CHUNK_REQUESTS)));
     if (chunks.cardinality() < ChunkBitmaps.count(blocks.size(node))) {
-      Bitmaps bitmaps = new Bitmaps(blocks);
-      if (bitmaps.of(node, true).contains(SELECTION)) {
-        bitmaps.remove(node, SELECTION);
-      }
+      new Bitmaps(blocks).removeIfPresent(node, SELECTION);
       new ChunkBitmaps(blocks).add(node, SELECTION, chunks);
       options.putAll(Map.of("sync", "bitmap", "bitmap", SELECTION, "bitmap-mode", "never"));
     }

@@ -1,28 +1,46 @@
 package org.quorate.guest.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.time.LocalDateTime;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.io.TempDirDeletionStrategy;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.datastore.BackupWriter;
 import org.quorate.datastore.Datastore;
 import org.quorate.datastore.IndexReader;
 import org.quorate.datastore.StoredBackup;
+import org.quorate.datastore.format.DatastoreKey;
 import org.quorate.datastore.format.Index;
+import org.quorate.datastore.format.Manifest;
+import org.quorate.guest.ArchiveFormat;
 import org.quorate.guest.BackupLog;
+import org.quorate.guest.BackupOptions;
+import org.quorate.guest.ConfigChange;
+import org.quorate.guest.FileBackupOptions;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.blocks.Bitmaps;
 import org.quorate.guest.blocks.BlockLayer;
@@ -32,6 +50,7 @@ import org.quorate.guest.replication.SyncBase;
 import org.quorate.guest.replication.SyncPoint;
 import org.quorate.model.ByteSize;
 import org.quorate.model.Progress;
+import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.testing.Suite;
 
@@ -70,7 +89,9 @@ class IncrementalBackupTest {
   @AfterEach
   void cleanUp() throws Exception {
     try {
-      stop();
+      if (node.guests.driver().running(VM)) {
+        stop();
+      }
     } finally {
       targets.release();
     }
@@ -152,7 +173,8 @@ class IncrementalBackupTest {
     assertThat(backUp()).contains(WHOLE + "the datastore has no backup");
 
     node.guestWrites(VM, "scsi0", "-P 2 20479k 2k");
-    node.guestWrites(VM, "scsi0", "-z -u 1M 1M");
+    // The monitor of QEMU 7.2 aborts when it zeroes a drive in an I/O thread.
+    node.guestWrites(VM, "scsi0", options.contains("iothread") ? "-P 0 1M 1M" : "-z -u 1M 1M");
     assertThat(backUp()).contains(changed(3), "scsi0: read " + ByteSize.text(16 << 20));
     assertThat(backUp()).contains(changed(0));
 
@@ -161,5 +183,278 @@ class IncrementalBackupTest {
         .hasSize(3)
         .filteredOn(SyncBase::isOurs)
         .containsExactly(ofReplication);
+  }
+
+  private void backedUpRunning(String... drives) throws Exception {
+    create(drives);
+    start();
+    backUp();
+  }
+
+  private void set(Map<String, String> options) throws Exception {
+    node.guests.changes().set(VM, ConfigChange.set(options), Progress.SILENT);
+  }
+
+  private void crash() throws Exception {
+    assertThat(node.wiring.runtime.processes.kill(VM)).isEmpty();
+    stop();
+  }
+
+  /** Runs the action when the task logs a line with this text. */
+  private static BackupLog at(String text, Callable<?> action) {
+    return new BackupLog() {
+      @Override
+      public void line(String line) {
+        super.line(line);
+        if (line.contains(text)) {
+          assertThatCode(action::call).doesNotThrowAnyException();
+        }
+      }
+    };
+  }
+
+  private void take(long bytesPerSecond, Optional<BackupOptions.Restart> restart, Progress log)
+      throws Exception {
+    node.guests
+        .backups()
+        .take(
+            VM,
+            new BackupOptions(
+                new StorageId("ds"),
+                "",
+                bytesPerSecond,
+                FileBackupOptions.DEFAULT,
+                Optional.empty(),
+                BackupOptions.PointInTime.PLAIN,
+                ArchiveFormat.TAR,
+                restart),
+            LocalDateTime.of(2026, 12, 19, 18, 0, 8),
+            log);
+  }
+
+  @Test
+  void qcow2KeepsItsBitmapAcrossStopsAndRawIsSkippedOnlyWhileUntouched() throws Exception {
+    backedUpRunning("format=qcow2", "format=raw");
+    node.guestWrites(VM, "scsi0", "-P 2 12M 4k");
+    stop();
+    assertThat(backUp()).contains(changed(1), "scsi1: reading the whole disk");
+    assertThat(backUp()).contains(changed(0), "scsi1: incremental: 0 of");
+    node.io(VM, "scsi0", "write -P 3 30M 4k");
+    node.io(VM, "scsi1", "write -P 3 30M 4k");
+    assertThat(backUp()).contains(changed(1), "scsi1: reading the whole disk");
+  }
+
+  @Test
+  void writesAfterThePointInTimeOfStopModeBelongToTheNextBackup() throws Exception {
+    create("format=qcow2");
+    set(
+        Map.of(
+            "bios",
+            "ovmf",
+            "memory",
+            "64",
+            "freeze",
+            "1",
+            "efidisk0",
+            "store:1,efitype=4m,format=qcow2",
+            "tpmstate0",
+            "store:1,version=v2.0"));
+    backUp();
+    node.io(VM, "scsi0", "write -P 2 0 4k");
+    byte[] before = content("scsi0");
+    byte[] tpm = content("tpmstate0");
+    BackupLog log =
+        at(
+            "scsi0: incremental",
+            () -> {
+              node.guestWrites(VM, "scsi0", "-P 3 0 8M");
+              return true;
+            });
+    take(
+        0,
+        Optional.of(
+            beforeRun -> {
+              node.guests
+                  .driver()
+                  .start(
+                      VM,
+                      StartOptions.DEFAULT.withIgnoreLock(true).withBeforeRun(beforeRun),
+                      Progress.SILENT);
+              return true;
+            }),
+        log);
+    requireStored("scsi0", before);
+    requireStored("tpmstate0", tpm);
+    assertThat(backUp()).contains(changed(2));
+  }
+
+  @Test
+  void aTemplateIsNeitherWrittenNorReadTwice() throws Exception {
+    create("format=qcow2");
+    backUp();
+    node.guests.clones().template(VM, Progress.SILENT);
+    var modified = Files.getLastModifiedTime(node.file(VM, "scsi0"));
+    backUp();
+    assertThat(backUp()).contains(changed(0));
+    assertThat(Files.getLastModifiedTime(node.file(VM, "scsi0"))).isEqualTo(modified);
+    node.guests.driver().destroy(VM, true, false, Progress.SILENT);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"crash", "rollback", "swap", "restore", "pruned"})
+  void anUntrustedBitmapIsNotUsed(String event) throws Exception {
+    create("format=qcow2", "format=qcow2");
+    node.guests.snapshots().take(VM, "old", "", Progress.SILENT);
+    Path first = node.backUp(VM, "ds", Progress.SILENT);
+    node.io(VM, "scsi0", "write -P 2 16M 4k");
+    node.backUp(VM, "ds", Progress.SILENT);
+    switch (event) {
+      case "crash" -> {
+        start();
+        crash();
+      }
+      case "rollback" -> node.guests.snapshots().rollback(VM, "old", Progress.SILENT);
+      case "swap" ->
+          node.wiring.runtime.store.write(
+              VM,
+              node.guests
+                  .config(VM)
+                  .with("scsi0", node.option(VM, "scsi1"))
+                  .with("scsi1", node.option(VM, "scsi0")));
+      case "restore" -> node.restore(first, VM);
+      default -> {
+        node.backUp(VM, "ds", Progress.SILENT);
+        store.remove(newest().id());
+        store.remove(newest().id());
+      }
+    }
+    assertThat(backUp()).contains(NO_BITMAP);
+    assertThat(backUp()).contains(changed(0));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aDiskCanBeResizedAfterACrash(boolean running) throws Exception {
+    create("format=qcow2");
+    backUp();
+    start();
+    crash();
+    if (running) {
+      start();
+    }
+    node.guests.disks().resize(VM, "scsi0", "+1M", Optional.empty(), false, Progress.SILENT);
+    assertThat(backUp()).contains(WHOLE + "its size has changed");
+  }
+
+  @Test
+  void eachDatastoreHasItsOwnBitmap() throws Exception {
+    addDatastore("second");
+    backedUpRunning("format=raw");
+    node.guestWrites(VM, "scsi0", "-P 2 12M 4k");
+    node.backUp(VM, "second", Progress.SILENT);
+    node.backUp(VM, "second", Progress.SILENT);
+    node.backUp(VM);
+    assertThat(backUp()).contains(changed(1));
+  }
+
+  @Test
+  void whatTheDatastoreHasLostIsReadAgain() throws Exception {
+    backedUpRunning("format=raw");
+    Files.delete(store.chunkFile(newest().index(INDEX).digest(2)));
+    assertThat(backUp()).contains(changed(0), "are read again: 1");
+    for (String file : List.of(INDEX, Manifest.FILE)) {
+      Files.writeString(store.directory(newest().id()).resolve(file), "damaged");
+      assertThat(backUp()).contains(WHOLE + "cannot read the previous backup");
+    }
+  }
+
+  /** Adds a backup with the newest one's disk and attributes, and with these. */
+  private void repeatNewest(Datastore into, Map<String, String> attributes) throws IOException {
+    try (BackupWriter writer = into.begin()) {
+      Index index = newest().index(INDEX);
+      for (int chunk = 0; chunk < index.count(); chunk++) {
+        assertThat(writer.reuse(index.digest(chunk))).isTrue();
+      }
+      writer.addIndex(INDEX, index);
+      newest().manifest().attributes().forEach(writer::attribute);
+      attributes.forEach(writer::attribute);
+      writer.commit(newest().id());
+    }
+  }
+
+  @Test
+  void everythingIsReadPeriodicallyAndAfterAChangeOfTheKey() throws Exception {
+    create("format=raw");
+    backUp();
+    repeatNewest(store, Map.of("increments.scsi0", "28"));
+    assertThat(backUp()).contains(changed(0));
+    assertThat(backUp()).contains(WHOLE + "one in 30");
+    assertThat(backUp()).contains(changed(0));
+    repeatNewest(Datastore.open(store.root(), Optional.of(DatastoreKey.generate())), Map.of());
+    assertThat(backUp()).contains(WHOLE + "the encryption key has changed");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"scsi0", "scsi1"})
+  void aWriteBehindQemusBackIsFoundAndAllDisksAreRead(String key) throws Exception {
+    backedUpRunning("format=raw", "format=raw");
+    try (RandomAccessFile disk = new RandomAccessFile(node.file(VM, key).toFile(), "rw")) {
+      for (long at = 0; at < disk.length(); at += Index.CHUNK_BYTES) {
+        disk.seek(at);
+        disk.write(9);
+      }
+      disk.getFD().sync();
+    }
+    assertThat(backUp()).contains(WHOLE, "scsi1: reading the whole disk");
+    assertThat(newest().manifest().attributes()).containsEntry("bitmap-mismatch", key);
+    store.remove(newest().id()); // as if that backup had failed
+    assertThat(backUp()).doesNotContain("incremental");
+    assertThat(backUp()).contains(changed(0));
+    assertThat(newest().manifest().attributes()).doesNotContainKey("bitmap-mismatch");
+  }
+
+  @Test
+  void aStoppedTaskLeavesNothingAndLosesNoChange() throws Exception {
+    backedUpRunning("format=raw,iothread=1");
+    Set<String> nodes = blocks().nodes();
+    node.guestWrites(VM, "scsi0", "-P 2 12M 8M");
+    FutureTask<Boolean> slow =
+        new FutureTask<>(
+            () -> {
+              take(64 << 10, Optional.empty(), Progress.SILENT);
+              return true;
+            });
+    Thread task = Thread.ofVirtual().start(slow);
+    Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> !blocks().jobs().isEmpty());
+    assertThat(blocks().execute("query-block-jobs", Map.of()).at("/0/speed").asLong())
+        .isEqualTo(64 << 10);
+    task.interrupt();
+    assertThatThrownBy(slow::get).isInstanceOf(ExecutionException.class);
+
+    assertThat(blocks().nodes()).isEqualTo(nodes);
+    assertThat(store.list()).hasSize(1);
+    assertThat(store.writers()).isEmpty();
+    assertThat(backUp()).contains(changed(2));
+  }
+
+  @Test
+  void aFullDatastoreFailsOnlyTheBackup() throws Exception {
+    Datastore.create(targets.tmpfs(store.root(), 4));
+    backedUpRunning("format=raw,iothread=1");
+    node.guestWrites(VM, "scsi0", "-P 2 12M 8M");
+    Path filler = store.root().resolve("filler");
+    BackupLog log =
+        at(
+            "incremental",
+            () ->
+                assertThatThrownBy(() -> Files.write(filler, new byte[8 << 20]))
+                    .isInstanceOf(IOException.class));
+    assertThatThrownBy(() -> node.backUp(VM, "ds", log))
+        .hasMessageContaining("cannot write to datastore 'ds'");
+
+    assertThat(store.list()).hasSize(1);
+    node.guestWrites(VM, "scsi0", "-P 3 24M 4k");
+    Files.delete(filler);
+    assertThat(backUp()).contains(changed(3));
   }
 }

@@ -267,4 +267,9 @@ public final class LiveMigration {
   public boolean drop(VmId vmid, MigrationId id) throws IOException, InterruptedException {
     return incoming.drop(vmid, id);
   }
+
+  /** The target's part in moving the dirty bitmaps of backups. */
+  public IncomingBitmaps bitmaps() {
+    return new IncomingBitmaps(store, locker, processes);
+  }
 }

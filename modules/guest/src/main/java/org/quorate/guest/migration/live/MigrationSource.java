@@ -66,6 +66,7 @@ public final class MigrationSource {
   private final TargetHeartbeat contact;
   private final SwitchoverQuorum quorum;
   private final OutgoingDisks disks;
+  private final OutgoingBitmaps bitmaps;
   private final OutgoingMemory memory;
   private final LeavingGuest guest;
   private final OutgoingConnections connections;
@@ -117,6 +118,7 @@ public final class MigrationSource {
             vmid, there, () -> cluster.replicas(there), terms, progress);
     this.disks =
         factory.outgoingDisksFactory.create(vmid, there, replica, terms.storages(), progress);
+    this.bitmaps = new OutgoingBitmaps(processes.blocks(vmid), target, migration, progress);
     this.memory =
         new OutgoingMemory(
             settings,
@@ -128,6 +130,7 @@ public final class MigrationSource {
             terms,
             progress,
             disks,
+            bitmaps,
             connections,
             resumeRequest::send,
             quorum::look);
@@ -201,6 +204,7 @@ public final class MigrationSource {
 
   private StageResult ask() throws InterruptedException {
     progress.line("starting VM " + vmid + " on remote node '" + there + "'");
+    bitmaps.detach(() -> store.require(vmid));
     long asked = TargetHeartbeat.now();
     try {
       if (terms.localDisks()) {
@@ -369,10 +373,14 @@ public final class MigrationSource {
     connections.finish();
     try {
       cleanup.disconnect(vmid); // mostly waits for the kernel, while the target finishes its part
+      if (runs) {
+        bitmaps.read();
+      }
       guestStop.stop(vmid, progress);
       if (runs) {
         disks.keepReplica();
         awaitUnlocked(); // until then the configuration names the former volumes
+        bitmaps.send();
         disks.free();
       }
       return StageResult.of(StageOutcome.DONE);
@@ -394,6 +402,7 @@ public final class MigrationSource {
               + ErrorText.describe(byItself));
     }
     disks.release();
+    bitmaps.reattach();
     try {
       Optional<VmConfig> here = store.read(vmid);
       if (here.filter(ConfigLock::isMigrating).isPresent()) {

@@ -52,6 +52,7 @@ final class OutgoingMemory {
   private final Progress progress;
   private final LeavingGuest guest;
   private final OutgoingDisks disks;
+  private final OutgoingBitmaps bitmaps;
   private final OutgoingConnections conntrack;
   private final Runnable switchesOver;
   private final Runnable paused;
@@ -88,6 +89,7 @@ final class OutgoingMemory {
       MigrationOptions options,
       Progress progress,
       OutgoingDisks disks,
+      OutgoingBitmaps bitmaps,
       OutgoingConnections conntrack,
       Runnable switchesOver,
       Runnable paused) {
@@ -103,6 +105,7 @@ final class OutgoingMemory {
     this.progress = progress;
     this.guest = new LeavingGuest(processes, vmid, progress);
     this.disks = disks;
+    this.bitmaps = bitmaps;
     this.conntrack = conntrack;
     this.connection = new StreamConnection(settings, processes, vmid, there, options, progress);
     this.switchesOver = switchesOver;
@@ -181,6 +184,7 @@ final class OutgoingMemory {
         return copied;
       }
     }
+    bitmaps.announce();
     conntrack.begin(TargetHeartbeat.now());
     try {
       connection.open(to);

@@ -125,6 +125,19 @@ public interface TargetNode {
     throw new IOException("the target node has no firewall");
   }
 
+  /** Has the waiting QEMU track all writes to these drives. Release 0.3.0 refuses. */
+  default void trackWrites(Migration migration, List<String> drives) throws IOException {
+    throw new IOException("the target node does not support incremental backups");
+  }
+
+  /**
+   * Completes a drive's backup bitmaps, after {@link #trackWrites} and {@link #resume} succeeded.
+   */
+  default void adoptBitmaps(Migration migration, String drive, ChangedChunks changes)
+      throws IOException {
+    throw new IOException("the target node does not support incremental backups");
+  }
+
   /** Sends a heartbeat. */
   void tell(Migration migration) throws IOException;
 
