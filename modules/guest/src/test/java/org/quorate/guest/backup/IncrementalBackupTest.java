@@ -433,7 +433,7 @@ class IncrementalBackupTest {
 
     assertThat(blocks().nodes()).isEqualTo(nodes);
     assertThat(store.list()).hasSize(1);
-    assertThat(store.writers()).isEmpty();
+    assertThat(store.root().resolve(".running")).isEmptyDirectory();
     assertThat(backUp()).contains(changed(2));
   }
 
