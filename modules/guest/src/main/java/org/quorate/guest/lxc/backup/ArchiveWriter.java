@@ -6,14 +6,12 @@ import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.quorate.guest.BackupOptions;
 import org.quorate.guest.blocks.SendRateLimiter;
 import org.quorate.guest.compression.Compression;
 import org.quorate.guest.lxc.config.ContainerConfig;
-import org.quorate.guest.lxc.config.MountPoint;
 import org.quorate.guest.lxc.rootfs.RootArchive;
 import org.quorate.model.Progress;
 import org.quorate.model.config.FileText;
@@ -30,40 +28,16 @@ record ArchiveWriter(
     Optional<FileText> firewallRules,
     BackupOptions options,
     long changedSeconds,
-    PartialFile file) {
+    PartialFile file)
+    implements ContainerOutput {
   /** The end of the file's name. */
   static String suffix(BackupOptions options) {
     return ".tar" + options.files().compressorSuffix();
   }
 
-  /** The mount points that the archive contains, in mount order. */
-  List<MountPoint> included() {
-    return config.mountPoints().stream().filter(MountPoint::backup).toList();
-  }
-
-  /**
-   * The patterns of what is left out. The container's own files must not pass for the
-   * configuration.
-   */
-  List<String> excludes() {
-    List<String> patterns =
-        new ArrayList<>(List.of(ContainerArchive.CONFIG, ContainerArchive.FIREWALL));
-    if (options.files().standardExcludes()) {
-      patterns.addAll(RootArchive.STANDARD_EXCLUDES);
-    }
-    options
-        .files()
-        .excluded()
-        .forEach(pattern -> patterns.add(pattern.replaceFirst("(?<=[^/])/+$", "")));
-    return patterns;
-  }
-
-  /**
-   * Writes the whole file and flushes it.
-   *
-   * @param mountPaths the paths below the root that are file systems of their own
-   */
-  void write(Path root, List<String> mountPaths, Progress progress)
+  /** Writes the whole file and flushes it. */
+  @Override
+  public void write(Path root, List<String> mountPaths, Progress progress)
       throws IOException, InterruptedException {
     if (options.files().compressor().isEmpty()) {
       pack(root, mountPaths, file.out(), progress);

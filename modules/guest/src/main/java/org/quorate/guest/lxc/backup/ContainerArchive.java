@@ -149,7 +149,7 @@ public final class ContainerArchive {
             ErrorText.message(failed)));
   }
 
-  private static InputStream reporting(InputStream file, long bytes, IntConsumer percent) {
+  static InputStream reporting(InputStream file, long bytes, IntConsumer percent) {
     return new BlockInput() {
       private long done;
 
@@ -157,7 +157,7 @@ public final class ContainerArchive {
       public int read(byte[] into, int offset, int length) throws IOException {
         int count = file.read(into, offset, length);
         done += Math.max(0, count);
-        percent.accept((int) (done * PERCENT / Math.max(1, bytes)));
+        percent.accept((int) Math.min(PERCENT, done * PERCENT / Math.max(1, bytes)));
         return count;
       }
     };

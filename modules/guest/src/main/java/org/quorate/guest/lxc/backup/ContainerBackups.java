@@ -4,12 +4,17 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.LocalDateTime;
+import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.quorate.datastore.BackupId;
+import org.quorate.datastore.BackupWriter;
+import org.quorate.datastore.Datastore;
 import org.quorate.guest.BackupOptions;
 import org.quorate.guest.ConfigLock;
 import org.quorate.guest.GuestLocker;
@@ -23,6 +28,7 @@ import org.quorate.guest.lxc.lifecycle.ContainerProcesses;
 import org.quorate.guest.lxc.rootfs.RootCopy;
 import org.quorate.guest.lxc.snapshot.SnapshotSections;
 import org.quorate.guest.lxc.snapshot.SnapshotVolumes;
+import org.quorate.guest.lxc.stored.TreeBackup;
 import org.quorate.guest.lxc.volume.Access;
 import org.quorate.guest.lxc.volume.ContainerMounts;
 import org.quorate.guest.lxc.volume.MountedTree;
@@ -33,6 +39,7 @@ import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
+import org.quorate.model.config.FileText;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.process.OperationGuard;
 import org.quorate.model.process.Uninterruptible;
@@ -78,7 +85,10 @@ public record ContainerBackups(
       throws IOException, InterruptedException {
     locker.holds().requireNotHeld(vmid);
     try (OperationGuard guard = locker.holds().guard(vmid)) { // most of it runs without the lock
-      return archive(vmid, options, now, progress);
+      return options.dumpDirectory().isEmpty()
+              && storages.datastores().isDatastore(options.storage())
+          ? deduplicate(vmid, options, now, progress)
+          : archive(vmid, options, now, progress);
     }
   }
 
@@ -87,24 +97,11 @@ public record ContainerBackups(
     DirectoryFiles files = options.target(storages);
     try (PartialFile file = files.receive(Content.BACKUP, freeName(files, options, vmid, now))) {
       progress.line("creating archive '" + files.label(file.id()) + "'");
-      Locked locked = lock(vmid);
-      try (RunningOperation running = locked.running()) {
-        try {
-          ContainerConfig saved = saved(vmid, locked.config(), progress);
-          save(
-              vmid,
-              new ArchiveWriter(
-                  saved,
-                  store.rules(vmid).read(),
-                  options,
-                  now.toEpochSecond(ZoneOffset.UTC),
-                  file),
-              running,
-              progress);
-        } finally {
-          end(running, progress);
-        }
-      }
+      saveLocked(
+          vmid,
+          (saved, rules) ->
+              new ArchiveWriter(saved, rules, options, now.toEpochSecond(ZoneOffset.UTC), file),
+          progress);
       if (ContainerArchive.verify(file.path(), progress) != BackupArchive.Verification.VERIFIED) {
         throw new IOException(
             "the archive differs from what was written: check the storage of '"
@@ -119,6 +116,52 @@ public record ContainerBackups(
       }
       progress.line("archive file size: " + ByteSize.text(Files.size(archive)));
       return file.id();
+    }
+  }
+
+  private VolumeId deduplicate(
+      VmId vmid, BackupOptions options, LocalDateTime now, Progress progress)
+      throws IOException, InterruptedException {
+    Datastore datastore = storages.datastores().openForWriting(options.storage());
+    BackupId name =
+        new BackupId(
+            BackupId.CONTAINER,
+            vmid.toString(),
+            now.withNano(0).atZone(ZoneId.systemDefault()).toInstant());
+    try (BackupWriter writer = datastore.begin()) {
+      progress.line("creating backup '" + VolumeId.of(options.storage(), name) + "'");
+      TreeBackup tree = new TreeBackup(datastore, writer, name, progress);
+      saveLocked(
+          vmid,
+          (saved, rules) -> {
+            writer.addBlob(ContainerBackup.Stored.CONFIG, saved.bytes());
+            if (rules.isPresent()) {
+              writer.addBlob(ContainerBackup.Stored.FIREWALL, rules.get().bytes());
+            }
+            return new ChunkOutput(saved, options, tree, Instant.now());
+          },
+          progress);
+      VolumeId volume = VolumeId.of(options.storage(), tree.commit());
+      progress.line("added to the datastore: " + ByteSize.text(writer.storedBytes()));
+      return volume;
+    }
+  }
+
+  private interface Opener {
+    ContainerOutput open(ContainerConfig saved, Optional<FileText> firewallRules)
+        throws IOException;
+  }
+
+  private void saveLocked(VmId vmid, Opener output, Progress progress)
+      throws IOException, InterruptedException {
+    Locked locked = lock(vmid);
+    try (RunningOperation running = locked.running()) {
+      try {
+        ContainerConfig saved = saved(vmid, locked.config(), progress);
+        save(vmid, output.open(saved, store.rules(vmid).read()), running, progress);
+      } finally {
+        end(running, progress);
+      }
     }
   }
 
@@ -201,7 +244,7 @@ public record ContainerBackups(
     return saved;
   }
 
-  private void save(VmId vmid, ArchiveWriter archive, RunningOperation running, Progress progress)
+  private void save(VmId vmid, ContainerOutput archive, RunningOperation running, Progress progress)
       throws IOException, InterruptedException {
     SortedMap<String, VolumeId> volumes = new TreeMap<>();
     archive.included().forEach(mount -> volumes.put(mount.key(), mount.volume().orElseThrow()));
@@ -227,7 +270,22 @@ public record ContainerBackups(
       progress.line("mode snapshot is not possible: " + obstacle.get());
     }
     progress.line("backup mode: suspend");
-    archive.write(copy(vmid, archive, running, progress), List.of(), progress);
+    switch (archive) {
+      case ArchiveWriter tar -> tar.write(copy(vmid, tar, running, progress), List.of(), progress);
+      case ChunkOutput chunks -> storeInPasses(vmid, chunks, progress);
+    }
+  }
+
+  /** The datastore takes the place of the temporary copy. */
+  private void storeInPasses(VmId vmid, ChunkOutput output, Progress progress)
+      throws IOException, InterruptedException {
+    try (StandIns standIns = standIns(vmid, output);
+        MountedTree tree = mount(vmid, standIns, Access.LIVE, progress)) {
+      Uninterruptible.Action goOn = () -> requireRunning(vmid);
+      ContainerOutput.FrozenPass last =
+          output.approximate(tree.root(), () -> mounts.flush(vmid), goOn, progress);
+      output.options().pointInTime().take(() -> complete(vmid, last, goOn, progress));
+    }
   }
 
   /** Returns false if the container has to stay stopped. */
@@ -252,7 +310,7 @@ public record ContainerBackups(
     return obstacle.isEmpty();
   }
 
-  private void pack(VmId vmid, ArchiveWriter archive, Access access, Progress progress)
+  private void pack(VmId vmid, ContainerOutput archive, Access access, Progress progress)
       throws IOException, InterruptedException {
     try (StandIns standIns = standIns(vmid, archive);
         MountedTree tree = mount(vmid, standIns, access, progress)) {
@@ -265,7 +323,7 @@ public record ContainerBackups(
     }
   }
 
-  private StandIns standIns(VmId vmid, ArchiveWriter archive) {
+  private StandIns standIns(VmId vmid, ContainerOutput archive) {
     return new StandIns(processes.paths().runFile(vmid, "stand-ins"), archive.config());
   }
 
@@ -316,22 +374,26 @@ public record ContainerBackups(
       // A stop has to wait until rsync has left the volumes.
       Uninterruptible.Action goOn =
           () -> {
-            if (!processes.isRunning(vmid)) {
-              throw new IOException(
-                  "CT " + vmid + " was stopped while it was being copied: try again");
-            }
+            requireRunning(vmid);
             temporary.requireRoom(0);
           };
       temporary.requireRoom(copy.survey(goOn));
       progress.line("copying the running container to '" + temporary.directory() + "'");
       mounts.flush(vmid);
       copy.approximate(archive.options().bytesPerSecond(), goOn);
-      archive.options().pointInTime().take(() -> complete(vmid, copy, goOn, progress));
+      archive.options().pointInTime().take(() -> complete(vmid, copy::complete, goOn, progress));
     }
     return root;
   }
 
-  private void complete(VmId vmid, RootCopy copy, Uninterruptible.Action goOn, Progress progress)
+  private void requireRunning(VmId vmid) throws IOException {
+    if (!processes.isRunning(vmid)) {
+      throw new IOException("CT " + vmid + " was stopped while it was being copied: try again");
+    }
+  }
+
+  private void complete(
+      VmId vmid, ContainerOutput.FrozenPass last, Uninterruptible.Action goOn, Progress progress)
       throws IOException, InterruptedException {
     long start = System.nanoTime();
     Uninterruptible.Action whileFrozen =
@@ -339,7 +401,7 @@ public record ContainerBackups(
           goOn.run();
           snapshots.freeze().requireFrozen(vmid);
         };
-    snapshots.freeze().whileProcessesFrozen(vmid, () -> copy.complete(whileFrozen));
+    snapshots.freeze().whileProcessesFrozen(vmid, () -> last.run(whileFrozen));
     progress.line(
         "the container was frozen for "
             + Duration.ofNanos(System.nanoTime() - start).toMillis()

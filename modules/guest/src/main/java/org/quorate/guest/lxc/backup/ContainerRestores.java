@@ -93,9 +93,9 @@ public final class ContainerRestores extends GuestRestores<ContainerConfig> {
     }
   }
 
-  /** As {@link ContainerArchive#config}. */
+  /** The configuration as it is archived. */
   public ContainerConfig config(Path archive) throws IOException {
-    return ContainerArchive.config(archive);
+    return ContainerBackup.of(storages, archive).config();
   }
 
   /**
@@ -187,13 +187,14 @@ public final class ContainerRestores extends GuestRestores<ContainerConfig> {
           rights.accept(planned);
           node.mounts().requireReleased(vmid);
           return allocated -> {
-            progress.line("archive: " + ContainerArchive.verify(archive, progress).text());
+            ContainerBackup backup = ContainerBackup.of(storages, archive);
+            backup.verify(progress);
             warn(plan, progress);
-            ContainerConfig config = fill(archive, plan, planned, request, allocated, progress);
+            ContainerConfig config = fill(backup, plan, planned, request, allocated, progress);
             return new Restored<>(
                 config.isTemplate() ? ContainerTemplates.begun(config) : config,
                 plan.replacedBy(config),
-                new RestoredRules(ContainerArchive.firewallRules(archive), request.replaceRules()));
+                new RestoredRules(backup.firewallRules(), request.replaceRules()));
           };
         };
     run(archive, vmid, planner, placement, progress);
@@ -224,7 +225,7 @@ public final class ContainerRestores extends GuestRestores<ContainerConfig> {
 
   /** Creates the new volumes and unpacks into them; nothing else is mounted. */
   private ContainerConfig fill(
-      Path archive,
+      ContainerBackup backup,
       RestorePlan plan,
       ContainerConfig planned,
       Request request,
@@ -256,7 +257,8 @@ public final class ContainerRestores extends GuestRestores<ContainerConfig> {
             .limitedTo(request.bytesPerSecond());
     try (MountedTree tree =
         node.mounts().mount(vmid, "restore", config.idMap(), fresh, Access.WRITE, progress)) {
-      RootArchive.unpack(archive, tree.root(), config, how, progress);
+      ContainerConfig complete = config;
+      backup.read(tar -> RootArchive.unpack(tar, tree.root(), complete, how, progress), progress);
       GuestSetup.afterRestore(tree.root(), vmid, config, request.credentials(), progress);
     }
     return config;

@@ -25,7 +25,7 @@ import org.quorate.model.process.Program;
  */
 record TemporaryCopy(Path directory) {
   private static final String PREFIX = "vzdumptmp-";
-  private static final Path FALLBACK = Path.of("/var/tmp");
+  static final Path FALLBACK = Path.of("/var/tmp");
 
   /** Network file systems refuse or lose owners, ACLs and extended attributes. */
   private static final Set<String> LOCAL =

@@ -93,7 +93,7 @@ final class ArchiveAcls {
   }
 
   /** The text of an attribute in the format of linux/posix_acl_xattr.h. */
-  private static String decode(String attribute) {
+  static String decode(String attribute) {
     ByteBuffer bytes =
         ByteBuffer.wrap(attribute.getBytes(ISO_8859_1)).order(ByteOrder.LITTLE_ENDIAN);
     List<Acl.Entry> entries = new ArrayList<>();

@@ -4,6 +4,7 @@ import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -12,9 +13,12 @@ import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.quorate.model.Quoted;
 import org.quorate.model.kernel.SystemCalls;
 
@@ -24,7 +28,19 @@ import org.quorate.model.kernel.SystemCalls;
  */
 final class Descriptor implements AutoCloseable {
   /** What statx(2) reports; the owner's IDs are the host's. */
-  record Status(int mode, long uid, long gid, long mountId) {
+  record Status(
+      int mode,
+      long uid,
+      long gid,
+      long mountId,
+      long fileSystem,
+      long inode,
+      int links,
+      long size,
+      Instant modified,
+      Instant changed,
+      int major,
+      int minor) {
     private static final int TYPE = 0170000;
 
     boolean isFile() {
@@ -63,6 +79,11 @@ final class Descriptor implements AutoCloseable {
   private static final long GETDENTS64 = X86 ? 217 : 61;
   private static final long MKDIRAT = X86 ? 258 : 34;
   private static final long UNLINKAT = X86 ? 263 : 35;
+  private static final long PREAD = X86 ? 17 : 67;
+  private static final long LSEEK = X86 ? 8 : 62;
+  private static final long READLINKAT = X86 ? 267 : 78;
+  private static final long LISTXATTR = X86 ? 194 : 11;
+  private static final long GETXATTR = X86 ? 191 : 8;
 
   private static final long O_PATH_CLOEXEC = 010000000 | 02000000;
   private static final long O_READ_CLOEXEC = 02000000;
@@ -78,6 +99,12 @@ final class Descriptor implements AutoCloseable {
   private static final int EAGAIN = 11;
   private static final int ENOTDIR = 20;
   private static final int ELOOP = 40;
+  private static final int ENXIO = 6;
+  private static final int ENODATA = 61;
+  private static final int EOPNOTSUPP = 95;
+  private static final long O_NOATIME = 01000000;
+  private static final long SEEK_DATA = 3;
+  private static final long SEEK_HOLE = 4;
 
   /** The kernel asks for a retry when any rename or mount on the host coincides with a "..". */
   private static final int MAX_ATTEMPTS = 64;
@@ -139,28 +166,36 @@ final class Descriptor implements AutoCloseable {
   /** The names in this directory; it stops reading when it has more than {@code enough}. */
   List<String> names(int enough) throws IOException {
     List<String> names = new ArrayList<>();
+    list(
+        child -> names.add(NameBytes.decode(child.getBytes(ISO_8859_1))),
+        () -> names.size() <= enough);
+    return names;
+  }
+
+  /**
+   * Passes on the names in this directory, with one character for each byte. A removed one has
+   * none.
+   */
+  void list(Consumer<String> names, BooleanSupplier more) throws IOException {
     long opened = check(open(fd, ".", O_READ_CLOEXEC, 0, RESOLVE_CONFINED), "list", name);
     try (Descriptor reading = new Descriptor(opened, name);
         Arena arena = Arena.ofConfined()) {
       MemorySegment buffer = arena.allocate(LISTING_BYTES, Long.BYTES);
-      for (long filled = 1; filled > 0 && names.size() <= enough; ) {
-        filled =
-            check(
-                call(GETDENTS64, reading.fd, buffer.address(), LISTING_BYTES, 0, 0), "list", name);
+      for (long filled = 1; filled > 0 && more.getAsBoolean(); ) {
+        long result = call(GETDENTS64, reading.fd, buffer.address(), LISTING_BYTES, 0, 0);
+        filled = result == -ENOENT ? 0 : check(result, "list", name);
         for (long at = 0; at < filled; at += buffer.get(JAVA_SHORT, at + ENTRY_LENGTH)) {
           int length = 0;
           while (buffer.get(JAVA_BYTE, at + ENTRY_NAME + length) != 0) {
             length++;
           }
-          String child =
-              NameBytes.decode(buffer.asSlice(at + ENTRY_NAME, length).toArray(JAVA_BYTE));
+          String child = filled(buffer.asSlice(at + ENTRY_NAME), length);
           if (!child.equals(".") && !child.equals("..")) {
-            names.add(child);
+            names.accept(child);
           }
         }
       }
     }
-    return names;
   }
 
   /** A path of the host that leads to exactly this file, whatever is renamed meanwhile. */
@@ -185,8 +220,77 @@ final class Descriptor implements AutoCloseable {
           Short.toUnsignedInt(statx.get(JAVA_SHORT, 28)),
           Integer.toUnsignedLong(statx.get(JAVA_INT, 20)),
           Integer.toUnsignedLong(statx.get(JAVA_INT, 24)),
-          statx.get(JAVA_LONG, 144));
+          statx.get(JAVA_LONG, 144),
+          statx.get(JAVA_LONG, 136),
+          statx.get(JAVA_LONG, 32),
+          statx.get(JAVA_INT, 16),
+          statx.get(JAVA_LONG, 40),
+          time(statx, 112),
+          time(statx, 96),
+          statx.get(JAVA_INT, 128),
+          statx.get(JAVA_INT, 132));
     }
+  }
+
+  private static Instant time(MemorySegment statx, int offset) {
+    return Instant.ofEpochSecond(
+        Math.clamp(
+            statx.get(JAVA_LONG, offset),
+            Instant.MIN.getEpochSecond(),
+            Instant.MAX.getEpochSecond()),
+        Math.clamp(statx.get(JAVA_INT, offset + Long.BYTES), 0, 999_999_999));
+  }
+
+  /** Only for a regular file. Reading leaves its access time unchanged. */
+  Descriptor openForReading() throws IOException {
+    return new Descriptor(
+        check(open(AT_FDCWD, path().toString(), O_READ_CLOEXEC | O_NOATIME, 0, 0), "read", name),
+        name);
+  }
+
+  /** Returns the number of bytes, which is 0 at the end. */
+  int read(long offset, MemorySegment into) throws IOException {
+    return (int) check(call(PREAD, fd, into.address(), into.byteSize(), offset, 0), "read", name);
+  }
+
+  /** Where the next data or hole begins; {@link Long#MAX_VALUE} if there is none. */
+  long seek(long offset, boolean data) throws IOException {
+    long result = call(LSEEK, fd, offset, data ? SEEK_DATA : SEEK_HOLE, 0, 0);
+    return result == -ENXIO ? Long.MAX_VALUE : check(result, "read", name);
+  }
+
+  /** A link's target, with one character for each byte. */
+  String target(MemorySegment buffer) throws IOException {
+    try (Arena arena = Arena.ofConfined()) {
+      return filled(
+          buffer, call(READLINKAT, fd, text(arena, ""), buffer.address(), buffer.byteSize(), 0));
+    }
+  }
+
+  /** The extended attributes' names, with one character for each byte. */
+  List<String> attributeNames(MemorySegment buffer) throws IOException {
+    try (Arena arena = Arena.ofConfined()) {
+      long file = arena.allocateFrom(path().toString()).address();
+      long length = call(LISTXATTR, file, buffer.address(), buffer.byteSize(), 0, 0);
+      return length == 0 || length == -EOPNOTSUPP
+          ? List.of()
+          : List.of(filled(buffer, length).split("\0"));
+    }
+  }
+
+  /** The value of one of {@link #attributeNames}; empty if it was removed since. */
+  Optional<String> attribute(String attribute, MemorySegment buffer) throws IOException {
+    try (Arena arena = Arena.ofConfined()) {
+      long file = arena.allocateFrom(path().toString()).address();
+      long key = arena.allocateFrom(attribute, ISO_8859_1).address();
+      long length = call(GETXATTR, file, key, buffer.address(), buffer.byteSize(), 0);
+      return length == -ENODATA ? Optional.empty() : Optional.of(filled(buffer, length));
+    }
+  }
+
+  private String filled(MemorySegment buffer, long result) throws IOException {
+    return new String(
+        buffer.asSlice(0, check(result, "examine", name)).toArray(JAVA_BYTE), ISO_8859_1);
   }
 
   void setOwner(long uid, long gid) throws IOException {

@@ -59,6 +59,14 @@ final class ExtendedAttributes {
     return tarOptions(List.of("*"), DERIVED);
   }
 
+  /**
+   * Whether a walk by the host's root keeps it: the ACLs, and what the container's tar would pack.
+   */
+  static boolean isSaved(String name, IdMap ids) {
+    return name.startsWith(MappedAttributes.ACL)
+        || (!matches(DERIVED, name) && (ids.isIdentity() || !name.startsWith("trusted.")));
+  }
+
   List<String> unpackOptions() {
     return tarOptions(included, EXCLUDED);
   }

@@ -95,9 +95,7 @@ public final class RootArchive {
         TarEntry entry = next.get();
         requireInside(entry);
         String path = entry.path();
-        if (!selected.test(entry)
-            || path.startsWith("/dev/")
-            || options.excluded().stream().anyMatch(top -> (path + "/").startsWith(top + "/"))) {
+        if (!selected.test(entry) || isSkipped(path, options)) {
           continue;
         }
         if (!entry.isDevice() || ids.isIdentity() || entries.isWhiteout()) {
@@ -187,6 +185,11 @@ public final class RootArchive {
       }
       report(tar, code, progress);
     }
+  }
+
+  static boolean isSkipped(String path, UnpackOptions options) {
+    return path.startsWith("/dev/")
+        || options.excluded().stream().anyMatch(top -> (path + "/").startsWith(top + "/"));
   }
 
   static String skippingDevices(String first) {

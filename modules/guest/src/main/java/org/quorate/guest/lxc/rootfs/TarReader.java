@@ -180,16 +180,14 @@ public final class TarReader implements AutoCloseable {
 
   /** Appends a record to the current entry's pax header, which must exist. The last one applies. */
   void overrideRecord(String key, String value) throws IOException {
-    String rest = " " + key + "=" + value + "\n";
-    int digits = Integer.toString(rest.length()).length();
-    int length = rest.length() + Integer.toString(rest.length() + digits).length();
+    String record = PaxHeaders.record(key, value);
     byte[] all = headers.toByteArray();
     int size = (int) number(all, paxAt + 124, 12);
     int next = paxAt + BLOCK + (int) padded(size);
-    setNumber(all, paxAt, 124, 12, (long) size + length);
+    setNumber(all, paxAt, 124, 12, (long) size + record.length());
     headers.reset();
     headers.write(all, 0, paxAt + BLOCK + size);
-    headers.writeBytes((length + rest).getBytes(ISO_8859_1));
+    headers.writeBytes(record.getBytes(ISO_8859_1));
     headers.writeBytes(new byte[Math.floorMod(-headers.size(), BLOCK)]);
     entryAt += headers.size() - next;
     headers.write(all, next, all.length - next);
@@ -203,12 +201,12 @@ public final class TarReader implements AutoCloseable {
     headers.writeBytes(all);
   }
 
-  private static void setNumber(byte[] all, int block, int field, int length, long value) {
+  static void setNumber(byte[] all, int block, int field, int length, long value) {
     ByteBuffer.wrap(all).put(block + field, octal(value, length));
     ByteBuffer.wrap(all).put(block + 148, octal(checksum(all, block), 8));
   }
 
-  private static byte[] octal(long value, int length) {
+  static byte[] octal(long value, int length) {
     String digits = Long.toOctalString(value);
     return ("0".repeat(length - 1 - digits.length()) + digits + "\0").getBytes(ISO_8859_1);
   }

@@ -51,9 +51,7 @@ record TreeCommand(
   static List<String> find(String top, List<String> excludes, String expression) {
     List<String> argv = new ArrayList<>(List.of("find", top, "-mindepth", "1"));
     for (String pattern : excludes) {
-      String relative = pattern.startsWith("/") ? "." + pattern : pattern;
-      argv.addAll(
-          List.of("-path", relative.startsWith("./") ? relative : "*/" + relative, "-prune", "-o"));
+      argv.addAll(List.of("-path", Exclusions.wholePath(pattern), "-prune", "-o"));
     }
     argv.addAll(List.of(expression.split(" ")));
     return argv;

@@ -1,0 +1,150 @@
+package org.quorate.guest.lxc.stored;
+
+import java.io.IOException;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.quorate.datastore.BackupId;
+import org.quorate.datastore.BackupWriter;
+import org.quorate.datastore.Datastore;
+import org.quorate.datastore.StoredBackup;
+import org.quorate.datastore.format.DamagedData;
+import org.quorate.guest.lxc.rootfs.TreeWalk;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Progress;
+import org.quorate.model.io.ErrorText;
+import org.quorate.model.process.Uninterruptible;
+
+/**
+ * Stores a container's files in one or more passes. The first reads what has changed since the
+ * previous backup, and each other what has changed since the pass before it. During the last, the
+ * tree must be at rest.
+ */
+public final class TreeBackup {
+  /** The manifest's attribute with the time before which a ctime identifies a file's content. */
+  private static final String SETTLED = "settled-before";
+
+  /** Allows for coarse timestamps, writes in progress and the clock of a file server. */
+  private static final Duration MARGIN = Duration.ofSeconds(10);
+
+  private record Pass(CatalogWriter.Written tree, Instant settled) {}
+
+  private final Datastore store;
+  private final BackupWriter writer;
+  private final BackupId name;
+  private final Progress progress;
+
+  /** Replaced by each pass. */
+  private @Nullable Pass last;
+
+  public TreeBackup(Datastore store, BackupWriter writer, BackupId name, Progress progress) {
+    this.store = store;
+    this.writer = writer;
+    this.name = name;
+    this.progress = progress;
+  }
+
+  /**
+   * Makes a pass.
+   *
+   * @param flushed a time before the volumes were last flushed: a write to a mapped page changes
+   *     the ctime only if the page is clean
+   * @param bytesPerSecond the limit for reading; 0 for none
+   * @param goOn is run repeatedly, and throws to end the pass
+   * @param skipped gets the warnings about files that are left out
+   */
+  public void pass(
+      TreeWalk.Scope scope,
+      Instant flushed,
+      long bytesPerSecond,
+      Uninterruptible.Action goOn,
+      Progress skipped)
+      throws IOException, InterruptedException {
+    CatalogWriter.Written tree;
+    try (EarlierTree earlier =
+        last == null
+            ? previous()
+            : new EarlierTree(writer, last.tree().catalog(), last.tree().data(), last.settled())) {
+      tree =
+          walk(
+              scope,
+              Optional.ofNullable(earlier),
+              new PassMeter(bytesPerSecond, goOn, progress),
+              skipped);
+      if (earlier != null && earlier.lostChunks() > 0) {
+        progress.warn(
+            "missing or damaged chunks in the previous backup: "
+                + earlier.lostChunks()
+                + ". Their files were read again; check the datastore with 'pvesm verify'");
+      }
+    } catch (TreePass.Mismatch mismatch) {
+      progress.warn("reading all files: " + ErrorText.describe(mismatch));
+      writer.attribute("bitmap-mismatch", "files"); // without the path: a manifest is not encrypted
+      tree = walk(scope, Optional.empty(), new PassMeter(bytesPerSecond, goOn, progress), skipped);
+    }
+    last = new Pass(tree, flushed.minus(MARGIN));
+  }
+
+  private CatalogWriter.Written walk(
+      TreeWalk.Scope scope, Optional<EarlierTree> earlier, PassMeter meter, Progress skipped)
+      throws IOException, InterruptedException {
+    CatalogWriter catalog = new CatalogWriter(writer);
+    TreeWalk.run(scope, new TreePass(catalog, earlier, meter), skipped);
+    meter.report();
+    return catalog.finish();
+  }
+
+  private @Nullable EarlierTree previous() throws IOException {
+    List<BackupId> group = store.list(name.type(), name.id());
+    if (group.isEmpty()) {
+      progress.line("reading all files: there is no previous backup");
+      return null;
+    }
+    // One that is dated in the future would otherwise remain the base of all others.
+    BackupId id =
+        group.reversed().stream()
+            .filter(other -> other.time().isBefore(name.time().plus(MARGIN)))
+            .findFirst()
+            .orElse(group.getLast());
+    try {
+      StoredBackup backup = store.backup(id);
+      if (backup.hasCurrentKey()) {
+        return examined(backup);
+      }
+      progress.line("reading all files: the encryption key has changed since '" + id + "'");
+    } catch (DamagedData | InvalidInput | DateTimeException unusable) {
+      progress.warn("reading all files: cannot use '" + id + "': " + ErrorText.describe(unusable));
+    }
+    return null;
+  }
+
+  private EarlierTree examined(StoredBackup backup) throws IOException {
+    var authenticated = backup.requireKey();
+    Instant settled = Instant.parse(backup.manifest().attributes().getOrDefault(SETTLED, ""));
+    EarlierTree tree =
+        new EarlierTree(
+            writer, backup.index(StoredTree.CATALOG), backup.index(StoredTree.DATA), settled);
+    try {
+      tree.examine();
+      progress.line("reading the files that have changed since '" + backup.id() + "'");
+      return tree;
+    } catch (IOException | RuntimeException failed) {
+      tree.close();
+      throw failed;
+    }
+  }
+
+  /** Makes the last pass the backup. */
+  public BackupId commit() throws IOException {
+    Pass pass = Objects.requireNonNull(last);
+    writer.addIndex(StoredTree.CATALOG, pass.tree().catalog());
+    writer.addIndex(StoredTree.DATA, pass.tree().data());
+    writer.addBlob(StoredTree.OFFSETS, pass.tree().offsets().array());
+    writer.attribute(SETTLED, pass.settled().toString());
+    return writer.commit(name);
+  }
+}

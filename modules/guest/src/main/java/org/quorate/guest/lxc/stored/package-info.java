@@ -1,0 +1,3 @@
+/** A container's files in a datastore. See docs/reference/datastore-containers.md. */
+@org.jspecify.annotations.NullMarked
+package org.quorate.guest.lxc.stored;
