@@ -5,19 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.function.Executable;
 import org.quorate.lab.plan.LabNode;
-import org.quorate.lab.process.Command;
 import org.quorate.testing.Suite;
 
 /** Types the pages on restoring the configuration and on rebuilding a cluster. */
 @Tag(Suite.RECOVERY)
-class RestoreLabTest {
+class RestoreLabTest extends RecoveryPages {
   @RegisterExtension
   static final TestLab LAB =
       new TestLab("restore-state", 3, Duration.ofMinutes(2)).formedFromScratch();
@@ -28,7 +26,9 @@ class RestoreLabTest {
   private static final String RESTORE = "restore-configuration.md";
   private static final String REBUILD = "rebuild-cluster.md";
 
-  private final LabFaults faults = new LabFaults(LAB);
+  RestoreLabTest() {
+    super(LAB);
+  }
 
   @TestFactory
   List<DynamicTest> aClusterLosesFilesThenTwoNodesThenAll() {
@@ -137,36 +137,5 @@ class RestoreLabTest {
         .doesNotContain("node3");
     type(REBUILD, "Start the guests");
     await(NODE1, "ha-manager status | grep 'vm:103 (node., started)'");
-  }
-
-  /** Cuts the power, and erases what a new installation would not have. */
-  private void destroy(LabNode... nodes) {
-    Stream.of(nodes).filter(LAB.shell::on).forEach(faults::cutPower);
-    for (LabNode node : nodes) {
-      var unused =
-          Command.of(
-                  "bash",
-                  "-c",
-                  "cd \"$0\" && rm -rf var/lib/{pve-cluster,quorate,corosync} etc/corosync/*",
-                  LAB.paths.disk(node).toString())
-              .check();
-    }
-  }
-
-  private void install(LabNode... nodes) {
-    Stream.of(nodes).forEach(faults::powerOn);
-    Stream.of(nodes).forEach(node -> await(node, "qm list && test -e /etc/pve/local/pve-ssl.pem"));
-  }
-
-  private static void type(String page, String section) throws IOException {
-    TypedLines.typeSection(LAB, page, section, LAB.progress::say);
-  }
-
-  private static String bash(LabNode node, String script) {
-    return LAB.run(node, "bash", "-ec", script);
-  }
-
-  private static void await(LabNode node, String script) {
-    LAB.waitFor(script, node, () -> LAB.shell.command(node, "bash", "-c", script).run().ok());
   }
 }

@@ -167,7 +167,7 @@ public final class ApiDaemon implements AutoCloseable {
     methods.addAll(acme.methods());
     methods.add(new RenameWiring(node, guests).methods(cluster.module(), host.commands()));
     methods.addAll(metrics.methods(health.module().monitor()::recordScrape));
-    methods.addAll(cluster.restoreMethods(guests, this::dispatch));
+    methods.addAll(cluster.restoreMethods(guests, storage.storages(), this::dispatch));
     methods.addAll(access.methods(cluster.resources(), consoles));
     methods.add(
         new NoticeMethods(ha.files(), health.module()::nodeNotices, () -> audit.all().lasting()));

@@ -15,6 +15,7 @@ import org.quorate.api.cluster.LinkMethods;
 import org.quorate.api.cluster.MemberConfigurationMethods;
 import org.quorate.api.cluster.NodeReports;
 import org.quorate.api.cluster.QDeviceMethods;
+import org.quorate.api.history.ConfigBackups;
 import org.quorate.api.history.GuestRestoreMethods;
 import org.quorate.api.history.HistoryMethods;
 import org.quorate.api.history.RemoteGuestNodes;
@@ -35,6 +36,7 @@ import org.quorate.cluster.status.GuestConfigs;
 import org.quorate.guest.monitor.StatusReader;
 import org.quorate.guest.vm.Guests;
 import org.quorate.host.network.WakeOnLan;
+import org.quorate.storage.node.Storages;
 
 /**
  * Builds the management of the cluster: membership, certificates, options and resource overview.
@@ -119,21 +121,27 @@ final class ClusterWiring {
   }
 
   /** The history and the restores, which ask the guests' nodes through {@code api}. */
-  List<MethodSet> restoreMethods(Guests guests, Function<Request, @Nullable Object> api) {
+  List<MethodSet> restoreMethods(
+      Guests guests, Storages storages, Function<Request, @Nullable Object> api) {
     ConfigRestore restore =
         new ConfigRestore(
             node.tree(), node.lock(), node.clusterFs()::info, new RemoteGuestNodes(api));
-    ConfigCopies copies =
+    ConfigBackups backups = configBackups(node, storages);
+    return List.of(
+        new HistoryMethods(node.clusterFs(), node.name(), restore),
+        new RestoreMethods(backups.copies(), backups, restore, cluster.rebuild()),
+        new GuestRestoreMethods(
+            guests.restores().configuration(), guests.containers().restores().configuration()));
+  }
+
+  static ConfigBackups configBackups(NodeContext node, Storages storages) {
+    return new ConfigBackups(
         new ConfigCopies(
             node.settings().state().resolveSibling("pve-cluster/config.db"),
             node.settings().etcPve(),
             node.clusterFs()::info,
-            node.clock());
-    return List.of(
-        new HistoryMethods(node.clusterFs(), node.name(), restore),
-        new RestoreMethods(copies, restore, cluster.rebuild()),
-        new GuestRestoreMethods(
-            guests.restores().configuration(), guests.containers().restores().configuration()));
+            node.clock()),
+        storages);
   }
 
   void start() {

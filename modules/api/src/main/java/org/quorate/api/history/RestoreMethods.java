@@ -26,9 +26,11 @@ import org.quorate.model.NodeName;
 import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
 import org.quorate.model.restore.RestoreMode;
+import org.quorate.storage.VolumeId;
 
 /** Saves and restores the cluster's configuration. Only root@pam may: a copy has every secret. */
-public record RestoreMethods(ConfigCopies copies, ConfigRestore restore, ClusterRebuild rebuild)
+public record RestoreMethods(
+    ConfigCopies copies, ConfigBackups backups, ConfigRestore restore, ClusterRebuild rebuild)
     implements MethodSet {
   private static final String CONFIG = "/nodes/{node}/quorate/config";
   private static final String POWERED_OFF = "powered-off";
@@ -55,9 +57,7 @@ public record RestoreMethods(ConfigCopies copies, ConfigRestore restore, Cluster
             Answering.withList(
                 RestoredFile.class,
                 call ->
-                    restore
-                        .run(SavedFiles.read(file(call)), selection(call, true), _ -> {})
-                        .stream()
+                    restore.run(copy(call), selection(call, true), _ -> {}).stream()
                         .filter(RestoredFile::matters)
                         .toList())),
         new Method(
@@ -94,7 +94,7 @@ public record RestoreMethods(ConfigCopies copies, ConfigRestore restore, Cluster
             .required(
                 "file",
                 FILE,
-                "The copy: a saved file, a config.db, or a directory with the files of /etc/pve.")
+                "The copy: a saved file, a config.db, a directory with the files of /etc/pve, or the volume ID of a backup in a datastore.")
             .optional(
                 "paths", Type.LIST, "The files, directories and VMIDs to restore (default: all).")
             .optional(
@@ -118,8 +118,8 @@ public record RestoreMethods(ConfigCopies copies, ConfigRestore restore, Cluster
 
   private Object start(Call call) throws IOException {
     RestoreSelection selection = selection(call, false);
-    Path file = file(call);
-    SavedFiles copy = SavedFiles.read(file);
+    String file = call.string("file");
+    SavedFiles copy = copy(call);
     restore.check(copy, selection);
     return call.tasks()
         .start(
@@ -141,6 +141,13 @@ public record RestoreMethods(ConfigCopies copies, ConfigRestore restore, Cluster
         call.flag("diff", false),
         call.optional("target").map(NodeName::new),
         poweredOff(call));
+  }
+
+  private SavedFiles copy(Call call) throws IOException {
+    String name = call.string("file");
+    return ConfigBackups.isVolume(name)
+        ? backups.read(VolumeId.parse(name))
+        : SavedFiles.read(file(call));
   }
 
   private static Path file(Call call) {

@@ -3,6 +3,7 @@ package org.quorate.cli.quorate;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.Verb;
+import org.quorate.api.history.ConfigBackups;
 import org.quorate.api.local.CommandSession;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
@@ -47,6 +48,7 @@ final class ConfigCommands {
             .show((here, answer, _) -> TaskFollower.show(here, answer))
             .example("quorate config restore /mnt/backup/pve.db")
             .example("quorate config restore /mnt/backup/pve.db storage.cfg")
+            .example("quorate config restore vault:backup/host/production/2026-12-19T18:00:00Z")
             .example(
                 "quorate config restore /mnt/backup/pve.db 100 --target node1 --powered-off node3"));
     return config;
@@ -58,7 +60,9 @@ final class ConfigCommands {
         .converted(
             "file",
             (session, typed) ->
-                typed.isEmpty() || typed.startsWith("/") ? typed : session.cwd() + "/" + typed);
+                typed.isEmpty() || typed.startsWith("/") || ConfigBackups.isVolume(typed)
+                    ? typed
+                    : session.cwd() + "/" + typed);
   }
 
   private static int saved(CommandSession session, @Nullable Object answer, ParseResult parsed) {

@@ -1,6 +1,7 @@
 package org.quorate.cluster.restore;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -9,6 +10,7 @@ import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Comparator;
+import java.util.List;
 import java.util.stream.Stream;
 import org.quorate.cluster.config.ClusterState;
 import org.quorate.clusterfs.client.ClusterInfo;
@@ -72,6 +74,28 @@ public record ConfigCopies(
               ErrorText.message(failed)),
           failed);
     }
+  }
+
+  /**
+   * The configuration for a backup.
+   *
+   * @param name of the cluster, or of a standalone node
+   * @param stream the parts of a {@link ConfigStream}
+   */
+  public record Current(String name, List<ByteBuffer> stream) {}
+
+  /** Refuses an outdated state, which would displace better backups. */
+  public Current current() throws IOException {
+    if (!isCurrent()) {
+      throw new Refused(
+          Message.of(
+              "config-backup.not-current",
+              "cannot back up the cluster configuration: this node is not in sync with a quorate cluster. See 'pvecm status'"));
+    }
+    ClusterInfo info = state.info();
+    return new Current(
+        info.clustered() ? info.cluster() : info.node().value(),
+        ConfigStream.encode(SavedDatabase.currentFiles(database)));
   }
 
   private boolean isCurrent() {

@@ -20,6 +20,7 @@ import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
+import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.io.ReadLimit;
@@ -28,7 +29,7 @@ import org.quorate.model.replication.ReplicaCatalog;
 /** The files of a copy of {@code /etc/pve}, by their paths. */
 public final class SavedFiles {
   /** The cluster file system's limit for one file. */
-  private static final ReadLimit FILE_LIMIT = ReadLimit.mebibytes(1);
+  static final ReadLimit FILE_LIMIT = ReadLimit.mebibytes(1);
 
   private final SortedMap<String, byte[]> files;
   private final Map<VmId, List<GuestFile>> guests;
@@ -36,7 +37,14 @@ public final class SavedFiles {
   /** False for a single file, which says nothing about the others. */
   private final boolean whole;
 
+  private final Optional<StorageId> source;
+
   private SavedFiles(SortedMap<String, byte[]> files, boolean whole) {
+    this(files, whole, Optional.empty());
+  }
+
+  SavedFiles(SortedMap<String, byte[]> files, boolean whole, Optional<StorageId> source) {
+    this.source = source;
     this.files = files;
     this.whole = whole;
     guests =
@@ -100,6 +108,11 @@ public final class SavedFiles {
     // A copy that followed the links in the root has a node's files twice.
     files.keySet().removeIf(path -> path.matches("(?s)(local|qemu-server|lxc|openvz)/.*"));
     return files;
+  }
+
+  /** The datastore that holds this copy. */
+  Optional<StorageId> source() {
+    return source;
   }
 
   boolean has(String path) {

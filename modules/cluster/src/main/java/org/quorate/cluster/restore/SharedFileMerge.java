@@ -37,6 +37,10 @@ record SharedFileMerge(
           "prune-backups",
           "sparse");
 
+  /** The options that decide whether this cluster can read a datastore. */
+  private static final List<String> ACCESS =
+      List.of("path", "is_mountpoint", "shared", "nodes", "disable", "encryption-key");
+
   private static final String STATE = "state";
 
   /** The content to write. */
@@ -52,7 +56,7 @@ record SharedFileMerge(
     SectionConfig now = present.sections(path);
     SectionConfig merged =
         switch (path) {
-          case STORAGES -> storages(saved, now);
+          case STORAGES -> withSource(storages(saved, now), now);
           case RESOURCES -> mode.undo() ? withSavedStates(saved, now) : resources(saved, now);
           default -> jobs(saved, now);
         };
@@ -112,6 +116,40 @@ record SharedFileMerge(
       }
     }
     return merged;
+  }
+
+  /**
+   * The rest of a rebuild needs the datastore, which may be mounted elsewhere now, or be a synced
+   * copy.
+   */
+  private SectionConfig withSource(SectionConfig saved, SectionConfig now) {
+    Section source = copy.source().flatMap(id -> now.section(id.value())).orElse(null);
+    if (source == null) {
+      return saved;
+    }
+    SectionConfig merged = saved;
+    for (Section other : saved.without(source.id()).sections()) {
+      if (other.type().equals(source.type()) && other.get("path").equals(source.get("path"))) {
+        merged = merged.without(other.id());
+        notes.add(
+            "storage '%s' is left out, because its directory is now '%s': change the jobs that use it"
+                .formatted(other.id(), source.id()));
+      } else if (other.get("encryption-key").isPresent() && now.section(other.id()).isEmpty()) {
+        notes.add(
+            "the backup has no encryption keys: import that of storage '" + other.id() + "' again");
+      }
+    }
+    Optional<Section> old =
+        saved.section(source.id()).filter(one -> one.type().equals(source.type()));
+    if (old.isPresent()
+        && ACCESS.stream().allMatch(key -> source.get(key).equals(old.get().get(key)))) {
+      return merged;
+    }
+    // The retention and the sync target of another directory could remove backups from this one.
+    notes.add(
+        "storage '%s' stays as it is, because it holds this backup: set its retention and schedules again"
+            .formatted(source.id()));
+    return merged.without(source.id()).with(source);
   }
 
   private static boolean servesAs(Section old, Section now) {

@@ -1,18 +1,25 @@
 package org.quorate.cluster.restore;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,14 +27,17 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
+import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
+import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.restore.GuestTraces;
 import org.quorate.model.restore.RestoreMode;
 import org.quorate.model.restore.RestoredText;
 import org.quorate.model.restore.SavedGuest;
 import org.quorate.model.tree.Tree;
+import org.quorate.testing.Seeds;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Property;
 
@@ -46,6 +56,7 @@ class ConfigRestoreTest {
   private final Map<NodeName, GuestTraces> traces = new HashMap<>();
   private final Set<VmId> running = new HashSet<>();
   private final Set<NodeName> poweredOff = new HashSet<>();
+  private Optional<SavedFiles> stored = Optional.empty();
   private boolean node2Online = true;
   private int quorateFor = Integer.MAX_VALUE;
 
@@ -89,7 +100,7 @@ class ConfigRestoreTest {
                   new ClusterInfo(NODE1, 1, true, quorateFor-- > 0, true, false, "c", 1, 1, nodes),
               new Nodes())
               .run(
-                  SavedFiles.read(copy),
+                  stored.orElseGet(() -> SavedFiles.read(copy)),
                   new RestoreSelection(
                       List.of(paths),
                       new RestoreMode(dryRun, force, false),
@@ -307,5 +318,70 @@ groups | group: first>nodes node1 | CT 101
     assertThat(run(true, false)).contains("take effect at once");
     put(copy, "firewall/enforced", "yes");
     assertThat(run(true, false)).contains("cluster.fw").doesNotContain("take effect");
+  }
+
+  private static byte[] stream(Map<String, String> texts) {
+    SortedMap<String, byte[]> files = new TreeMap<>();
+    texts.forEach((path, text) -> files.put(path, text.getBytes(UTF_8)));
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    ConfigStream.encode(files).forEach(part -> out.writeBytes(part.array()));
+    return out.toByteArray();
+  }
+
+  private static SavedFiles decode(byte[] stream) throws IOException {
+    return ConfigStream.decode(new ByteArrayInputStream(stream), new StorageId("vault"));
+  }
+
+  @Test
+  void aBackupHasNoEncryptionKeysAndItsDatastoreStaysReadable() throws IOException {
+    String storages =
+        "datastore: vault\n\tpath /old\n\tprune-backups keep-last=1\n\ndatastore: far\n\tpath /far\n\tencryption-key 01\n";
+    byte[] stream =
+        stream(
+            Map.of(
+                "storage.cfg",
+                storages,
+                "priv/storage/far.enc",
+                "SECRET",
+                "priv/storage/datastore-01.key",
+                "SECRET",
+                "priv/storage/datastore-01.key.tmp.7",
+                "SECRET",
+                "priv/storage/nas.pw",
+                "password"));
+    assertThat(new String(stream, UTF_8)).doesNotContain("SECRET");
+    stored = Optional.of(decode(stream));
+    put(pve, "storage.cfg", "datastore: vault\n\tpath /new\n");
+    assertThat(restore())
+        .contains("'vault' stays as it is", "import that of storage 'far'", "nas.pw");
+    assertThat(pve.resolve("storage.cfg"))
+        .content()
+        .contains("/new", "/far")
+        .doesNotContain("keep-last");
+
+    put(pve, "storage.cfg", "datastore: vault\n\tpath /old\n");
+    assertThat(restore()).doesNotContain("stays");
+    assertThat(pve.resolve("storage.cfg")).hasContent(storages);
+
+    put(pve, "storage.cfg", "datastore: vault\n\tpath /far\n");
+    assertThat(restore()).contains("'far' is left out");
+    assertThat(pve.resolve("storage.cfg")).content().containsOnlyOnce("/far");
+  }
+
+  @Test
+  void aMutatedBackupIsRefusedOrStaysInsideTheTree() throws IOException {
+    Random random = new Random(Seeds.ofRun());
+    for (int round = 0; round < 2000; round++) {
+      byte[] bytes = stream(Map.of("a./b", "one", "c/.d/e", ""));
+      assertThatThrownBy(() -> decode(Arrays.copyOf(bytes, random.nextInt(bytes.length))))
+          .isInstanceOf(InvalidInput.class);
+      bytes[random.nextInt(bytes.length)] = (byte) "./\0\1\377".charAt(random.nextInt(5));
+      try {
+        assertThat(decode(bytes).select(List.of()))
+            .noneMatch(path -> path.matches("(?s)/.*|(.*/)?\\.\\.(/.*)?"));
+      } catch (InvalidInput refused) {
+        assertThat(refused).hasMessageContaining("not a valid copy");
+      }
+    }
   }
 }

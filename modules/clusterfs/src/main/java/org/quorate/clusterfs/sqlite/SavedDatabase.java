@@ -63,7 +63,11 @@ public final class SavedDatabase {
   public static SortedMap<String, byte[]> files(Path copy) throws IOException {
     // SQLite creates no files beside an immutable database, so read-only media work.
     boolean hasLog = Files.exists(copy.resolveSibling(copy.getFileName() + "-wal"));
-    try (Connection connection = open(copy, hasLog ? "" : "?immutable=1");
+    return files(copy, hasLog ? "" : "?immutable=1");
+  }
+
+  private static SortedMap<String, byte[]> files(Path copy, String query) throws IOException {
+    try (Connection connection = open(copy, query);
         Statement statement = connection.createStatement()) {
       connection.setAutoCommit(false);
       try (ResultSet size =
@@ -86,6 +90,11 @@ public final class SavedDatabase {
     } catch (SQLException | InvalidInput failure) {
       throw unusable(copy, ErrorText.describe(failure));
     }
+  }
+
+  /** The files of a database that may be in use, as of one transaction. */
+  public static SortedMap<String, byte[]> currentFiles(Path database) throws IOException {
+    return files(database, "");
   }
 
   private static IOException unusable(Path copy, String why) {

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
 import org.quorate.datastore.BackupWriter;
+import org.quorate.datastore.Chunker;
 import org.quorate.datastore.format.Digest;
 import org.quorate.datastore.format.Index;
 import org.quorate.guest.lxc.stored.CatalogEntry.Piece;
@@ -17,7 +18,6 @@ final class CatalogWriter {
   static final int SMALL_BYTES = Index.CHUNK_BYTES / 4;
 
   private static final int MIN_PACK_BYTES = 256 << 10;
-  private static final int MIN_CATALOG_CHUNK = 64 << 10;
 
   /** The distance of the entries at which a search can begin. */
   private static final int STRIDE_BYTES = 128 << 10;
@@ -28,7 +28,13 @@ final class CatalogWriter {
   private static final Digest UNKNOWN = new Digest(0, 0, 0, 0);
 
   /** The parts of a stored tree. */
-  record Written(Index catalog, Index data, ByteBuffer offsets) {}
+  record Written(Index catalog, Index data, ByteBuffer offsets) {
+    void addTo(BackupWriter writer) throws IOException {
+      writer.addIndex(StoredTree.CATALOG, catalog);
+      writer.addIndex(StoredTree.DATA, data);
+      writer.addBlob(StoredTree.OFFSETS, offsets.array());
+    }
+  }
 
   /** An encoded entry; a packed one ends with the piece that lacks its digest. */
   private record Waiting(ByteBuffer entry, boolean packed) {}
@@ -51,7 +57,8 @@ final class CatalogWriter {
   CatalogWriter(BackupWriter writer) {
     this.writer = writer;
     catalogChunker =
-        new Chunker(MIN_CATALOG_CHUNK, chunk -> catalog.add(writer.put(chunk), chunk.remaining()));
+        new Chunker(
+            Chunker.METADATA_BYTES, chunk -> catalog.add(writer.put(chunk), chunk.remaining()));
   }
 
   Piece put(ByteBuffer chunk) throws IOException {

@@ -13,6 +13,7 @@ import org.quorate.datastore.BackupWriter;
 import org.quorate.datastore.Datastore;
 import org.quorate.datastore.StoredBackup;
 import org.quorate.datastore.format.DamagedData;
+import org.quorate.guest.backup.chunks.ChunkedBackup;
 import org.quorate.guest.lxc.rootfs.TreeWalk;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
@@ -83,7 +84,8 @@ public final class TreeBackup {
       }
     } catch (TreePass.Mismatch mismatch) {
       progress.warn("reading all files: " + ErrorText.describe(mismatch));
-      writer.attribute("bitmap-mismatch", "files"); // without the path: a manifest is not encrypted
+      writer.attribute(
+          ChunkedBackup.MISMATCH, "files"); // without the path: a manifest is not encrypted
       tree = walk(scope, Optional.empty(), new PassMeter(bytesPerSecond, goOn, progress), skipped);
     }
     last = new Pass(tree, flushed.minus(MARGIN));
@@ -141,9 +143,7 @@ public final class TreeBackup {
   /** Makes the last pass the backup. */
   public BackupId commit() throws IOException {
     Pass pass = Objects.requireNonNull(last);
-    writer.addIndex(StoredTree.CATALOG, pass.tree().catalog());
-    writer.addIndex(StoredTree.DATA, pass.tree().data());
-    writer.addBlob(StoredTree.OFFSETS, pass.tree().offsets().array());
+    pass.tree().addTo(writer);
     writer.attribute(SETTLED, pass.settled().toString());
     return writer.commit(name);
   }

@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.quorate.datastore.Chunker;
 import org.quorate.datastore.format.Index;
 import org.quorate.guest.lxc.rootfs.DataRange;
 import org.quorate.guest.lxc.rootfs.FileSource;

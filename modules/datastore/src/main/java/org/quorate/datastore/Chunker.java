@@ -1,15 +1,20 @@
-package org.quorate.guest.lxc.stored;
+package org.quorate.datastore;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.quorate.datastore.format.Digest;
+import org.quorate.datastore.format.Index;
 
 /**
  * Cuts a stream where a gear hash of its last 64 bytes says so; an insertion thus changes only
  * nearby chunks.
  */
-final class Chunker {
+public final class Chunker {
+  /** The least chunk length for streams with small, scattered changes. */
+  public static final int METADATA_BYTES = 64 << 10;
+
   /** Other values would end the deduplication against existing backups. */
   private static final long[] GEAR =
       IntStream.range(0, 256)
@@ -17,7 +22,7 @@ final class Chunker {
           .toArray();
 
   /** Takes a chunk, which is valid during the call. */
-  interface Sink {
+  public interface Sink {
     void accept(ByteBuffer chunk) throws IOException;
   }
 
@@ -33,14 +38,14 @@ final class Chunker {
   /**
    * @param minBytes a power of two; chunks have about twice and at most four times that length
    */
-  Chunker(int minBytes, Sink sink) {
+  public Chunker(int minBytes, Sink sink) {
     this.minBytes = minBytes;
     this.sink = sink;
     mask = Long.reverse(minBytes - 1L);
     buffer = new byte[4 * minBytes];
   }
 
-  void write(byte[] bytes, int length) throws IOException {
+  public void write(byte[] bytes, int length) throws IOException {
     for (int at = 0; at < length; ) {
       int limit = Math.min(length, at + buffer.length - filled);
       int cut = scan(bytes, at + Math.max(0, minBytes - filled), limit);
@@ -68,11 +73,23 @@ final class Chunker {
   }
 
   /** Ends the current chunk. */
-  void cut() throws IOException {
+  public void cut() throws IOException {
     if (filled > 0) {
       sink.accept(ByteBuffer.wrap(buffer, 0, filled));
     }
     filled = 0;
     hash = 0;
+  }
+
+  /** Stores a small stream that is in arrays, and returns its index. */
+  public static Index store(List<ByteBuffer> parts, BackupWriter writer) throws IOException {
+    Index.Dynamic index = new Index.Dynamic();
+    Chunker chunker =
+        new Chunker(METADATA_BYTES, chunk -> index.add(writer.put(chunk), chunk.remaining()));
+    for (ByteBuffer part : parts) {
+      chunker.write(part.array(), part.limit());
+    }
+    chunker.cut();
+    return index.build();
   }
 }
