@@ -73,6 +73,6 @@ pvesm add datastore other --path /mnt/shared/other --shared 1 --encryption-key a
                 "head -1 /mnt/shared/images/100/*.raw; pveum acl list; cat /etc/pve/jobs.cfg /etc/pve/storage.cfg"))
         .contains("disk content", "anna@pve", "nightly", "datastore: other");
     assertThat(bash(NODE2, "pct exec 200 -- cat /note")).contains("file content");
-    assertThat(bash(NODE1, "ls /etc/pve/priv/storage/*.key")).hasLineCount(1);
+    assertThat(bash(NODE1, "ls /etc/pve/priv/storage/*.enc")).hasLineCount(1);
   }
 }

@@ -26,7 +26,7 @@ import org.quorate.guest.backup.job.BackupDefaults;
 import org.quorate.guest.backup.job.BackupPeers;
 import org.quorate.guest.backup.job.BackupRequest;
 import org.quorate.guest.backup.job.BackupRunner;
-import org.quorate.guest.lxc.backup.ContainerBackup;
+import org.quorate.guest.lxc.backup.ContainerArchive;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
@@ -186,8 +186,8 @@ public final class BackupMethods implements MethodSet {
     }
     Path file = storages.path(volume);
     byte[] config =
-        ContainerBackup.isOne(storages, file)
-            ? ContainerBackup.of(storages, file).config().bytes()
+        ContainerArchive.isOne(file)
+            ? ContainerArchive.config(file).bytes()
             : VmBackup.of(file).configFile();
     return GuestView.text(call, FileText.of(config).text());
   }

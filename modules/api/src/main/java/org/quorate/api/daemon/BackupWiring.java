@@ -75,6 +75,7 @@ final class BackupWiring {
             node.clock(),
             defaults,
             listener);
+    runner.withConfiguration(ClusterWiring.configBackups(node, storages)::take);
   }
 
   static BackupCoverage coverage(NodeContext node, AccessStore users) throws IOException {

@@ -23,8 +23,7 @@ import org.quorate.model.StorageId;
 public final class ConfigStream {
   /** With one datastore's key, nobody may get another's. It also matches their temporary files. */
   private static final Pattern ENCRYPTION_KEY =
-      Pattern.compile(
-          "(?s)priv/storage/(\\.?datastore-.*\\.(key|exported)|.*\\.enc)([.~-].*)?(?<!\\.pw)");
+      Pattern.compile("(?s)priv/storage/.*\\.enc.*(?<!\\.pw)");
 
   private static final int MAX_PATH_BYTES = 4096;
 

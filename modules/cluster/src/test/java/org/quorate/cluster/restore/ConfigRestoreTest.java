@@ -343,9 +343,9 @@ groups | group: first>nodes node1 | CT 101
                 storages,
                 "priv/storage/far.enc",
                 "SECRET",
-                "priv/storage/datastore-01.key",
+                "priv/storage/datastore-01.enc",
                 "SECRET",
-                "priv/storage/datastore-01.key.tmp.7",
+                "priv/storage/datastore-01.enc.tmp.7",
                 "SECRET",
                 "priv/storage/nas.pw",
                 "password"));

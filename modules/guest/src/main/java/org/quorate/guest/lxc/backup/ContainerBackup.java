@@ -5,7 +5,6 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import org.quorate.datastore.BackupId;
 import org.quorate.datastore.StoredBackup;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.stored.StoredTree;
@@ -20,15 +19,6 @@ public sealed interface ContainerBackup {
   /** Takes the container's files as a tar archive. */
   interface Unpacker {
     void unpack(InputStream tar) throws IOException, InterruptedException;
-  }
-
-  static boolean isOne(Storages storages, Path path) throws IOException {
-    return storages
-        .datastores()
-        .volumeAt(path)
-        .flatMap(VolumeId::backupId)
-        .map(id -> id.type().equals(BackupId.CONTAINER))
-        .orElseGet(() -> ContainerArchive.isOne(path));
   }
 
   static ContainerBackup of(Storages storages, Path path) throws IOException {

@@ -49,17 +49,20 @@ final class EarlierTree implements AutoCloseable {
   }
 
   /** Checks another backup's whole catalog, and decides which chunks are reused and compared. */
-  void examine() throws IOException {
+  void examine(PassMeter meter) throws IOException, InterruptedException {
+    markDamagedCatalogChunks();
     Index index = data.index();
     long[] used = new long[index.count()];
     for (CatalogCursor all = new CatalogCursor(catalog, 0);
         all.current().isPresent();
         all.advance()) {
+      meter.check();
       for (Piece piece : all.current().orElseThrow().pieces()) {
         used[chunks.number(piece)] += piece.length();
       }
     }
     for (int chunk = 0; chunk < used.length; chunk++) {
+      meter.check();
       if (2 * used[chunk] < index.length(chunk)) {
         wasteful.set(chunk);
       } else if (!writer.reuse(index.digest(chunk))) {
@@ -73,6 +76,17 @@ final class EarlierTree implements AutoCloseable {
     int sample = Math.min(usable.length, Math.clamp(usable.length / 100, MIN_SAMPLE, MAX_SAMPLE));
     while (sampled.cardinality() < sample) {
       sampled.set(usable[ThreadLocalRandom.current().nextInt(usable.length)]);
+    }
+  }
+
+  /** The new catalog would otherwise share them. */
+  private void markDamagedCatalogChunks() throws IOException {
+    for (int chunk = 0; chunk < catalog.index().count(); chunk++) {
+      try {
+        catalog.chunk(chunk);
+      } catch (DamagedData damaged) {
+        writer.markDamaged(catalog.index().digest(chunk));
+      }
     }
   }
 
@@ -101,6 +115,7 @@ final class EarlierTree implements AutoCloseable {
     try {
       return sampled.get(chunk) ? Optional.of(chunks.read(piece)) : Optional.empty();
     } catch (DamagedData damaged) {
+      writer.markDamaged(piece.chunk());
       sampled.clear(chunk);
       lost.set(chunk);
       if (kept.get(chunk)) {

@@ -57,7 +57,7 @@ final class PassMeter {
     comparedBytes += compared ? bytes : 0;
   }
 
-  private void check() throws IOException, InterruptedException {
+  void check() throws IOException, InterruptedException {
     if (Thread.interrupted()) {
       throw new InterruptedException();
     }

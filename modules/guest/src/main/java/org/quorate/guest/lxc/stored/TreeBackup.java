@@ -65,17 +65,13 @@ public final class TreeBackup {
       Uninterruptible.Action goOn,
       Progress skipped)
       throws IOException, InterruptedException {
+    PassMeter meter = new PassMeter(bytesPerSecond, goOn, progress);
     CatalogWriter.Written tree;
     try (EarlierTree earlier =
         last == null
-            ? previous()
+            ? previous(meter)
             : new EarlierTree(writer, last.tree().catalog(), last.tree().data(), last.settled())) {
-      tree =
-          walk(
-              scope,
-              Optional.ofNullable(earlier),
-              new PassMeter(bytesPerSecond, goOn, progress),
-              skipped);
+      tree = walk(scope, Optional.ofNullable(earlier), meter, skipped);
       if (earlier != null && earlier.lostChunks() > 0) {
         progress.warn(
             "missing or damaged chunks in the previous backup: "
@@ -100,7 +96,7 @@ public final class TreeBackup {
     return catalog.finish();
   }
 
-  private @Nullable EarlierTree previous() throws IOException {
+  private @Nullable EarlierTree previous(PassMeter meter) throws IOException, InterruptedException {
     List<BackupId> group = store.list(name.type(), name.id());
     if (group.isEmpty()) {
       progress.line("reading all files: there is no previous backup");
@@ -115,7 +111,7 @@ public final class TreeBackup {
     try {
       StoredBackup backup = store.backup(id);
       if (backup.hasCurrentKey()) {
-        return examined(backup);
+        return examined(backup, meter);
       }
       progress.line("reading all files: the encryption key has changed since '" + id + "'");
     } catch (DamagedData | InvalidInput | DateTimeException unusable) {
@@ -124,17 +120,18 @@ public final class TreeBackup {
     return null;
   }
 
-  private EarlierTree examined(StoredBackup backup) throws IOException {
+  private EarlierTree examined(StoredBackup backup, PassMeter meter)
+      throws IOException, InterruptedException {
     var authenticated = backup.requireKey();
     Instant settled = Instant.parse(backup.manifest().attributes().getOrDefault(SETTLED, ""));
     EarlierTree tree =
         new EarlierTree(
             writer, backup.index(StoredTree.CATALOG), backup.index(StoredTree.DATA), settled);
     try {
-      tree.examine();
+      tree.examine(meter);
       progress.line("reading the files that have changed since '" + backup.id() + "'");
       return tree;
-    } catch (IOException | RuntimeException failed) {
+    } catch (IOException | InterruptedException | RuntimeException failed) {
       tree.close();
       throw failed;
     }
