@@ -1,5 +1,12 @@
 package org.quorate.api.backup;
 
+import org.quorate.datastore.Datastore;
+import org.quorate.storage.config.DatastoreKeys;
+import org.quorate.api.storage.StorageMethods;
+import org.quorate.datastore.BackupId;
+import org.quorate.guest.backup.job.BackupJobList;
+import org.quorate.datastore.BackupWriter;
+import org.quorate.model.StorageId;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -141,7 +148,7 @@ class ScheduledRunsTest {
               clock,
               () -> BackupDefaults.NONE,
               (report, _) -> reports.add(report));
-      Function<Caller, BackupPeers> peers =
+      runner.withConfiguration((storage, _) -> store(storage, BackupId.HOST, "demo")); Function<Caller, BackupPeers> peers =
           caller -> new RemoteBackups(ScheduledRunsTest.this::send, caller);
       jobs =
           new BackupJobs(
@@ -160,7 +167,7 @@ class ScheduledRunsTest {
 
     private VolumeId archive(VmId vmid, BackupOptions options, LocalDateTime time, Progress log)
         throws IOException, InterruptedException {
-      log.line("copying");
+      log.line("copying"); if (storages.datastores().isDatastore(options.storage())) { return store(options.storage(), BackupId.VM, vmid.toString()); }
       if (vmid.value() >= slowFrom && copying.compareAndSet(false, true)) {
         if (hung) {
           Uninterruptible.run(proceed::await);
@@ -176,7 +183,13 @@ class ScheduledRunsTest {
       }
     }
 
-    void look() {
+    private VolumeId store(StorageId storage, String type, String id) throws IOException {
+try (BackupWriter writer = storages.datastores().openForWriting(storage).begin()) {
+BackupId backup = writer.commit(new BackupId(type, id, now.atZone(ZoneId.systemDefault()).toInstant()));
+saved.add(id + " " + name);
+return VolumeId.of(storage, backup); } }
+
+void look() {
       seen = jobs.look(seen, tasks);
       assertThat(seen).isEqualTo(now);
     }
@@ -589,4 +602,59 @@ class ScheduledRunsTest {
     finish(one);
     assertThat(saved).containsExactly("100 node1");
   }
+
+private Datastore datastore(String options) throws IOException {
+Path root = Files.createDirectory(dir.resolve("datastore"));
+Datastore.create(root);
+Files.writeString(dir.resolve("pve/storage.cfg"), "datastore: ds\n\tpath " + root + "\n\t" + options + "\n");
+return Datastore.open(root, Optional.empty()); }
+
+@Test void oneNodeSavesAndPrunesTheConfigurationOnASharedDatastore() throws Exception {
+Datastore store = datastore("shared 1");
+String job = "storage ds;cluster-config 1;prune-backups keep-last=1";
+due(job, one, two); finish(one, two);
+online.remove(one.name);
+due(job, two); finish(two);
+
+assertThat(saved).containsExactly("demo node1", "demo node2");
+assertThat(store.list()).hasSize(1); }
+
+@Test void aJobIncludesTheConfigurationOnceItsDatastoreIsEncrypted() throws Exception {
+datastore("shared 0");
+due("storage ds;vmid 100", one); finish(one);
+assertThat(saved).containsExactly("100 node1");
+Tree tree = new Tree(dir.resolve("pve"), Tree.LIMIT);
+DatastoreKeys keys = new DatastoreKeys(one.storages, StorageMethods.storageFile(tree, (_, edit) -> edit.call()));
+keys.create(new StorageId("ds"), true);
+assertThat(BackupJobList.notices(tree)).singleElement().asString().contains("cannot run", "exported");
+keys.export(new StorageId("ds"), true);
+assertThat(BackupJobList.notices(tree)).isEmpty();
+saved.clear();
+
+due("storage ds;vmid 100", one); finish(one, two);
+
+assertThat(saved).containsExactly("demo node1", "100 node1", "demo node2"); }
+
+@Test void aFailedBackupOfTheConfigurationFailsTheRunAfterItsGuests() throws Exception {
+Files.createFile(datastore("shared 1").root().resolve(BackupId.HOST));
+
+Upid task = one.vzdump(Map.of("storage", "ds", "vmid", "100", "cluster-config", "1"));
+
+assertThat(one.result(task)).contains("cluster configuration failed");
+assertThat(saved).containsExactly("100 node1");
+assertThat(one.reports.getFirst().failed()).isTrue(); }
+
+@Test void optionsWithoutEffectOnTheTargetAreLoggedAndHooksGetTheVolume() throws Exception {
+proceed.countDown();
+assertThat(one.result(one.vzdump(Map.of("vmid", "100", "cluster-config", "1")))).isEqualTo("WARNINGS: 1");
+Datastore store = datastore("max-protected-backups 1");
+Path script = Files.writeString(dir.resolve("hook"), "echo \"$1 $VOLID <$TARFILE>\"; test $1 != log-end || test -s \"$LOGFILE\"");
+Map<String, String> options = Map.of("storage", "ds", "vmid", "100", "compress", "gzip", "protected", "1", "script", "/bin/sh " + script);
+
+Upid task = one.vzdump(options);
+
+assertThat(one.result(task)).isEqualTo("OK");
+assertThat(one.tasks.log(task)).content().contains("'compress' has no effect", "backup-end ds:backup/" + store.list().getFirst() + " <>");
+assertThat(one.result(one.vzdump(options))).contains("1 of 1");
+assertThat(store.list()).hasSize(1); }
 }
