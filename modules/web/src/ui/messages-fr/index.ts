@@ -14,6 +14,7 @@ import health from './health.json';
 import host from './host.json';
 import nftables from './nftables.json';
 import storage from './storage.json';
+import datastoreStorage from './datastore-storage.json';
 import update from './update.json';
 
 export default {
@@ -32,5 +33,6 @@ export default {
   ...host,
   ...nftables,
   ...storage,
+  ...datastoreStorage,
   ...update,
 };

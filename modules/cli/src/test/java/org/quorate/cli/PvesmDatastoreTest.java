@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorate.api.MethodTable;
 import org.quorate.api.storage.StorageMethods;
 import org.quorate.cli.schema.PathText;
+import org.quorate.clusterfs.difference.UnifiedDiff;
 import org.quorate.datastore.BackupId;
 import org.quorate.datastore.BackupWriter;
 import org.quorate.datastore.format.DatastoreKey;
@@ -342,5 +343,15 @@ class PvesmDatastoreTest {
     assertThat(pruned("")).isEmpty();
     assertThatThrownBy(() -> storages.stored(STORE).keep(second, true))
         .hasMessageContaining("allows 1");
+  }
+
+  @Test
+  void noDiffShowsAKey() throws IOException {
+    encryptedBackup();
+    assertThat(
+            UnifiedDiff.of(KeyRing.keyFile(fingerprint()), null, Files.readAllBytes(keyFile))
+                .text())
+        .hasLineCount(1)
+        .contains("differ");
   }
 }

@@ -1,6 +1,5 @@
 package org.quorate.preflight;
 
-import org.quorate.storage.key.KeyRing;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +18,7 @@ import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.StorageType;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.config.StorageNotices;
+import org.quorate.storage.key.KeyRing;
 
 /** Checks the storages of {@code storage.cfg}, and the volumes that guests have on them. */
 record StorageChecks(SiteCopy site) {
@@ -68,7 +68,13 @@ record StorageChecks(SiteCopy site) {
             "guests run on its volume chains, but their snapshots cannot be used: see"
                 + " docs/reference/storage-rules.md");
       }
-      if (KeyRing.isEncrypted(storage)) { draft.unchecked.add("whether you have an export of its encryption key: see 'pvesm key show " + storage.id() + "'"); } if (!storage.shared()) {
+      if (KeyRing.isEncrypted(storage)) {
+        draft.unchecked.add(
+            "whether you have an export of its encryption key: see 'pvesm key show "
+                + storage.id()
+                + "'");
+      }
+      if (!storage.shared()) {
         draft.unchecked.add("whether it is on the system disk, which a reinstallation erases");
       }
     }
@@ -86,7 +92,8 @@ record StorageChecks(SiteCopy site) {
             ? Reason.stay(
                 Topic.BACKUP_SERVER,
                 named
-                    + "is a Proxmox Backup Server, which is not supported: back up to a datastore, directory," + " NFS, CIFS or CephFS storage. Its mounted directory gives access to unencrypted VM backups; keep a Proxmox VE host to restore the others")
+                    + "is a Proxmox Backup Server, which is not supported: back up to a datastore, directory,"
+                    + " NFS, CIFS or CephFS storage. Its mounted directory gives access to unencrypted VM backups; keep a Proxmox VE host to restore the others")
             : Reason.stay(
                 Topic.STORAGE,
                 named

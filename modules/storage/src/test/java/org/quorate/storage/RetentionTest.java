@@ -1,6 +1,5 @@
 package org.quorate.storage;
 
-import java.util.TimeZone;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,6 +7,7 @@ import java.time.LocalDateTime;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TimeZone;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -71,15 +71,27 @@ class RetentionTest {
         .hasMessage("keep-all=1 cannot be combined with other retention options");
   }
 
-@Test void aDatastoresBackupsCountInLocalDaysAndInTheirRealOrder() {
-TimeZone before = TimeZone.getDefault();
-TimeZone.setDefault(TimeZone.getTimeZone("Europe/Paris"));
-try {
-// 23:00 and 01:00, then 02:30, 02:50 and, after the end of daylight saving time, 02:30 again.
-List<StoredFile> backups = Stream.of("24T21:00", "24T23:00", "25T00:30", "25T00:50", "25T01:30").map(time -> VolumeId.parse("store:backup/vm/100/2026-10-" + time + ":00Z")).map(id -> new StoredFile(id, Content.BACKUP, 1, 0, "", false)).toList();
-LocalDateTime now = LocalDateTime.of(2026, 10, 25, 2, 30);
+  @Test
+  void aDatastoresBackupsCountInLocalDaysAndInTheirRealOrder() {
+    TimeZone before = TimeZone.getDefault();
+    TimeZone.setDefault(TimeZone.getTimeZone("Europe/Paris"));
+    try {
+      // 23:00 and 01:00, then 02:30, 02:50 and, after the end of daylight saving time, 02:30 again.
+      List<StoredFile> backups =
+          Stream.of("24T21:00", "24T23:00", "25T00:30", "25T00:50", "25T01:30")
+              .map(time -> VolumeId.parse("store:backup/vm/100/2026-10-" + time + ":00Z"))
+              .map(id -> new StoredFile(id, Content.BACKUP, 1, 0, "", false))
+              .toList();
+      LocalDateTime now = LocalDateTime.of(2026, 10, 25, 2, 30);
 
-assertThat(backups).map(Retention.parse("keep-daily=2").marks(backups, now)::get).containsExactly("keep", "remove", "remove", "remove", "keep");
-assertThat(backups).map(Retention.parse("keep-last=3").marks(backups, now)::get).containsExactly("remove", "remove", "keep", "keep", "keep");
-} finally { TimeZone.setDefault(before); } }
+      assertThat(backups)
+          .map(Retention.parse("keep-daily=2").marks(backups, now)::get)
+          .containsExactly("keep", "remove", "remove", "remove", "keep");
+      assertThat(backups)
+          .map(Retention.parse("keep-last=3").marks(backups, now)::get)
+          .containsExactly("remove", "remove", "keep", "keep", "keep");
+    } finally {
+      TimeZone.setDefault(before);
+    }
+  }
 }

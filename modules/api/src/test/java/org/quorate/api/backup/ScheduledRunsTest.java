@@ -1,12 +1,5 @@
 package org.quorate.api.backup;
 
-import org.quorate.datastore.Datastore;
-import org.quorate.storage.config.DatastoreKeys;
-import org.quorate.api.storage.StorageMethods;
-import org.quorate.datastore.BackupId;
-import org.quorate.guest.backup.job.BackupJobList;
-import org.quorate.datastore.BackupWriter;
-import org.quorate.model.StorageId;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -41,14 +34,19 @@ import org.quorate.api.Caller;
 import org.quorate.api.MethodTable;
 import org.quorate.api.Request;
 import org.quorate.api.Verb;
+import org.quorate.api.storage.StorageMethods;
 import org.quorate.api.tasks.TaskMethods;
 import org.quorate.clusterfs.View;
+import org.quorate.datastore.BackupId;
+import org.quorate.datastore.BackupWriter;
+import org.quorate.datastore.Datastore;
 import org.quorate.guest.BackupOptions;
 import org.quorate.guest.ConfigLock;
 import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestConfig;
 import org.quorate.guest.Ownership;
 import org.quorate.guest.backup.job.BackupDefaults;
+import org.quorate.guest.backup.job.BackupJobList;
 import org.quorate.guest.backup.job.BackupJobs;
 import org.quorate.guest.backup.job.BackupPeers;
 import org.quorate.guest.backup.job.BackupReport;
@@ -58,6 +56,7 @@ import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
+import org.quorate.model.StorageId;
 import org.quorate.model.Upid;
 import org.quorate.model.UserId;
 import org.quorate.model.VmId;
@@ -70,6 +69,7 @@ import org.quorate.operations.tasks.TaskScope;
 import org.quorate.storage.BackupName;
 import org.quorate.storage.Content;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.config.DatastoreKeys;
 import org.quorate.storage.directory.PartialFile;
 import org.quorate.storage.node.Storages;
 
@@ -148,7 +148,8 @@ class ScheduledRunsTest {
               clock,
               () -> BackupDefaults.NONE,
               (report, _) -> reports.add(report));
-      runner.withConfiguration((storage, _) -> store(storage, BackupId.HOST, "demo")); Function<Caller, BackupPeers> peers =
+      runner.withConfiguration((storage, _) -> store(storage, BackupId.HOST, "demo"));
+      Function<Caller, BackupPeers> peers =
           caller -> new RemoteBackups(ScheduledRunsTest.this::send, caller);
       jobs =
           new BackupJobs(
@@ -167,7 +168,10 @@ class ScheduledRunsTest {
 
     private VolumeId archive(VmId vmid, BackupOptions options, LocalDateTime time, Progress log)
         throws IOException, InterruptedException {
-      log.line("copying"); if (storages.datastores().isDatastore(options.storage())) { return store(options.storage(), BackupId.VM, vmid.toString()); }
+      log.line("copying");
+      if (storages.datastores().isDatastore(options.storage())) {
+        return store(options.storage(), BackupId.VM, vmid.toString());
+      }
       if (vmid.value() >= slowFrom && copying.compareAndSet(false, true)) {
         if (hung) {
           Uninterruptible.run(proceed::await);
@@ -184,12 +188,15 @@ class ScheduledRunsTest {
     }
 
     private VolumeId store(StorageId storage, String type, String id) throws IOException {
-try (BackupWriter writer = storages.datastores().openForWriting(storage).begin()) {
-BackupId backup = writer.commit(new BackupId(type, id, now.atZone(ZoneId.systemDefault()).toInstant()));
-saved.add(id + " " + name);
-return VolumeId.of(storage, backup); } }
+      try (BackupWriter writer = storages.datastores().openForWriting(storage).begin()) {
+        BackupId backup =
+            writer.commit(new BackupId(type, id, now.atZone(ZoneId.systemDefault()).toInstant()));
+        saved.add(id + " " + name);
+        return VolumeId.of(storage, backup);
+      }
+    }
 
-void look() {
+    void look() {
       seen = jobs.look(seen, tasks);
       assertThat(seen).isEqualTo(now);
     }
@@ -603,58 +610,94 @@ void look() {
     assertThat(saved).containsExactly("100 node1");
   }
 
-private Datastore datastore(String options) throws IOException {
-Path root = Files.createDirectory(dir.resolve("datastore"));
-Datastore.create(root);
-Files.writeString(dir.resolve("pve/storage.cfg"), "datastore: ds\n\tpath " + root + "\n\t" + options + "\n");
-return Datastore.open(root, Optional.empty()); }
+  private Datastore datastore(String options) throws IOException {
+    Path root = Files.createDirectory(dir.resolve("datastore"));
+    Datastore.create(root);
+    Files.writeString(
+        dir.resolve("pve/storage.cfg"), "datastore: ds\n\tpath " + root + "\n\t" + options + "\n");
+    return Datastore.open(root, Optional.empty());
+  }
 
-@Test void oneNodeSavesAndPrunesTheConfigurationOnASharedDatastore() throws Exception {
-Datastore store = datastore("shared 1");
-String job = "storage ds;cluster-config 1;prune-backups keep-last=1";
-due(job, one, two); finish(one, two);
-online.remove(one.name);
-due(job, two); finish(two);
+  @Test
+  void oneNodeSavesAndPrunesTheConfigurationOnASharedDatastore() throws Exception {
+    Datastore store = datastore("shared 1");
+    String job = "storage ds;cluster-config 1;prune-backups keep-last=1";
+    due(job, one, two);
+    finish(one, two);
+    online.remove(one.name);
+    due(job, two);
+    finish(two);
 
-assertThat(saved).containsExactly("demo node1", "demo node2");
-assertThat(store.list()).hasSize(1); }
+    assertThat(saved).containsExactly("demo node1", "demo node2");
+    assertThat(store.list()).hasSize(1);
+  }
 
-@Test void aJobIncludesTheConfigurationOnceItsDatastoreIsEncrypted() throws Exception {
-datastore("shared 0");
-due("storage ds;vmid 100", one); finish(one);
-assertThat(saved).containsExactly("100 node1");
-Tree tree = new Tree(dir.resolve("pve"), Tree.LIMIT);
-DatastoreKeys keys = new DatastoreKeys(one.storages, StorageMethods.storageFile(tree, (_, edit) -> edit.call()));
-keys.create(new StorageId("ds"), true);
-assertThat(BackupJobList.notices(tree)).singleElement().asString().contains("cannot run", "exported");
-keys.export(new StorageId("ds"), true);
-assertThat(BackupJobList.notices(tree)).isEmpty();
-saved.clear();
+  @Test
+  void aJobIncludesTheConfigurationOnceItsDatastoreIsEncrypted() throws Exception {
+    datastore("shared 0");
+    due("storage ds;vmid 100", one);
+    finish(one);
+    assertThat(saved).containsExactly("100 node1");
+    Tree tree = new Tree(dir.resolve("pve"), Tree.LIMIT);
+    DatastoreKeys keys =
+        new DatastoreKeys(one.storages, StorageMethods.storageFile(tree, (_, edit) -> edit.call()));
+    keys.create(new StorageId("ds"), true);
+    assertThat(BackupJobList.notices(tree))
+        .singleElement()
+        .asString()
+        .contains("cannot run", "exported");
+    keys.export(new StorageId("ds"), true);
+    assertThat(BackupJobList.notices(tree)).isEmpty();
+    saved.clear();
 
-due("storage ds;vmid 100", one); finish(one, two);
+    due("storage ds;vmid 100", one);
+    finish(one, two);
 
-assertThat(saved).containsExactly("demo node1", "100 node1", "demo node2"); }
+    assertThat(saved).containsExactly("demo node1", "100 node1", "demo node2");
+  }
 
-@Test void aFailedBackupOfTheConfigurationFailsTheRunAfterItsGuests() throws Exception {
-Files.createFile(datastore("shared 1").root().resolve(BackupId.HOST));
+  @Test
+  void aFailedBackupOfTheConfigurationFailsTheRunAfterItsGuests() throws Exception {
+    Files.createFile(datastore("shared 1").root().resolve(BackupId.HOST));
 
-Upid task = one.vzdump(Map.of("storage", "ds", "vmid", "100", "cluster-config", "1"));
+    Upid task = one.vzdump(Map.of("storage", "ds", "vmid", "100", "cluster-config", "1"));
 
-assertThat(one.result(task)).contains("cluster configuration failed");
-assertThat(saved).containsExactly("100 node1");
-assertThat(one.reports.getFirst().failed()).isTrue(); }
+    assertThat(one.result(task)).contains("cluster configuration failed");
+    assertThat(saved).containsExactly("100 node1");
+    assertThat(one.reports.getFirst().failed()).isTrue();
+  }
 
-@Test void optionsWithoutEffectOnTheTargetAreLoggedAndHooksGetTheVolume() throws Exception {
-proceed.countDown();
-assertThat(one.result(one.vzdump(Map.of("vmid", "100", "cluster-config", "1")))).isEqualTo("WARNINGS: 1");
-Datastore store = datastore("max-protected-backups 1");
-Path script = Files.writeString(dir.resolve("hook"), "echo \"$1 $VOLID <$TARFILE>\"; test $1 != log-end || test -s \"$LOGFILE\"");
-Map<String, String> options = Map.of("storage", "ds", "vmid", "100", "compress", "gzip", "protected", "1", "script", "/bin/sh " + script);
+  @Test
+  void optionsWithoutEffectOnTheTargetAreLoggedAndHooksGetTheVolume() throws Exception {
+    proceed.countDown();
+    assertThat(one.result(one.vzdump(Map.of("vmid", "100", "cluster-config", "1"))))
+        .isEqualTo("WARNINGS: 1");
+    Datastore store = datastore("max-protected-backups 1");
+    Path script =
+        Files.writeString(
+            dir.resolve("hook"),
+            "echo \"$1 $VOLID <$TARFILE>\"; test $1 != log-end || test -s \"$LOGFILE\"");
+    Map<String, String> options =
+        Map.of(
+            "storage",
+            "ds",
+            "vmid",
+            "100",
+            "compress",
+            "gzip",
+            "protected",
+            "1",
+            "script",
+            "/bin/sh " + script);
 
-Upid task = one.vzdump(options);
+    Upid task = one.vzdump(options);
 
-assertThat(one.result(task)).isEqualTo("OK");
-assertThat(one.tasks.log(task)).content().contains("'compress' has no effect", "backup-end ds:backup/" + store.list().getFirst() + " <>");
-assertThat(one.result(one.vzdump(options))).contains("1 of 1");
-assertThat(store.list()).hasSize(1); }
+    assertThat(one.result(task)).isEqualTo("OK");
+    assertThat(one.tasks.log(task))
+        .content()
+        .contains(
+            "'compress' has no effect", "backup-end ds:backup/" + store.list().getFirst() + " <>");
+    assertThat(one.result(one.vzdump(options))).contains("1 of 1");
+    assertThat(store.list()).hasSize(1);
+  }
 }

@@ -1,11 +1,5 @@
 package org.quorate.api.rights;
 
-import org.quorate.storage.VolumeId;
-import org.quorate.datastore.Datastore;
-import org.quorate.model.tree.SectionFile;
-import org.quorate.datastore.BackupWriter;
-import org.quorate.api.backup.BackupJobMethods;
-import org.quorate.api.backup.VerifyMethods;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -36,11 +30,15 @@ import org.quorate.api.TasksAtOnce;
 import org.quorate.api.Verb;
 import org.quorate.api.access.AccessApi;
 import org.quorate.api.access.TestAccess;
+import org.quorate.api.backup.BackupJobMethods;
 import org.quorate.api.backup.BackupMethods;
+import org.quorate.api.backup.VerifyMethods;
 import org.quorate.api.guests.GuestRegistrations;
 import org.quorate.api.pools.PoolMethods;
 import org.quorate.api.qemu.QemuMethods;
 import org.quorate.api.storage.StorageMethods;
+import org.quorate.datastore.BackupWriter;
+import org.quorate.datastore.Datastore;
 import org.quorate.guest.backup.job.BackupDefaults;
 import org.quorate.guest.backup.job.BackupRunner;
 import org.quorate.guest.vm.Guests;
@@ -50,9 +48,11 @@ import org.quorate.model.Progress;
 import org.quorate.model.Upid;
 import org.quorate.model.UserId;
 import org.quorate.model.tree.FileLock;
+import org.quorate.model.tree.SectionFile;
 import org.quorate.model.tree.Tree;
 import org.quorate.operations.tasks.TaskBody;
 import org.quorate.operations.tasks.Tasks;
+import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
 import org.quorate.testing.VmaSample;
 
@@ -122,7 +122,9 @@ class TenantRightsTest {
                     () -> "",
                     new GuestRegistrations(tree, lock)),
                 new StorageMethods(storages, NODE, tree, lock, v -> Optional.empty()),
-                new BackupMethods(backups, storages, NODE), new VerifyMethods(storages), new BackupJobMethods(new SectionFile(tree, lock, "jobs.cfg"), () -> now),
+                new BackupMethods(backups, storages, NODE),
+                new VerifyMethods(storages),
+                new BackupJobMethods(new SectionFile(tree, lock, "jobs.cfg"), () -> now),
                 new PoolMethods(users, new PoolEditor(users), call -> List.of()),
                 () ->
                     AccessApi.methods(access, Optional::empty).stream()
@@ -138,7 +140,9 @@ class TenantRightsTest {
     Map<String, String> given = new LinkedHashMap<>();
     words.stream().skip(2).map(word -> word.split("=", 2)).forEach(kv -> given.put(kv[0], kv[1]));
     String path =
-        (words.get(1).matches("/pools.*|/access/.*|/cluster/.*|/storage(/[^/]+(/quorate/key.*)?)?") ? "" : "/nodes/node1")
+        (words.get(1).matches("/pools.*|/access/.*|/cluster/.*|/storage(/[^/]+(/quorate/key.*)?)?")
+                ? ""
+                : "/nodes/node1")
             + words.get(1);
     List<String> log = new ArrayList<>();
     Object answer =
@@ -515,34 +519,60 @@ class TenantRightsTest {
     assertThat(rules).hasContent("# then");
   }
 
-@Test void aDatastoresBackupsHaveTheRightsOfArchives() {
-call(ROOT, "POST /storage type=datastore storage=ds path=" + dir.resolve("ds"));
-call(ROOT, "PUT /access/acl path=/storage/ds users=anna@pve,bert@pve roles=PVEDatastoreUser");
-call(ROOT, "POST /vzdump vmid=110 storage=ds"); // dated before Anna's guest
-String former = volumes(ROOT, "GET /storage/ds/content").getFirst();
-now = Instant.now();
-call(ANNA, "POST /vzdump vmid=110 storage=ds");
+  @Test
+  void aDatastoresBackupsHaveTheRightsOfArchives() {
+    call(ROOT, "POST /storage type=datastore storage=ds path=" + dir.resolve("ds"));
+    call(ROOT, "PUT /access/acl path=/storage/ds users=anna@pve,bert@pve roles=PVEDatastoreUser");
+    call(ROOT, "POST /vzdump vmid=110 storage=ds"); // dated before Anna's guest
+    String former = volumes(ROOT, "GET /storage/ds/content").getFirst();
+    now = Instant.now();
+    call(ANNA, "POST /vzdump vmid=110 storage=ds");
 
-assertThat(volumes(BERT, "GET /storage/ds/content")).isEmpty();
-assertThat(volumes(ANNA, "GET /storage/ds/content")).hasSize(1).doesNotContain(former);
-String own = volumes(ANNA, "GET /storage/ds/content").getFirst();
-denied(ANNA, "POST /qemu vmid=111 pool=anna archive=" + former, "former guest");
-denied(BERT, "POST /qemu vmid=120 pool=bert archive=" + own, "VM.Backup");
-call(ANNA, "POST /qemu vmid=111 pool=anna archive=" + own);
-for (String request : List.of("GET /vzdump/extractconfig volume=", "POST /storage/ds/quorate/verify-backup volume=", "DELETE /storage/ds/content/")) { denied(BERT, request + own, "VM.Backup"); call(ANNA, request + own); }
-assertThat(volumes(ROOT, "GET /storage/ds/content")).containsExactly(former); }
+    assertThat(volumes(BERT, "GET /storage/ds/content")).isEmpty();
+    assertThat(volumes(ANNA, "GET /storage/ds/content")).hasSize(1).doesNotContain(former);
+    String own = volumes(ANNA, "GET /storage/ds/content").getFirst();
+    denied(ANNA, "POST /qemu vmid=111 pool=anna archive=" + former, "former guest");
+    denied(BERT, "POST /qemu vmid=120 pool=bert archive=" + own, "VM.Backup");
+    call(ANNA, "POST /qemu vmid=111 pool=anna archive=" + own);
+    for (String request :
+        List.of(
+            "GET /vzdump/extractconfig volume=",
+            "POST /storage/ds/quorate/verify-backup volume=",
+            "DELETE /storage/ds/content/")) {
+      denied(BERT, request + own, "VM.Backup");
+      call(ANNA, request + own);
+    }
+    assertThat(volumes(ROOT, "GET /storage/ds/content")).containsExactly(former);
+  }
 
-@Test void keysAndBackupsOfTheClusterAreForRootOnly() throws IOException {
-call(ROOT, "PUT /access/acl path=/ users=bert@pve roles=Administrator");
-call(ROOT, "POST /storage type=datastore storage=ds encryption-key=autogen path=" + dir.resolve("ds"));
-String backup = "ds:backup/host/demo/2026-01-01T00:00:00Z";
-try (BackupWriter writer = Datastore.open(dir.resolve("ds"), Optional.empty()).begin()) { writer.commit(VolumeId.parse(backup).backupId().orElseThrow()); }
-call(ROOT, "POST /cluster/backup id=a schedule=daily storage=ds cluster-config=1");
+  @Test
+  void keysAndBackupsOfTheClusterAreForRootOnly() throws IOException {
+    call(ROOT, "PUT /access/acl path=/ users=bert@pve roles=Administrator");
+    call(
+        ROOT,
+        "POST /storage type=datastore storage=ds encryption-key=autogen path=" + dir.resolve("ds"));
+    String backup = "ds:backup/host/demo/2026-01-01T00:00:00Z";
+    try (BackupWriter writer = Datastore.open(dir.resolve("ds"), Optional.empty()).begin()) {
+      writer.commit(VolumeId.parse(backup).backupId().orElseThrow());
+    }
+    call(ROOT, "POST /cluster/backup id=a schedule=daily storage=ds cluster-config=1");
 
-assertThat(volumes(BERT, "GET /storage/ds/content")).isEmpty();
-assertThat(volumes(BERT, "GET /storage/ds/prunebackups prune-backups=keep-last=1")).isEmpty();
-for (String request : List.of("DELETE /storage/ds/content/" + backup, "GET /vzdump/extractconfig volume=" + backup, "POST /vzdump storage=ds cluster-config=1", "POST /cluster/backup schedule=daily storage=ds cluster-config=1", "PUT /cluster/backup/a storage=local", "PUT /cluster/backup/a storage=",
-"POST /storage/ds/quorate/key/export", "POST /storage/ds/quorate/key force=1", "PUT /storage/ds delete=encryption-key")) { denied(BERT, request, "root"); }
-call(BERT, "PUT /cluster/backup/a schedule=weekly storage=ds cluster-config=1");
-assertThat(call(BERT, "GET /storage/ds/quorate/key")).asString().contains("unexported"); }
+    assertThat(volumes(BERT, "GET /storage/ds/content")).isEmpty();
+    assertThat(volumes(BERT, "GET /storage/ds/prunebackups prune-backups=keep-last=1")).isEmpty();
+    for (String request :
+        List.of(
+            "DELETE /storage/ds/content/" + backup,
+            "GET /vzdump/extractconfig volume=" + backup,
+            "POST /vzdump storage=ds cluster-config=1",
+            "POST /cluster/backup schedule=daily storage=ds cluster-config=1",
+            "PUT /cluster/backup/a storage=local",
+            "PUT /cluster/backup/a storage=",
+            "POST /storage/ds/quorate/key/export",
+            "POST /storage/ds/quorate/key force=1",
+            "PUT /storage/ds delete=encryption-key")) {
+      denied(BERT, request, "root");
+    }
+    call(BERT, "PUT /cluster/backup/a schedule=weekly storage=ds cluster-config=1");
+    assertThat(call(BERT, "GET /storage/ds/quorate/key")).asString().contains("unexported");
+  }
 }

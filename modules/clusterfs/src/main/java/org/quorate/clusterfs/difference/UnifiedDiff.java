@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +40,15 @@ public record UnifiedDiff(int added, int removed, String text) {
    * @param after null when there is none any more
    */
   public static UnifiedDiff of(String path, byte @Nullable [] before, byte @Nullable [] after) {
+    // Diffs end up in task logs and in the reports of discarded changes.
+    if (path.contains("priv/storage/datastore-")) {
+      return new UnifiedDiff(
+          0,
+          0,
+          Arrays.equals(before, after)
+              ? ""
+              : "Key files a/" + path + " and b/" + path + " differ\n");
+    }
     Optional<List<String>> old = lines(before);
     Optional<List<String>> fresh = lines(after);
     if (old.isEmpty() || fresh.isEmpty()) {
