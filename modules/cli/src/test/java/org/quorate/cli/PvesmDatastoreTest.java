@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -19,9 +20,14 @@ import org.quorate.cli.schema.PathText;
 import org.quorate.clusterfs.difference.UnifiedDiff;
 import org.quorate.datastore.BackupId;
 import org.quorate.datastore.BackupWriter;
+import org.quorate.datastore.BootTest;
+import org.quorate.datastore.Datastore;
+import org.quorate.datastore.Verification;
 import org.quorate.datastore.format.DatastoreKey;
 import org.quorate.datastore.format.Manifest;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
 import org.quorate.model.tree.Tree;
 import org.quorate.storage.NameClaim;
@@ -31,6 +37,7 @@ import org.quorate.storage.key.KeyText;
 import org.quorate.storage.node.NewDirectories;
 import org.quorate.storage.node.StorageStatus;
 import org.quorate.storage.node.Storages;
+import org.quorate.storage.node.StoredVerification;
 
 /** {@code pvesm} on datastores, with the real methods and directories. */
 class PvesmDatastoreTest {
@@ -353,5 +360,73 @@ class PvesmDatastoreTest {
                 .text())
         .hasLineCount(1)
         .contains("differ");
+  }
+
+  @Test
+  void pinnedBackupsAndTheLastThatBootedAreKeptAndListedAsSuch() throws IOException {
+    VolumeId pinned = encryptedBackup();
+    VolumeId booted = backUp("vm/100", 2);
+    VolumeId untested = backUp("vm/100", 3);
+    BackupId newest = backUp("vm/100", 4).backupId().orElseThrow();
+    Datastore store = storages.datastores().open(STORE);
+    store.pin(pinned.backupId().orElseThrow(), "restore-101");
+    new BootTest(BootTest.State.PASSED, 1, 1, Message.EMPTY)
+        .write(store, booted.backupId().orElseThrow());
+    assertThat(pruned("")).containsExactly(booted, untested);
+    new BootTest(BootTest.State.FAILED, 1, 1, Message.verbatim("no agent")).write(store, newest);
+    assertThat(Verification.all(store, _ -> {}).ok()).isTrue();
+
+    assertThat(pruned("")).containsExactly(untested);
+    assertThat(ok("list store --output-format json").replace('"', '|'))
+        .contains(
+            "|encrypted|:|" + fingerprint(),
+            "|state|:|ok|",
+            "|boot-test|:",
+            "|state|:|passed|",
+            "|pinned|:[|restore-101|]");
+    assertThatThrownBy(() -> storages.stored(STORE).delete(pinned))
+        .hasMessageContaining("restore-101");
+  }
+
+  @Test
+  void eachNamespaceOfABackupServerIsAStorage() throws IOException {
+    Files.createDirectories(dir.resolve("pbs/.chunks"));
+    Path backup = Files.createDirectories(dir.resolve("pbs/ns/site/vm/100/2026-01-01T00:00:00Z"));
+    Files.createFile(backup.resolve(Manifest.FILE));
+    String path = " --path " + dir + "/pbs";
+    ok("add datastore top" + path);
+    ok("add datastore site --namespace site" + path);
+    refused("add datastore up --namespace ../data" + path, "namespace");
+
+    assertThat(ok("list top")).hasLineCount(1);
+    VolumeId volume = storages.datastores().volumeAt(backup).orElseThrow();
+    assertThat(ok("list site")).contains(volume.toString());
+    refused("free " + volume, "read-only");
+  }
+
+  @Test
+  void aVerificationWarnsWithoutTheKeyAndFailsForDamage() throws IOException {
+    VolumeId backup = encryptedBackup();
+    List<String> log = new ArrayList<>();
+    Progress progress =
+        new Progress() {
+          @Override
+          public void line(String text) {}
+
+          @Override
+          public void warn(String text) {
+            log.add(text);
+          }
+        };
+    StoredVerification.of(storages, backup).run(progress);
+    assertThat(log).isEmpty();
+    Files.delete(pve.resolve(KeyRing.keyFile(fingerprint())));
+    StoredVerification.of(storages, backup).run(progress);
+    assertThat(log).singleElement().asString().contains("not verified");
+    Files.delete(storages.path(backup).resolve("a.blob"));
+
+    assertThatThrownBy(() -> StoredVerification.of(storages, backup).run(progress))
+        .hasMessageContaining("a.blob");
+    assertThat(ok("list store --output-format json")).contains("failed");
   }
 }

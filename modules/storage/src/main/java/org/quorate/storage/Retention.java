@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import org.quorate.datastore.BootTest;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.Quoted;
@@ -133,7 +134,8 @@ public record Retention(Map<Rule, Integer> counts) {
 
   /**
    * Marks each backup {@code keep}, {@code remove}, {@code protected} or {@code renamed}. A renamed
-   * backup is kept, because its name does not identify its guest.
+   * backup is kept, because its name does not identify its guest. A damaged backup displaces no
+   * other. Pinned ones are kept, and so is the last that booted while a later one does not.
    *
    * @param now a backup dated later, due to a wrong clock, is kept and displaces no other
    */
@@ -152,7 +154,16 @@ public record Retention(Map<Rule, Integer> counts) {
     }
     for (List<StoredFile> own : guests.values()) {
       Set<StoredFile> kept = keptFiles(own);
-      kept.addAll(keptFiles(own.stream().filter(file -> !file.damaged()).toList()));
+      List<StoredFile> intact = own.stream().filter(file -> !file.details().isDamaged()).toList();
+      kept.addAll(keptFiles(intact));
+      newest(intact, BootTest.State.PASSED)
+          .filter(
+              booted ->
+                  newest(own, BootTest.State.FAILED)
+                      .filter(failed -> failed.createdSeconds() > booted.createdSeconds())
+                      .isPresent())
+          .ifPresent(kept::add);
+      own.stream().filter(file -> !file.details().pins().isEmpty()).forEach(kept::add);
       own.forEach(file -> marks.put(file, kept.contains(file) ? "keep" : "remove"));
     }
     return marks;
@@ -176,5 +187,11 @@ public record Retention(Map<Rule, Integer> counts) {
         ? file.createdSeconds()
             > time.atZone(ZoneId.systemDefault()).withLaterOffsetAtOverlap().toEpochSecond()
         : namedTime(file).isAfter(time);
+  }
+
+  private static Optional<StoredFile> newest(List<StoredFile> files, BootTest.State result) {
+    return files.stream()
+        .filter(file -> file.details().hasBootResult(result))
+        .max(Comparator.comparingLong(StoredFile::createdSeconds));
   }
 }

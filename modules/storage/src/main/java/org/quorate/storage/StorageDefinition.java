@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import org.quorate.datastore.Datastore;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
@@ -73,6 +74,9 @@ public record StorageDefinition(
               "storage '{storage}': '{path}' is not an absolute path",
               id,
               Quoted.of(path)));
+    }
+    if (StorageTrait.DEDUPLICATED.appliesTo(type)) {
+      var valid = Datastore.namespaceDirectory(MOUNTS, options.getOrDefault("namespace", ""));
     }
     var directories = DirectoryLayout.with(options.getOrDefault("content-dirs", ""));
   }

@@ -14,8 +14,6 @@ import org.quorate.model.NodeName;
  * @param changedSeconds its modification time, in seconds since 1970
  * @param notes a backup's notes; may be empty
  * @param kept whether a backup is protected from removal
- * @param damaged whether a backup is known not to be restorable
- * @param fingerprint of the key that a backup is encrypted with; otherwise empty
  */
 public record StoredFile(
     VolumeId id,
@@ -24,11 +22,10 @@ public record StoredFile(
     long changedSeconds,
     String notes,
     boolean kept,
-    boolean damaged,
-    String fingerprint) {
+    BackupDetails details) {
   public StoredFile(
       VolumeId id, Content content, long bytes, long changedSeconds, String notes, boolean kept) {
-    this(id, content, bytes, changedSeconds, notes, kept, false, "");
+    this(id, content, bytes, changedSeconds, notes, kept, BackupDetails.NONE);
   }
 
   /** Refuses the removal of a protected backup. */

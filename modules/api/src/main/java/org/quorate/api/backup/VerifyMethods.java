@@ -22,6 +22,7 @@ import org.quorate.storage.BackupName;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.archive.BackupArchive.Verification;
 import org.quorate.storage.node.Storages;
+import org.quorate.storage.node.StoredVerification;
 
 /**
  * Verifies a backup in a task. The task ends with OK only if every digest matches, with a warning
@@ -64,7 +65,7 @@ public final class VerifyMethods implements MethodSet {
     String prefix = call.path("storage") + ":";
     String given = call.string("volume");
     String name = given.startsWith(prefix) ? given.substring(prefix.length()) : given;
-    if (!name.startsWith("backup/") || BackupName.parse(name).isEmpty()) {
+    if (!name.startsWith("backup/") || BackupName.group(VolumeId.parse(prefix + name)).isEmpty()) {
       throw ApiException.parameter(
           "volume",
           Message.of("backup.not-on-storage", "The volume is not a backup on this storage."));
@@ -74,6 +75,11 @@ public final class VerifyMethods implements MethodSet {
 
   private Object volume(Call call) throws IOException {
     VolumeId volume = backup(call);
+    if (volume.backupId().isPresent()) {
+      StoredVerification stored = StoredVerification.of(storages, volume);
+      String guest = BackupName.parse(volume.name()).map(name -> name.vmid().toString()).orElse("");
+      return call.tasks().start("verifybackup", guest, call.user(), stored::run).toString();
+    }
     VmId vmid = BackupName.parse(volume.name()).orElseThrow().vmid();
     return start(call, vmid.toString(), volume.toString(), storages.path(volume));
   }

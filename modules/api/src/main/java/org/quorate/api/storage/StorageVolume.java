@@ -1,8 +1,13 @@
 package org.quorate.api.storage;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.quorate.datastore.BootTest;
+import org.quorate.datastore.Verification;
+import org.quorate.model.Message;
+import org.quorate.storage.BackupDetails;
 import org.quorate.storage.BackupName;
 import org.quorate.storage.Content;
 import org.quorate.storage.StoredFile;
@@ -15,6 +20,8 @@ import org.quorate.storage.VolumeId;
  * @param parent the base of a linked clone
  * @param subtype the guest type of a backup
  * @param path only in the answer for a single volume, as {@code used}
+ * @param encrypted the fingerprint of a backup's key
+ * @param pinned the operations that need a backup
  */
 public record StorageVolume(
     String volid,
@@ -28,7 +35,27 @@ public record StorageVolume(
     @JsonProperty("protected") @Nullable Boolean kept,
     @Nullable String notes,
     @Nullable String path,
-    @Nullable Long used) {
+    @Nullable Long used,
+    @Nullable String encrypted,
+    @Nullable BackupVerification verification,
+    @Nullable BootTest bootTest,
+    @Nullable List<String> pinned) {
+  /**
+   * @param state {@code ok}, {@code checksums-only} or {@code failed}
+   */
+  public record BackupVerification(String state, long time, Optional<Message> reason) {
+    static BackupVerification of(Verification.Status status) {
+      return new BackupVerification(
+          switch (status.state()) {
+            case OK -> "ok";
+            case CHECKSUMS_ONLY -> "checksums-only";
+            case DAMAGED -> "failed";
+          },
+          status.time(),
+          Optional.of(status.reason()).filter(reason -> !reason.isEmpty()));
+    }
+  }
+
   static StorageVolume of(Volume volume, Content content) {
     return new StorageVolume(
         volume.id().toString(),
@@ -42,10 +69,15 @@ public record StorageVolume(
         null,
         null,
         null,
+        null,
+        null,
+        null,
+        null,
         null);
   }
 
   static StorageVolume of(StoredFile file) {
+    BackupDetails details = file.details();
     boolean backup = file.content() == Content.BACKUP;
     Optional<BackupName> name = backup ? BackupName.parse(file.id().name()) : Optional.empty();
     return new StorageVolume(
@@ -60,11 +92,30 @@ public record StorageVolume(
         backup ? file.kept() : null,
         backup && !file.notes().isEmpty() ? file.notes() : null,
         null,
-        null);
+        null,
+        details.fingerprint().isEmpty() ? null : details.fingerprint(),
+        details.verification().map(BackupVerification::of).orElse(null),
+        details.bootTest().orElse(null),
+        details.pins().isEmpty() ? null : details.pins());
   }
 
   StorageVolume at(String address) {
     return new StorageVolume(
-        volid, content, format, size, ctime, vmid, parent, subtype, kept, notes, address, size);
+        volid,
+        content,
+        format,
+        size,
+        ctime,
+        vmid,
+        parent,
+        subtype,
+        kept,
+        notes,
+        address,
+        size,
+        encrypted,
+        verification,
+        bootTest,
+        pinned);
   }
 }

@@ -32,6 +32,11 @@ record DatastoreDirectories(Storages storages, Mounts mounts, NodeName node) {
     return storage.option("namespace").orElse("");
   }
 
+  /** The parent of {@code vm/}. */
+  static Path backups(StorageDefinition storage) {
+    return Datastore.namespaceDirectory(root(storage), namespace(storage));
+  }
+
   /** The datastores of this node, in the order of storage.cfg. */
   List<StorageDefinition> usable() throws IOException {
     return storages.config().storages().stream()
@@ -57,7 +62,7 @@ record DatastoreDirectories(Storages storages, Mounts mounts, NodeName node) {
       if (earlier.id().equals(storage.id())) {
         break;
       }
-      if (root(earlier).equals(root(storage)) && namespace(earlier).equals(namespace(storage))) {
+      if (backups(earlier).equals(backups(storage))) {
         throw duplicate(storage, earlier);
       }
     }

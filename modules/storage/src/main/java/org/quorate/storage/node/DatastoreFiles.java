@@ -2,17 +2,22 @@ package org.quorate.storage.node;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.quorate.datastore.BackupId;
+import org.quorate.datastore.BootTest;
 import org.quorate.datastore.Datastore;
+import org.quorate.datastore.Verification;
 import org.quorate.datastore.format.Manifest;
 import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
+import org.quorate.model.io.ErrorText;
+import org.quorate.storage.BackupDetails;
 import org.quorate.storage.Content;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.StoredFile;
@@ -69,14 +74,22 @@ final class DatastoreFiles implements StoredFiles {
   public Optional<StoredFile> find(VolumeId id) throws IOException {
     BackupId backup = name(id);
     Optional<Manifest> manifest;
+    Optional<Verification.Status> verification;
     try {
       manifest = Optional.of(store.backup(backup).manifest());
+      verification = readable(() -> Verification.status(store, backup), Optional.empty());
     } catch (IOException | InvalidInput unreadable) {
       store.requirePresent();
       if (!store.contains(backup)) {
         return Optional.empty();
       }
       manifest = Optional.empty();
+      verification =
+          Optional.of(
+              new Verification.Status(
+                  Verification.State.DAMAGED,
+                  Instant.now().getEpochSecond(),
+                  ErrorText.message(unreadable)));
     }
     return Optional.of(
         new StoredFile(
@@ -89,25 +102,33 @@ final class DatastoreFiles implements StoredFiles {
             backup.time().getEpochSecond(),
             notes(backup),
             isProtected(backup),
-            manifest.isEmpty(),
-            manifest.map(Manifest::fingerprint).orElse("")));
+            new BackupDetails(
+                manifest.map(Manifest::fingerprint).orElse(""),
+                verification,
+                readable(() -> BootTest.read(store, backup), Optional.empty()),
+                readable(() -> List.copyOf(store.pins(backup)), List.of()))));
+  }
+
+  private interface Reading<T> {
+    T get() throws IOException;
+  }
+
+  /** An unreadable annotation hides neither its backup nor the others. */
+  private static <T> T readable(Reading<T> reading, T otherwise) {
+    try {
+      return reading.get();
+    } catch (IOException unreadable) {
+      return otherwise;
+    }
   }
 
   private String notes(BackupId backup) {
-    try {
-      String text = store.annotation(backup, NOTES).orElse("");
-      return text.substring(0, Math.min(text.length(), MAX_NOTES_CHARS));
-    } catch (IOException unreadable) {
-      return ""; // the backup is still listed
-    }
+    String text = readable(() -> store.annotation(backup, NOTES).orElse(""), "");
+    return text.substring(0, Math.min(text.length(), MAX_NOTES_CHARS));
   }
 
   private boolean isProtected(BackupId backup) {
-    try {
-      return store.annotation(backup, PROTECTED).isPresent();
-    } catch (IOException unknown) {
-      return true;
-    }
+    return readable(() -> store.annotation(backup, PROTECTED).isPresent(), true);
   }
 
   @Override

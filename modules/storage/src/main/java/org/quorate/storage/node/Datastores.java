@@ -17,6 +17,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
 import org.quorate.model.config.StorageTrait;
 import org.quorate.model.io.Fsync;
+import org.quorate.storage.BackupDetails;
 import org.quorate.storage.Content;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.StoredFile;
@@ -92,7 +93,8 @@ public final class Datastores {
 
   Datastore open(StorageDefinition storage, Optional<DatastoreKey> key) throws IOException {
     directories.activate(requireDatastore(storage));
-    return Datastore.open(DatastoreDirectories.root(storage), key);
+    return Datastore.open(DatastoreDirectories.root(storage), key)
+        .inNamespace(DatastoreDirectories.namespace(storage));
   }
 
   /** For adding backups: also refuses a read-only datastore, and a key that was never exported. */
@@ -163,8 +165,9 @@ public final class Datastores {
   /** The keys of the readable backups; an empty text stands for unencrypted ones. */
   public Set<String> fingerprints(StorageDefinition storage) throws IOException {
     return files(storage).list(Content.BACKUP).stream()
-        .filter(file -> !file.damaged())
-        .map(StoredFile::fingerprint)
+        .map(StoredFile::details)
+        .filter(one -> !one.isDamaged() || !one.fingerprint().isEmpty())
+        .map(BackupDetails::fingerprint)
         .collect(Collectors.toSet());
   }
 
@@ -181,7 +184,7 @@ public final class Datastores {
   /** The inverse of {@link Storages#path} for a backup in a datastore; empty for any other path. */
   public Optional<VolumeId> volumeAt(Path path) throws IOException {
     for (StorageDefinition storage : directories.usable()) {
-      Path root = DatastoreDirectories.root(storage);
+      Path root = DatastoreDirectories.backups(storage);
       if (path.startsWith(root)) {
         Optional<BackupId> id = BackupId.parse(root.relativize(path).toString());
         if (id.isPresent()) {

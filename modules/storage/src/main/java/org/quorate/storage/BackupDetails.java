@@ -1,0 +1,31 @@
+package org.quorate.storage;
+
+import java.util.List;
+import java.util.Optional;
+import org.quorate.datastore.BootTest;
+import org.quorate.datastore.Verification;
+
+/**
+ * What a datastore records about a backup.
+ *
+ * @param fingerprint of its key; empty text if it is not encrypted
+ * @param pins the operations that need it, such as live restores
+ */
+public record BackupDetails(
+    String fingerprint,
+    Optional<Verification.Status> verification,
+    Optional<BootTest> bootTest,
+    List<String> pins) {
+  /** For a file. */
+  public static final BackupDetails NONE =
+      new BackupDetails("", Optional.empty(), Optional.empty(), List.of());
+
+  /** Whether it is known not to be restorable. */
+  public boolean isDamaged() {
+    return verification.filter(last -> last.state() == Verification.State.DAMAGED).isPresent();
+  }
+
+  boolean hasBootResult(BootTest.State state) {
+    return bootTest.filter(last -> last.state() == state).isPresent();
+  }
+}
