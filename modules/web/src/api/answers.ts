@@ -583,6 +583,28 @@ export type DatabaseSpaceRow = {
   warning: string;
 };
 
+export type DatastoreStatus = {
+  storage: string;
+  total?: number;
+  used?: number;
+  'read-only': 0 | 1;
+  backups?: number;
+  damaged?: number;
+  unverified?: number;
+  usage?: DatastoreUsage;
+  deduplication?: number;
+  'sync-to'?: string;
+  jobs: MaintenanceStatus[];
+};
+
+export type DatastoreUsage = {
+  time: number;
+  logical: number;
+  stored: number;
+  chunks: number;
+  freed: number;
+};
+
 export type DirectoryMount = {
   unitfile: string;
   path: string;
@@ -603,6 +625,11 @@ export type DnsSettings = {
   dns1?: string;
   dns2?: string;
   dns3?: string;
+};
+
+export type ExportedKey = {
+  fingerprint: string;
+  key: string;
 };
 
 export type FactorRow = {
@@ -1505,6 +1532,14 @@ export type KernelInfo = {
   machine: string;
 };
 
+export type KeyStatus = {
+  state: 'none' | 'unexported' | 'ready' | 'missing' | 'damaged';
+  fingerprint?: string;
+  exported?: number;
+  reason?: string;
+  'reason-coded'?: CodedMessage;
+};
+
 export type KsmUsage = {
   shared: number;
 };
@@ -1601,6 +1636,23 @@ export type MaintenancePreview = {
 export type MaintenanceResult = {
   node: string;
   staying: RemainingGuest[];
+};
+
+export type MaintenanceRun = {
+  upid: string;
+  starttime: number;
+  endtime: number;
+  error?: string;
+  'error-coded'?: CodedMessage;
+};
+
+export type MaintenanceStatus = {
+  job: 'gc' | 'verify' | 'sync';
+  schedule?: string;
+  'next-run'?: number;
+  node?: string;
+  running?: string;
+  last?: MaintenanceRun;
 };
 
 export type MappingFault = {
@@ -2200,6 +2252,7 @@ export type StorageStatusRow = {
   'reason-coded'?: CodedMessage;
   formats?: StorageFormats;
   reachability?: string;
+  'read-only'?: 0 | 1;
 };
 
 export type StorageVolume = {
@@ -2787,6 +2840,7 @@ export type Answers = {
   'GET /nodes/{node}/storage/{storage}/content/{volume}': StorageVolume;
   'GET /nodes/{node}/storage/{storage}/import-metadata': ImportMetadata;
   'GET /nodes/{node}/storage/{storage}/prunebackups': PruneMark[];
+  'GET /nodes/{node}/storage/{storage}/quorate/datastore': DatastoreStatus;
   'GET /nodes/{node}/storage/{storage}/rrddata': MetricRow[];
   'GET /nodes/{node}/storage/{storage}/status': StorageStatusRow;
   'GET /nodes/{node}/tasks': TaskSummary[];
@@ -2804,5 +2858,9 @@ export type Answers = {
   'POST /storage': ChangedStorage;
   'GET /storage/{storage}': StorageConfigRow;
   'PUT /storage/{storage}': ChangedStorage;
+  'GET /storage/{storage}/quorate/key': KeyStatus;
+  'POST /storage/{storage}/quorate/key': KeyStatus;
+  'PUT /storage/{storage}/quorate/key': KeyStatus;
+  'POST /storage/{storage}/quorate/key/export': ExportedKey;
   'GET /version': ApiVersion;
 };

@@ -143,6 +143,8 @@ public final class ApiDaemon implements AutoCloseable {
             access.users(),
             ha.requests(),
             health.module()::backupFinished);
+    DatastoreWiring datastores =
+        new DatastoreWiring(node, storage.storages(), health.module().cluster());
     UpdateWiring update =
         new UpdateWiring(
             node,
@@ -180,6 +182,7 @@ public final class ApiDaemon implements AutoCloseable {
     methods.addAll(ha.methods(storage.cephSafety()::withoutNode, this::dispatch));
     methods.addAll(guest.methods(ha.requests(), configs, consoles));
     methods.addAll(backup.methods(cluster.resources(), configs, this::dispatch));
+    methods.add(datastores.methods());
     methods.addAll(replication.methods());
     methods.addAll(bulk.methods(this::dispatch));
     table =
@@ -218,6 +221,7 @@ public final class ApiDaemon implements AutoCloseable {
     replication.schedule();
     ha.scheduleRearming(node.scheduler(), node.members()::isFirst);
     backup.schedule(this::dispatch);
+    datastores.schedule();
     health.module().schedule(node.scheduler(), publisher::awaitFirst);
     Consumer<ClusterEvent> updates = update.schedule();
     machines.schedule(

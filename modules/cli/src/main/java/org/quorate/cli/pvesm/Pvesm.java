@@ -75,6 +75,8 @@ public final class Pvesm implements Program {
     pvesm.addSubcommand("import", CopyCommands.take(session));
     pvesm.addSubcommand("prune-backups", PruneCommand.spec(session));
     pvesm.addSubcommand("verify-backup", VerifyCommand.spec(session));
+    pvesm.addSubcommand("verify", VerifyCommand.withDatastores(session));
+    MaintenanceCommands.add(pvesm, session, arguments);
     CommandSpec scan =
         Commands.group(
             "scan",

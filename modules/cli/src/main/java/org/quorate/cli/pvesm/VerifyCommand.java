@@ -16,8 +16,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
 /**
- * {@code pvesm verify-backup}: the exit code distinguishes a verified backup from an unverifiable
- * one.
+ * {@code pvesm verify} and {@code verify-backup}: the exit code distinguishes a verified backup
+ * from an unverifiable one.
  */
 final class VerifyCommand {
   /** Wrong arguments are reported as every command reports them. */
@@ -52,7 +52,7 @@ final class VerifyCommand {
             "verify-backup",
             "Verify a backup against its digests. Exit code 0: verified; 1: damaged or"
                 + " unreadable; 3: no digests, not verified.",
-            parsed -> run(session, parsed),
+            parsed -> run(session, parsed, false),
             "pvesm verify-backup local:backup/vzdump-qemu-100-2026_12_19-18_00_00.tar",
             "pvesm verify-backup /mnt/usb/vzdump-qemu-100-2026_12_19-18_00_00.tar --output-format json");
     spec.addPositional(
@@ -62,13 +62,32 @@ final class VerifyCommand {
     return spec;
   }
 
-  private static int run(CommandSession session, ParseResult parsed) throws Exception {
+  static CommandSpec withDatastores(CommandSession session) {
+    CommandSpec spec =
+        Commands.command(
+            "verify",
+            "Verify a datastore or one backup. Exit code 0: verified; 1: damaged or unreadable; 3: not fully verified.",
+            parsed -> run(session, parsed, true),
+            "pvesm verify backups",
+            "pvesm verify backups:backup/vm/100/2026-12-19T18:00:00Z");
+    spec.addPositional(Options.argument(0, "storage", "A datastore's ID, or a backup's volume ID"));
+    spec.addOption(Options.outputFormat());
+    return spec;
+  }
+
+  /**
+   * @param datastores whether a plain name is a storage instead of a file
+   */
+  private static int run(CommandSession session, ParseResult parsed, boolean datastores)
+      throws Exception {
     String archive = parsed.matchedPositionalValue(0, "");
     Optional<OutputFormat> format = Options.format(parsed);
-    Map<String, Object> answer = new LinkedHashMap<>(Map.of("archive", archive));
+    boolean whole = datastores && archive.matches("[\\w.-]+");
+    Map<String, Object> answer =
+        new LinkedHashMap<>(Map.of(whole ? "storage" : "archive", archive));
     String status;
     try {
-      Upid task = start(session, archive);
+      Upid task = whole ? startAll(session, archive) : start(session, archive);
       answer.put("upid", task.toString());
       status = TaskFollower.await(session, task, format.isEmpty() ? session.out() : session.err());
     } catch (ApiException refused) {
@@ -101,5 +120,10 @@ final class VerifyCommand {
     return Upid.parse(
         String.valueOf(
             session.calls().call(Verb.POST, path + "/quorate/verify-backup", parameters)));
+  }
+
+  private static Upid startAll(CommandSession session, String storage) {
+    String path = "/nodes/" + session.node() + "/storage/" + storage + "/quorate/verify";
+    return Upid.parse(String.valueOf(session.calls().call(Verb.POST, path, Map.of())));
   }
 }

@@ -23,6 +23,7 @@ import org.quorate.ha.manage.live.LiveCluster;
 import org.quorate.ha.manage.report.HaStatusInputs;
 import org.quorate.ha.scheduling.SchedulerMode;
 import org.quorate.ha.watchdog.WatchdogState;
+import org.quorate.health.datastore.StalledRestores;
 import org.quorate.health.node.NodeReport;
 import org.quorate.model.NodeName;
 import org.quorate.model.replication.ReplicationJob;
@@ -49,6 +50,7 @@ public record CheckInputs(ClusterFacts cluster) {
     }
     for (NodeName node : cluster.nodes()) {
       all.add(cluster.published(node, Votes.WITNESS_KEY));
+      all.add(cluster.view().current(node, StalledRestores.KEY).map(ByteBuffer::wrap));
       all.add(cluster.view().published(node, PublishedStatus.TASKS).map(ByteBuffer::wrap));
       all.add(cluster.view().published(node, PublishedStatus.STORAGES).isPresent());
       all.add(

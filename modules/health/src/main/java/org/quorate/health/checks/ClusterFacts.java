@@ -32,6 +32,7 @@ import org.quorate.ha.status.ManagerStatus;
 import org.quorate.ha.status.NodeState;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.health.AffectedGuests;
+import org.quorate.health.datastore.DatastoreStates;
 import org.quorate.health.node.NodeReport;
 import org.quorate.health.node.ReportingNodes;
 import org.quorate.model.NodeName;
@@ -105,6 +106,11 @@ public record ClusterFacts(
 
   public List<ReportedGuest> guests() {
     return resources.guests();
+  }
+
+  public DatastoreStates datastores() {
+    return new DatastoreStates(
+        ha.tree(), this::nodes, reporting::quorate, resources::storages, clock);
   }
 
   public List<ReportedNode> nodeStates() {

@@ -117,6 +117,9 @@ public record ClusterMetrics(
       resources(out, guests, shown);
       membership(out, info, report);
       backups(out, guests);
+      cluster.datastores().enabled().stream()
+          .filter(state -> shown.test(Map.of(Finding.STORAGE, state.instance().id().value())))
+          .forEach(new DatastoreMetrics(out)::write);
       replication(out, guests, shown);
       incidents(out);
       new ImpairmentMetrics(out, shown).write(cluster);

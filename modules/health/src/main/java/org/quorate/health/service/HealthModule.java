@@ -33,6 +33,7 @@ import org.quorate.health.checks.CheckInputs;
 import org.quorate.health.checks.ClusterFacts;
 import org.quorate.health.checks.ConfigurationChecks;
 import org.quorate.health.checks.DataProtectionChecks;
+import org.quorate.health.checks.DatastoreCheck;
 import org.quorate.health.checks.EnrolmentFindings;
 import org.quorate.health.checks.FencingChecks;
 import org.quorate.health.checks.FirewallCheck;
@@ -257,6 +258,7 @@ public final class HealthModule {
             () -> new EnrolmentFindings(cluster).addTo(ha.failover())),
         new HealthCheck("guests", REGULARLY, guests, LASTING, ha::guests),
         new HealthCheck("backups", REGULARLY, nodes, data::backups),
+        new HealthCheck("datastores", REGULARLY, nodes, new DatastoreCheck(cluster)::run),
         new HealthCheck("replication", REGULARLY, nodes, data::replication),
         HealthCheck.exact("firewall", RARELY, inputs::ofFirewall, new FirewallCheck(cluster)::run),
         new HealthCheck(

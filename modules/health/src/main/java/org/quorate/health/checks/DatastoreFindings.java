@@ -1,0 +1,182 @@
+package org.quorate.health.checks;
+
+import java.time.Duration;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.quorate.datastore.BackupId;
+import org.quorate.datastore.RunningWriter;
+import org.quorate.health.Finding;
+import org.quorate.health.HealthStatus;
+import org.quorate.health.Words;
+import org.quorate.health.datastore.DatastoreState;
+import org.quorate.health.datastore.DatastoreSurvey;
+import org.quorate.health.datastore.StalledRestores;
+import org.quorate.model.Message;
+import org.quorate.model.NodeName;
+import org.quorate.model.Quoted;
+import org.quorate.model.StorageId;
+import org.quorate.model.VmId;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.key.KeyStatus;
+
+/** The findings about a datastore's content and key, and about restores from it. */
+final class DatastoreFindings {
+  /** The time that an administrator has between creating a key and exporting it. */
+  private static final Duration SETUP = Duration.ofMinutes(15);
+
+  private DatastoreFindings() {}
+
+  static String id(DatastoreState state, String part) {
+    return "datastores/" + state.instance().key() + "/" + part;
+  }
+
+  static List<Finding> of(DatastoreState state) {
+    List<Finding> findings = new ArrayList<>();
+    state
+        .record()
+        .survey()
+        .ifPresent(
+            survey -> {
+              for (DatastoreSurvey.Problem problem : survey.problems()) {
+                BackupId.parse(problem.backup())
+                    .ifPresent(backup -> findings.add(of(state, problem, backup)));
+              }
+              survey.writers().forEach(writer -> findings.add(unfinished(state, writer)));
+            });
+    return findings;
+  }
+
+  private static Finding of(
+      DatastoreState state, DatastoreSurvey.Problem problem, BackupId backup) {
+    Message datastore = state.instance().label();
+    StorageId storage = state.instance().id();
+    String group = DatastoreSurvey.group(backup);
+    Finding finding =
+        switch (problem.kind()) {
+          case NEWEST_DAMAGED, OLDER_DAMAGED ->
+              Finding.of(
+                  problem.kind() == DatastoreSurvey.Kind.NEWEST_DAMAGED
+                      ? HealthStatus.CRITICAL
+                      : HealthStatus.WARNING,
+                  id(state, "damaged/" + group),
+                  Message.of(
+                      "finding.datastores.damaged",
+                      "backup '{backup}' in {datastore} is damaged: {reason}",
+                      backup,
+                      datastore,
+                      problem.reason()),
+                  Message.of(
+                      "remedy.datastores.damaged",
+                      "Check the datastore's disks. Make a new backup, which rewrites the damaged chunks that it needs. Then run 'pvesm verify {storage}', and remove the backups that are still damaged.",
+                      storage));
+          case BITMAP_MISMATCH ->
+              Finding.critical(
+                  id(state, "bitmap-mismatch/" + group),
+                  Message.of(
+                      "finding.datastores.bitmap-mismatch",
+                      "backup '{backup}' in {datastore} found changes that the change tracking had missed: {detail}",
+                      backup,
+                      datastore,
+                      problem.reason()),
+                  Message.of(
+                      "remedy.datastores.bitmap-mismatch",
+                      "This backup read all data and is complete, but earlier ones may lack data. Check the disk's storage, and whether anything but the guest writes to the disk. The finding ends after 7 days, or when you make a new backup and remove this one."));
+          case BOOT_FAILED ->
+              Finding.warning(
+                  id(state, "boot-test/" + group),
+                  Message.of(
+                      "finding.datastores.boot-test",
+                      "backup '{backup}' in {datastore} failed its boot test: {reason}",
+                      backup,
+                      datastore,
+                      problem.reason()),
+                  Message.of(
+                      "remedy.datastores.boot-test",
+                      "Restore it as a new guest and watch its console: it must start its guest agent without a network. Repeat the test with 'pvesm boot-test {volume}'.",
+                      VolumeId.of(storage, backup)));
+        };
+    return !backup.type().equals(BackupId.HOST) && VmId.isValid(backup.id())
+        ? finding
+            .about(Finding.VMID, backup.id())
+            .about(Finding.ACCESS, "/vms/" + backup.id() + " /storage/" + storage)
+        : finding;
+  }
+
+  private static Finding unfinished(DatastoreState state, RunningWriter writer) {
+    return Finding.warning(
+        id(state, "writer/" + writer.name()),
+        Message.of(
+            "finding.datastores.writer",
+            "a backup that host '{host}' began at {time} in {datastore} is unfinished, and keeps the garbage collection from freeing space",
+            Quoted.of(writer.host()),
+            Words.time(writer.started() * 1000, ZoneId.systemDefault()),
+            state.instance().label()),
+        Message.of(
+            "remedy.datastores.writer",
+            "Start that host, which then cleans up. If it is gone for good, run 'pvesm gc {storage} --abort-writer {name}'.",
+            state.instance().id(),
+            Quoted.of(writer.name())));
+  }
+
+  static Optional<Finding> ofKey(StorageId storage, KeyStatus key) {
+    String id = "datastores/" + storage + "/key";
+    Optional<Finding> finding =
+        switch (key.state()) {
+          case NONE, READY -> Optional.empty();
+          case UNEXPORTED ->
+              Optional.of(
+                  Finding.warning(
+                          id,
+                          Message.of(
+                              "finding.datastores.key-unexported",
+                              "datastore '{storage}' takes no backups until its encryption key has been exported",
+                              storage),
+                          Message.of(
+                              "remedy.datastores.key-unexported",
+                              "Run 'pvesm key export {storage} --output FILE', and keep the file outside this cluster.",
+                              storage))
+                      .notifiedAfter(SETUP));
+          case MISSING, DAMAGED ->
+              Optional.of(
+                  Finding.critical(
+                      id,
+                      Message.of(
+                          "finding.datastores.key-missing",
+                          "the encryption key of datastore '{storage}' is missing or damaged, so its backups and restores fail",
+                          storage),
+                      Message.of(
+                          "remedy.datastores.key-missing",
+                          "Import the exported key with 'pvesm key import {storage} FILE'.",
+                          storage)));
+        };
+    return finding.map(found -> found.about(Finding.STORAGE, storage));
+  }
+
+  static Finding stalled(NodeName node, StalledRestores.Restore restore) {
+    return Finding.critical(
+            "datastores/live-restore:" + restore.vmid(),
+            Message.of(
+                "finding.datastores.live-restore",
+                "the live restore of VM {vmid} has stopped at {percent} %: {reason}",
+                String.valueOf(restore.vmid()),
+                restore.percent(),
+                restore
+                    .error()
+                    .orElseGet(
+                        () ->
+                            Message.of(
+                                "health.datastores.no-progress",
+                                "no progress since {time}",
+                                Words.time(
+                                    restore.lastProgress() * 1000, ZoneId.systemDefault())))),
+            Message.of(
+                "remedy.datastores.live-restore",
+                "The VM cannot read what is not restored yet; its writes are kept. Check the datastore and the VM's storage, then run 'qm live-restore resume {vmid}' on node {node}.",
+                String.valueOf(restore.vmid()),
+                node))
+        .about(Finding.VMID, restore.vmid())
+        .about(Finding.NODE, node);
+  }
+}

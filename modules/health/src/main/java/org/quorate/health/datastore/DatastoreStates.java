@@ -1,0 +1,77 @@
+package org.quorate.health.datastore;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.quorate.cluster.status.ReportedStorage;
+import org.quorate.model.NodeName;
+import org.quorate.model.tree.Tree;
+import org.quorate.storage.StorageConfig;
+
+/**
+ * Reads the state of the datastores from replicated data.
+ *
+ * @param nodes all of the cluster
+ * @param working those whose quorate-api reports, by name; none without quorum
+ */
+public record DatastoreStates(
+    Tree tree,
+    Supplier<? extends Collection<NodeName>> nodes,
+    Supplier<List<NodeName>> working,
+    Supplier<List<ReportedStorage>> storages,
+    InstantSource clock) {
+  List<DatastoreInstance> instances() throws IOException {
+    return DatastoreInstance.all(
+        tree.file(StorageConfig.PATH).map(StorageConfig::parse).orElseGet(StorageConfig::absent),
+        nodes.get());
+  }
+
+  public List<DatastoreState> enabled() throws IOException {
+    return of(instances().stream().filter(instance -> !instance.storage().disabled()).toList());
+  }
+
+  DatastoreState of(DatastoreInstance instance) throws IOException {
+    return of(List.of(instance)).getFirst();
+  }
+
+  private List<DatastoreState> of(List<DatastoreInstance> instances) throws IOException {
+    if (instances.isEmpty()) {
+      return List.of();
+    }
+    DatastoreRecords.Content records = DatastoreRecords.file(tree).read();
+    Map<String, ReportedStorage> available = new HashMap<>();
+    storages.get().stream()
+        .filter(ReportedStorage::available)
+        .forEach(row -> available.put(row.node() + "/" + row.storage(), row));
+    List<NodeName> online = working.get();
+    Instant now = clock.instant();
+    List<DatastoreState> states = new ArrayList<>();
+    for (DatastoreInstance instance : instances) {
+      List<NodeName> able =
+          online.stream()
+              .filter(
+                  node ->
+                      instance.isUsableOn(node)
+                          && available.containsKey(node + "/" + instance.id()))
+              .toList();
+      states.add(
+          new DatastoreState(
+              instance,
+              records.of(instance, now),
+              able,
+              able.stream()
+                  .filter(
+                      node -> available.containsKey(node + "/" + instance.syncTarget().orElse("")))
+                  .toList(),
+              able.stream().findFirst().map(node -> available.get(node + "/" + instance.id())),
+              now));
+    }
+    return states;
+  }
+}

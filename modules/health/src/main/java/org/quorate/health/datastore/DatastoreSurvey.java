@@ -1,0 +1,186 @@
+package org.quorate.health.datastore;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.quorate.datastore.BackupId;
+import org.quorate.datastore.BootTest;
+import org.quorate.datastore.Datastore;
+import org.quorate.datastore.GarbageCollection;
+import org.quorate.datastore.RunningWriter;
+import org.quorate.datastore.Verification;
+import org.quorate.datastore.format.DamagedData;
+import org.quorate.guest.backup.chunks.ChunkedBackup;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
+import org.quorate.model.io.ErrorText;
+
+/**
+ * What a node has read from a datastore's manifests and annotations. It reads no chunk.
+ *
+ * @param problems at most one of each kind for each guest
+ * @param writers the backups and syncs that have been unfinished for a long time
+ */
+public record DatastoreSurvey(
+    boolean readOnly,
+    int backups,
+    int damaged,
+    int unverified,
+    int failedBootTests,
+    List<Problem> problems,
+    List<RunningWriter> writers,
+    Optional<DatastoreUsage> usage) {
+  /** For each kind, since {@code /etc/pve} is small. The counts are complete. */
+  private static final int MAX_PROBLEMS = 20;
+
+  static final int MAX_REASON_CHARS = 400;
+
+  /** The backup that found it is sound, so nothing else would end the finding. */
+  private static final Duration MISMATCH_SHOWN = Duration.ofDays(7);
+
+  private static final Duration LONGEST_BACKUP = Duration.ofDays(3);
+
+  public enum Kind {
+    /** A guest's newest backup is damaged. */
+    NEWEST_DAMAGED,
+    OLDER_DAMAGED,
+    BITMAP_MISMATCH,
+    /** The newest backup that was tested did not boot. */
+    BOOT_FAILED
+  }
+
+  /**
+   * @param backup the newest that has it, as {@code TYPE/ID/TIME}
+   */
+  public record Problem(Kind kind, String backup, Message reason) {}
+
+  private record Examined(
+      BackupId id,
+      boolean verified,
+      Optional<Message> damage,
+      Optional<Message> mismatch,
+      Optional<BootTest> boot) {
+    Problem problem(Kind kind, Message reason) {
+      return new Problem(kind, id.toString(), reason.shortened(MAX_REASON_CHARS));
+    }
+  }
+
+  public DatastoreSurvey {
+    problems = List.copyOf(problems);
+    writers = List.copyOf(writers);
+  }
+
+  static DatastoreSurvey of(Datastore store, boolean readOnly, Instant now) throws IOException {
+    List<BackupId> listed = store.list();
+    if (store.isForeign()) {
+      return new DatastoreSurvey(
+          true, listed.size(), 0, listed.size(), 0, List.of(), List.of(), Optional.empty());
+    }
+    if (!readOnly) {
+      store.clearDeadWriters();
+    }
+    Map<String, List<Examined>> groups = new TreeMap<>();
+    for (BackupId id : listed.reversed()) {
+      examine(store, id, now)
+          .ifPresent(
+              backup -> groups.computeIfAbsent(group(id), _ -> new ArrayList<>()).add(backup));
+    }
+    store.requirePresent();
+    List<Examined> all = groups.values().stream().flatMap(List::stream).toList();
+    List<Problem> problems = groups.values().stream().flatMap(DatastoreSurvey::problemsOf).toList();
+    return new DatastoreSurvey(
+        readOnly,
+        all.size(),
+        (int) all.stream().filter(backup -> backup.damage().isPresent()).count(),
+        (int)
+            all.stream().filter(backup -> !backup.verified() && backup.damage().isEmpty()).count(),
+        (int) problems.stream().filter(problem -> problem.kind() == Kind.BOOT_FAILED).count(),
+        Stream.of(Kind.values())
+            .flatMap(
+                kind ->
+                    problems.stream().filter(problem -> problem.kind() == kind).limit(MAX_PROBLEMS))
+            .toList(),
+        store.writers().stream()
+            .filter(writer -> now.getEpochSecond() - writer.started() > LONGEST_BACKUP.toSeconds())
+            .limit(MAX_PROBLEMS)
+            .toList(),
+        GarbageCollection.last(store)
+            .map(
+                last ->
+                    new DatastoreUsage(
+                        last.time(),
+                        last.logicalBytes(),
+                        last.bytes(),
+                        last.chunks(),
+                        last.removedBytes())));
+  }
+
+  /** {@code TYPE/ID}. */
+  public static String group(BackupId id) {
+    return id.type() + "/" + id.id();
+  }
+
+  /** Empty if the backup was removed meanwhile. */
+  private static Optional<Examined> examine(Datastore store, BackupId id, Instant now)
+      throws IOException {
+    Optional<Verification.Status> status = Verification.status(store, id);
+    Optional<Message> damage =
+        status
+            .filter(last -> last.state() == Verification.State.DAMAGED)
+            .map(Verification.Status::reason);
+    Optional<Message> mismatch = Optional.empty();
+    try {
+      if (id.time().isAfter(now.minus(MISMATCH_SHOWN))) {
+        mismatch =
+            Optional.ofNullable(
+                    store.backup(id).manifest().attributes().get(ChunkedBackup.MISMATCH))
+                .map(Message::verbatim);
+      }
+    } catch (DamagedData | InvalidInput unreadable) {
+      if (!store.contains(id)) {
+        return Optional.empty();
+      }
+      damage = Optional.of(ErrorText.message(unreadable));
+    }
+    return Optional.of(
+        new Examined(
+            id,
+            status.isPresent(),
+            damage,
+            mismatch,
+            BootTest.read(store, id).filter(test -> test.state() != BootTest.State.NOT_TESTED)));
+  }
+
+  private static Stream<Problem> problemsOf(List<Examined> newestFirst) {
+    Kind damage =
+        newestFirst.getFirst().damage().isPresent() ? Kind.NEWEST_DAMAGED : Kind.OLDER_DAMAGED;
+    return Stream.of(
+            newestFirst.stream()
+                .flatMap(backup -> backup.damage().map(why -> backup.problem(damage, why)).stream())
+                .findFirst(),
+            newestFirst.stream()
+                .flatMap(
+                    backup ->
+                        backup
+                            .mismatch()
+                            .map(where -> backup.problem(Kind.BITMAP_MISMATCH, where))
+                            .stream())
+                .findFirst(),
+            newestFirst.stream()
+                .filter(backup -> backup.boot().isPresent())
+                .findFirst()
+                .flatMap(
+                    backup ->
+                        backup
+                            .boot()
+                            .filter(test -> test.state() == BootTest.State.FAILED)
+                            .map(test -> backup.problem(Kind.BOOT_FAILED, test.reason()))))
+        .flatMap(Optional::stream);
+  }
+}

@@ -1,0 +1,102 @@
+package org.quorate.health.datastore;
+
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.quorate.datastore.BackupId;
+import org.quorate.datastore.Datastore;
+import org.quorate.datastore.Sync;
+import org.quorate.datastore.format.DamagedData;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
+import org.quorate.model.Progress;
+import org.quorate.model.StorageId;
+import org.quorate.model.io.ExplainedIOException;
+import org.quorate.storage.Retention;
+import org.quorate.storage.StoredFile;
+import org.quorate.storage.node.BackupPruning;
+import org.quorate.storage.node.Storages;
+
+/**
+ * Copies new backups to another datastore, and applies that one's retention.
+ *
+ * @param again whether backups that were removed from the target are copied too
+ * @param byRoot whether root@pam chose the target. Any storage administrator can set {@code
+ *     sync-to}, so a scheduled run does not count.
+ */
+public record DatastoreSync(StorageId source, StorageId target, boolean again, boolean byRoot) {
+  public DatastoreSync {
+    if (source.equals(target)) {
+      throw new InvalidInput(
+          Message.of(
+              "maintenance.sync-to-itself",
+              "cannot sync datastore '{storage}' to itself: name another datastore",
+              source));
+    }
+  }
+
+  void run(Storages storages, Progress log) throws IOException {
+    Datastore from = storages.datastores().open(source);
+    Datastore to = storages.datastores().openForWriting(target);
+    Set<BackupId> chosen = new HashSet<>();
+    int withheld = 0;
+    for (BackupId id : from.list()) {
+      if (mayCopy(id, from)) {
+        chosen.add(id);
+      } else if (!to.contains(id)) {
+        withheld++;
+      }
+    }
+    if (withheld > 0) {
+      log.warn(
+          "unencrypted or damaged backups of the cluster configuration that are not copied: %d. Run 'pvesm sync %s %s' as root@pam"
+              .formatted(withheld, source, target));
+    }
+    Sync.Result result = Sync.run(from, to, chosen::contains, again, log::line);
+    prune(storages, chosen.stream().map(DatastoreSurvey::group).collect(Collectors.toSet()), log);
+    if (!result.failed().isEmpty()) {
+      throw new ExplainedIOException(
+          Message.of(
+              "maintenance.not-copied",
+              "{count} {count|backup|backups} could not be copied; '{backup}': {reason}",
+              result.failed().size(),
+              result.failed().getFirst().backup(),
+              result.failed().getFirst().reason()));
+    }
+  }
+
+  /** The cluster's secrets must not become readable by whoever controls the target's directory. */
+  private boolean mayCopy(BackupId id, Datastore from) throws IOException {
+    try {
+      return byRoot || !id.type().equals(BackupId.HOST) || from.backup(id).manifest().encrypted();
+    } catch (DamagedData | InvalidInput damagedOrRemoved) {
+      return false;
+    }
+  }
+
+  /** Other guests' backups in the target are left to the jobs that made them. */
+  private void prune(Storages storages, Set<String> groups, Progress log) throws IOException {
+    Optional<String> retention = storages.definition(target).option("prune-backups");
+    if (retention.isPresent()) {
+      BackupPruning pruning = new BackupPruning(storages, target);
+      Map<StoredFile, String> marks =
+          new LinkedHashMap<>(
+              pruning.mark(
+                  Retention.parse(retention.get()),
+                  Optional.empty(),
+                  Optional.empty(),
+                  file ->
+                      file.id()
+                          .backupId()
+                          .map(DatastoreSurvey::group)
+                          .filter(groups::contains)
+                          .isPresent()));
+      marks.values().removeIf(mark -> !mark.equals("remove"));
+      pruning.prune(marks, log);
+    }
+  }
+}
