@@ -23,6 +23,7 @@ import java.util.function.Function;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.ApiException;
+import org.quorate.api.Download;
 import org.quorate.api.ErrorBody;
 import org.quorate.api.JsonParameters;
 import org.quorate.api.NodeForwarder;
@@ -122,9 +123,12 @@ public final class HttpsNodes implements NodeForwarder {
                             "forward.unknown-node",
                             "hostname lookup '{node}' failed: no such cluster node, see 'pvecm nodes'",
                             node)));
-    HttpResponse<byte[]> response = send(node, address, request);
+    HttpResponse<Object> response = send(node, address, request);
+    if (response.body() instanceof Download download) {
+      return download;
+    }
     if (response.headers().firstValue("Content-Type").filter(PlainText.TYPE::equals).isPresent()) {
-      return new PlainText(new String(response.body(), StandardCharsets.UTF_8));
+      return new PlainText(new String((byte[]) response.body(), StandardCharsets.UTF_8));
     }
     Map<?, ?> body = body(node, response);
     if (response.statusCode() / 100 != 2) {
@@ -199,6 +203,9 @@ public final class HttpsNodes implements NodeForwarder {
 
   /** How long to wait for the answer. A PUT with {@code import-from} answers after its copy. */
   static Duration timeout(Request request) {
+    if (request.path().matches(".*/file-restore/(list|download)/?")) {
+      return Download.PREPARATION;
+    }
     boolean imports =
         request.verb() == Verb.PUT
             && request.path().matches(".*/qemu/[0-9]+/config/?")
@@ -281,12 +288,12 @@ public final class HttpsNodes implements NodeForwarder {
     return String.join("&", pairs);
   }
 
-  private HttpResponse<byte[]> send(NodeName node, Address usual, Request request) {
+  private HttpResponse<Object> send(NodeName node, Address usual, Request request) {
     try {
       // Taken first, so that the request is aborted if the node leaves while its address is tested.
       HttpClient client = connections.forRequest(node);
       return client.send(
-          http(reachable(node, usual, request), request), HttpResponse.BodyHandlers.ofByteArray());
+          http(reachable(node, usual, request), request), RemoteDownload.orBytes(node));
     } catch (HttpConnectTimeoutException e) {
       throw new ApiException(
           CONNECT_FAILED, Message.of("forward.timeout", "{node}: Connection timed out", node));
@@ -332,6 +339,16 @@ public final class HttpsNodes implements NodeForwarder {
               node,
               usual.host()));
     }
+    if (network.filter(SharedNetwork::carriesCorosync).isPresent()
+        && request.path().matches(".*/file-restore/download/?")) {
+      throw new ApiException(
+          CONNECT_FAILED,
+          Message.of(
+              "forward.download-over-corosync",
+              "{node}: unreachable at {address}, and downloads are not sent over a Corosync link: repair that network first",
+              node,
+              usual.host()));
+    }
     return network.map(other -> new Address(other.host(), usual.port())).orElse(usual);
   }
 
@@ -348,9 +365,9 @@ public final class HttpsNodes implements NodeForwarder {
     return message == null || message.isBlank() ? fallback : message;
   }
 
-  private static Map<?, ?> body(NodeName node, HttpResponse<byte[]> response) {
+  private static Map<?, ?> body(NodeName node, HttpResponse<Object> response) {
     try {
-      if (JSON.readValue(response.body(), Object.class) instanceof Map<?, ?> map) {
+      if (JSON.readValue((byte[]) response.body(), Object.class) instanceof Map<?, ?> map) {
         return map;
       }
     } catch (JacksonException notJson) {

@@ -20,6 +20,7 @@ import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.ApiException;
 import org.quorate.api.CachedAnswer;
+import org.quorate.api.Download;
 import org.quorate.api.PlainText;
 
 /** Writes replies with the headers clients compare letter by letter. */
@@ -68,6 +69,10 @@ final class Replies {
       ReplyFormat formatter,
       @Nullable Object data) {
     response.status(Status.OK_200);
+    if (data instanceof Download download) {
+      DownloadReply.send(response, download);
+      return;
+    }
     if (data instanceof PlainText text) {
       sendText(request, response, text);
       return;
@@ -124,7 +129,7 @@ final class Replies {
     write(response, compressed ? compress.apply(body) : body);
   }
 
-  private static void headers(ServerResponse response, String type, boolean compressed) {
+  static void headers(ServerResponse response, String type, boolean compressed) {
     String now = now();
     response.header(HeaderNames.CONTENT_TYPE, type);
     response.header(HeaderNames.SERVER, SERVER);

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.quorate.api.Download;
 import org.quorate.api.MethodTable;
 import org.quorate.api.Target;
 import org.quorate.api.Type;
@@ -173,6 +174,9 @@ public final class Pvesh implements Program {
       refuseOtherNodes(session, verb, request.path());
     }
     Object answer = session.calls().call(verb, request.path(), request.parameters());
+    if (answer instanceof Download download) {
+      throw download.refuse();
+    }
     if (quiet) {
       return isTask(answer) && !output.quiet()
           ? TaskFollower.quietly(session, Upid.parse(String.valueOf(answer)))
