@@ -1,0 +1,3 @@
+/** Starts a backup in isolation, to find out whether it boots. */
+@org.jspecify.annotations.NullMarked
+package org.quorate.guest.boottest;
