@@ -5,6 +5,7 @@ import backup from './backup.json';
 import ceph from './ceph.json';
 import cluster from './cluster.json';
 import containers from './containers.json';
+import fileRestore from './file-restore.json';
 import firewallSteps from './firewall-steps.json';
 import firewallFiles from './firewall-files.json';
 import firewallApi from './firewall-api.json';
@@ -24,6 +25,7 @@ export default {
   ...ceph,
   ...cluster,
   ...containers,
+  ...fileRestore,
   ...firewallSteps,
   ...firewallFiles,
   ...firewallApi,

@@ -1,9 +1,11 @@
 package org.quorate.api.daemon;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.quorate.access.store.AccessStore;
@@ -15,6 +17,7 @@ import org.quorate.api.backup.BackupInfoMethods;
 import org.quorate.api.backup.BackupJobMethods;
 import org.quorate.api.backup.BackupMethods;
 import org.quorate.api.backup.RemoteBackups;
+import org.quorate.api.datastore.BackupContentMethods;
 import org.quorate.api.overview.ResourceVisibility;
 import org.quorate.cluster.status.ClusterResources;
 import org.quorate.cluster.status.GuestConfigs;
@@ -25,7 +28,10 @@ import org.quorate.guest.backup.job.BackupJobList;
 import org.quorate.guest.backup.job.BackupJobs;
 import org.quorate.guest.backup.job.BackupReport;
 import org.quorate.guest.backup.job.BackupRunner;
+import org.quorate.guest.boottest.BootTests;
+import org.quorate.guest.filerestore.BackupBrowser;
 import org.quorate.guest.recovery.RestartRecovery;
+import org.quorate.guest.scratch.ScratchSpace;
 import org.quorate.guest.vm.Guests;
 import org.quorate.ha.manage.commands.HaRequests;
 import org.quorate.model.GuestType;
@@ -43,6 +49,8 @@ final class BackupWiring {
   private final BackupDefaults.Source defaults;
   private final BackupRunner runner;
   private final HaRequests ha;
+  private final ScratchSpace scratch;
+  private final BootTests bootTests;
 
   BackupWiring(
       NodeContext node,
@@ -56,14 +64,21 @@ final class BackupWiring {
     this.storages = storages;
     this.users = users;
     this.ha = ha;
+    scratch = new ScratchSpace(guests.settings());
+    bootTests =
+        new BootTests(
+            guests.settings(), storages, guests.launchPlanner().names(), scratch, node.clock());
     jobs = node.sectionFile("jobs.cfg");
     defaults = BackupDefaults.in(node.settings().etcPve().resolveSibling("vzdump.conf"));
     runner =
         new BackupRunner(
             List.of(
-                new BackupRunner.Source(guests.driver(), guests.backups()::take),
                 new BackupRunner.Source(
-                    guests.containers().driver(), guests.containers().backups())),
+                    guests.driver(), guests.backups()::take, Optional.of(bootTests::run)),
+                new BackupRunner.Source(
+                    guests.containers().driver(),
+                    guests.containers().backups(),
+                    Optional.of(bootTests::run))),
             storages,
             node.journal(),
             node.name(),
@@ -89,6 +104,8 @@ final class BackupWiring {
       ClusterResources resources, GuestConfigs configs, Function<Request, @Nullable Object> api) {
     return List.of(
         new BackupMethods(runner, storages, node.name(), caller -> new RemoteBackups(api, caller)),
+        new BackupContentMethods(
+            storages, new BackupBrowser(guests.settings(), storages, scratch), bootTests),
         new BackupJobMethods(jobs, node.clock()),
         new BackupInfoMethods(
             jobs,
@@ -113,6 +130,14 @@ final class BackupWiring {
   }
 
   void schedule(Function<Request, @Nullable Object> api) {
+    node.scheduler()
+        .until(
+            "scratch-cleanup",
+            Duration.ofMinutes(1),
+            () -> {
+              scratch.clear();
+              return Optional.empty();
+            });
     BackupJobs.Nodes nodes =
         new BackupJobs.Nodes(
             guests.configs(), node.members()::quorate, new RemoteBackups(api, Caller.LOCAL_ROOT));

@@ -71,6 +71,8 @@ public final class Pvesm implements Program {
     pvesm.addSubcommand("free", VolumeCommands.free(session));
     pvesm.addSubcommand("key", KeyCommands.spec(session, arguments));
     pvesm.addSubcommand("path", VolumeCommands.path(session));
+    pvesm.addSubcommand("file-restore", FileRestoreCommands.spec(session));
+    pvesm.addSubcommand("boot-test", BootTestCommand.spec(session));
     pvesm.addSubcommand("export", CopyCommands.export(session));
     pvesm.addSubcommand("import", CopyCommands.take(session));
     pvesm.addSubcommand("prune-backups", PruneCommand.spec(session));

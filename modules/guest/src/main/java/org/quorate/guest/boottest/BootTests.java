@@ -13,6 +13,7 @@ import org.quorate.datastore.BootTest.State;
 import org.quorate.datastore.Datastore;
 import org.quorate.datastore.StoredBackup;
 import org.quorate.datastore.format.DamagedData;
+import org.quorate.guest.backup.DatastoreBackup;
 import org.quorate.guest.config.Memory;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.launch.ClusterDefinitions;
@@ -83,7 +84,7 @@ public final class BootTests {
     }
     Datastore store = storages.datastores().open(volume.storage());
     BootTest result =
-        id.get().type().equals("vm")
+        id.get().type().equals(BackupId.VM)
             ? test(store, id.get(), limit, log)
             : result(
                 State.NOT_TESTED,
@@ -124,7 +125,7 @@ public final class BootTests {
     try {
       StoredBackup backup = store.backup(id);
       SortedMap<String, String> original =
-          VmConfig.parse(backup.blob("qemu-server.conf.blob")).values();
+          VmConfig.parse(DatastoreBackup.of(backup).configFile()).values();
       IsolatedConfig.requireTestable(original);
       if (turn.availablePermits() == 0) {
         log.line("waiting for another boot test on this node");

@@ -13,6 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.quorate.guest.config.Drive;
+import org.quorate.guest.process.HostProbe;
 import org.quorate.guest.scratch.ScratchDisks;
 import org.quorate.model.Message;
 import org.quorate.model.Quoted;
@@ -36,6 +37,7 @@ final class Appliance implements Closeable {
 
   private final ScratchDisks disks;
   private final Guestfish fish;
+  private final HostProbe host;
 
   /** By their paths in the listing; set when the appliance has started. Guarded by this. */
   private @Nullable SortedMap<String, Device> devices;
@@ -43,7 +45,8 @@ final class Appliance implements Closeable {
   /** The mount points so far, by the same paths. Guarded by this. */
   private final Map<String, String> mounts = new HashMap<>();
 
-  Appliance(ScratchDisks disks, Guestfish fish) {
+  Appliance(ScratchDisks disks, Guestfish fish, HostProbe host) {
+    this.host = host;
     this.disks = disks;
     this.fish = fish;
   }
@@ -71,6 +74,10 @@ final class Appliance implements Closeable {
 
   /** Returns the drives' keys by their labels, because the kernel names disks in no fixed order. */
   private Map<String, String> launch() throws IOException, InterruptedException {
+    if (!host.host().kvm()) {
+      // libguestfs would use any /dev/kvm, and hang on one that the CPU does not back.
+      fish.run("set-backend-setting", "force_tcg", "1");
+    }
     fish.run("set-memsize", String.valueOf(MEMORY_MEBIBYTES));
     Map<String, String> keys = new HashMap<>();
     for (String key : disks.keys()) {
@@ -119,6 +126,9 @@ final class Appliance implements Closeable {
     for (Matcher array : lines("list-md-devices", VOLUME)) {
       probe(array.group(), array.group().replaceFirst("/dev", "/raid"), found);
     }
+    if (found.isEmpty()) {
+      disks.requireReadable();
+    }
     return found;
   }
 
@@ -159,6 +169,7 @@ final class Appliance implements Closeable {
         fish.run("mkmountpoint", point);
         fish.run("mount-options", options, device.name(), point);
       } catch (Guestfish.CommandFailed failed) {
+        disks.requireReadable();
         throw new ExplainedIOException(
             Message.of(
                 "file-restore.mount",

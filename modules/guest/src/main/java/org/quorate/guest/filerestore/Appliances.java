@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.quorate.datastore.StoredBackup;
 import org.quorate.datastore.format.Manifest;
+import org.quorate.guest.process.HostProbe;
 import org.quorate.guest.scratch.ScratchDisks;
 import org.quorate.guest.scratch.ScratchSpace;
 import org.quorate.model.Message;
@@ -50,11 +51,13 @@ final class Appliances {
   }
 
   private final ScratchSpace scratch;
+  private final HostProbe host;
 
   /** The least recently used is first. Guarded by this. */
   private final Map<Key, Slot> slots = new LinkedHashMap<>(MAX_APPLIANCES, 1, true);
 
-  Appliances(ScratchSpace scratch) {
+  Appliances(ScratchSpace scratch, HostProbe host) {
+    this.host = host;
     this.scratch = scratch;
   }
 
@@ -112,7 +115,7 @@ final class Appliances {
                               MAX_APPLIANCES))));
     }
     ScratchSpace.requireMemory(Appliance.MEMORY_MEBIBYTES);
-    Slot slot = new Slot(new Appliance(disks, new Guestfish(disks.directory())));
+    Slot slot = new Slot(new Appliance(disks, new Guestfish(disks.directory()), host));
     slots.put(key, slot);
     Thread.ofVirtual().name("file-restore").start(() -> watch(slot));
     return slot.appliance;

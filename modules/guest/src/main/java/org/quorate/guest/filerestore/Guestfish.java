@@ -52,9 +52,11 @@ final class Guestfish {
   static final class CommandFailed extends IOException {
     private static final long serialVersionUID = 1L;
     final boolean noSuchFile;
+    final boolean unsupported;
 
     CommandFailed(String errors) {
       super(printable(errors));
+      unsupported = errors.endsWith(": Operation not supported");
       noSuchFile = errors.endsWith(": No such file or directory");
     }
   }
@@ -170,7 +172,10 @@ final class Guestfish {
 
   private static String printable(String errors) {
     return Quoted.upTo(
-        MAX_ERROR_CHARS, errors.replace("libguestfs: error: ", "").replaceAll("\\s+", " "));
+        MAX_ERROR_CHARS,
+        errors
+            .replaceAll("(\\*stdin\\*:[0-9]+: )?libguestfs: error: ", "")
+            .replaceAll("\\s+", " "));
   }
 
   static IOException invalidAnswer() {

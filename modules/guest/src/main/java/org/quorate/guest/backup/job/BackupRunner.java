@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.quorate.datastore.BootTest;
 import org.quorate.guest.BackupOptions;
 import org.quorate.guest.GuestDriver;
 import org.quorate.model.InvalidInput;
@@ -53,7 +54,17 @@ public final class BackupRunner {
   }
 
   /** The guests of one type, and what archives them. */
-  public record Source(GuestDriver driver, Archiver archiver) {}
+  public record Source(GuestDriver driver, Archiver archiver, Optional<BootTester> tester) {
+    public Source(GuestDriver driver, Archiver archiver) {
+      this(driver, archiver, Optional.empty());
+    }
+  }
+
+  /** Runs and records the boot test of a new backup. */
+  @FunctionalInterface
+  public interface BootTester {
+    BootTest run(VolumeId backup, Progress log) throws IOException, InterruptedException;
+  }
 
   /** Reports which guests are managed by HA. */
   @FunctionalInterface

@@ -10,10 +10,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.quorate.datastore.BootTest;
 import org.quorate.guest.BackupOptions;
 import org.quorate.guest.GuestDriver;
 import org.quorate.guest.GuestWaits;
 import org.quorate.guest.backup.job.BackupHook.Phase;
+import org.quorate.guest.boottest.BootTests;
+import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
@@ -21,6 +24,7 @@ import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.io.ExplainedIOException;
 import org.quorate.model.process.Uninterruptible;
 import org.quorate.operations.journal.Journal;
 import org.quorate.storage.StoredFiles;
@@ -182,8 +186,28 @@ final class GuestBackup {
     if (restartFailure != null) {
       throw restartFailure;
     }
+    Optional<Message> unbootable = bootFailure(made.id()); // retention depends on the result
     RunRetention.apply(run, made.files(), made.id(), log);
+    if (unbootable.isPresent()) {
+      throw new ExplainedIOException(unbootable.get());
+    }
     return made;
+  }
+
+  private Optional<Message> bootFailure(VolumeId backup) throws IOException, InterruptedException {
+    if (!request.datastore().bootTest()
+        || backup.backupId().isEmpty()
+        || source.tester().isEmpty()) {
+      return Optional.empty();
+    }
+    BootTest test = source.tester().get().run(backup, progress);
+    Message text = BootTests.describe(backup, test);
+    if (test.state() == BootTest.State.NOT_TESTED && driver.type() == GuestType.VM) {
+      log.warn(text.text());
+    } else {
+      log.line("INFO: " + text);
+    }
+    return Optional.of(text).filter(_ -> test.state() == BootTest.State.FAILED);
   }
 
   private Archive whileShutDown(StoredFiles files, String name)
