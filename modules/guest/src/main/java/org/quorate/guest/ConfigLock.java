@@ -5,6 +5,7 @@ import org.quorate.model.GuestType;
 import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
+import org.quorate.storage.usage.UnfinishedVolumes;
 
 /** The {@code lock} option of a configuration, which outlives the operation that set it. */
 public final class ConfigLock {
@@ -20,8 +21,42 @@ public final class ConfigLock {
 
   private ConfigLock() {}
 
-  /** Refuses when an operation has locked the configuration. */
+  /**
+   * Refuses when an operation has locked the configuration. Nothing overrides the refusal during a
+   * live restore.
+   */
   public static void requireUnlocked(VmId vmid, GuestConfig config, boolean ignoreLock) {
+    requireRestored(vmid, config);
+    requireNoLock(vmid, config, ignoreLock);
+  }
+
+  /** Whether a live restore has yet to complete the guest's disks. */
+  public static boolean isRestoring(GuestConfig config) {
+    return config.get(UnfinishedVolumes.OPTION).isPresent();
+  }
+
+  /** The lock that the guest's status shows. */
+  public static Optional<String> shown(GuestConfig config) {
+    return config
+        .get("lock")
+        .or(() -> Optional.of("live-restore").filter(_ -> isRestoring(config)));
+  }
+
+  public static void requireRestored(VmId vmid, GuestConfig config) {
+    if (isRestoring(config)) {
+      throw new Refused(
+          Message.of(
+              "live-restore.locked",
+              "VM {vmid} is locked (live-restore): its disks are incomplete. Wait until the restore has finished, see 'qm live-restore status {vmid}'",
+              vmid));
+    }
+  }
+
+  /**
+   * As {@link #requireUnlocked}, for an operation that neither copies nor changes disks, and is
+   * thus allowed during a live restore.
+   */
+  public static void requireNoLock(VmId vmid, GuestConfig config, boolean ignoreLock) {
     if (!ignoreLock && LockOwners.task(vmid, ROLLBACK).isEmpty()) {
       requireNoUnfinishedRollback(vmid, config);
     }

@@ -137,8 +137,7 @@ public final class GuardedStart {
   private void startLocked(VmId vmid, StartOptions options, Launch launch)
       throws IOException, InterruptedException {
     GuestConfig config = store.require(vmid);
-    ConfigLock.requireUnlocked(
-        vmid, config, options.ignoreLock() || ConfigLock.isHibernated(config));
+    ConfigLock.requireNoLock(vmid, config, options.ignoreLock() || ConfigLock.isHibernated(config));
     ConfigLock.requireNoUnfinishedRollback(vmid, config);
     requireNoTemplate(vmid, config);
     HaRule rule = options.fromHa() ? HaRule.NONE : ha;

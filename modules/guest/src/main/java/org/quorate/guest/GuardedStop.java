@@ -140,9 +140,9 @@ public record GuardedStop(
   /** What runs here can be stopped here, even if its configuration has moved or is unreadable. */
   private void requireAllowed(VmId vmid, boolean ignoreLock) throws IOException {
     if (!steps.isStoppable(vmid, ignoreLock)) {
-      ConfigLock.requireUnlocked(vmid, store.require(vmid), ignoreLock);
+      ConfigLock.requireNoLock(vmid, store.require(vmid), ignoreLock);
     } else if (!ignoreLock) {
-      readable(vmid).ifPresent(config -> ConfigLock.requireUnlocked(vmid, config, false));
+      readable(vmid).ifPresent(config -> ConfigLock.requireNoLock(vmid, config, false));
     }
   }
 

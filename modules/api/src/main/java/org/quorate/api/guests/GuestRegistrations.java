@@ -57,15 +57,23 @@ public record GuestRegistrations(Tree tree, FileLock lock) {
       throws IOException {
     VmId vmid = call.vmid();
     FirstStart first = FirstStart.of(call);
-    PoolPlacement pool =
-        PoolParameters.read(call, pools(), vmid, !configs.everywhere().containsKey(vmid));
-    return GuestTasks.start(
+    return create(
         call,
         taskType,
-        log -> {
-          work.run(placement(pool), log);
+        configs,
+        (placement, log) -> {
+          work.run(placement, log);
           first.begin(starter, ha, vmid, log);
         });
+  }
+
+  /** For work that starts the guest itself. */
+  public String create(Call call, String taskType, ConfigStore<?> configs, Creation work)
+      throws IOException {
+    VmId vmid = call.vmid();
+    PoolPlacement pool =
+        PoolParameters.read(call, pools(), vmid, !configs.everywhere().containsKey(vmid));
+    return GuestTasks.start(call, taskType, log -> work.run(placement(pool), log));
   }
 
   public GuestPlacement placement(PoolPlacement placement) {

@@ -3,6 +3,7 @@ package org.quorate.api.qemu;
 import static org.quorate.api.qemu.GuestRights.OPTIONS;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
@@ -27,7 +28,7 @@ record CreationRights(Guests guests, GuestRegistrations registrations) {
     return AllocationRights.CREATE.and(
         Permission.guarded(
             "VM.Allocate on the pool applies only to a free VMID, VM.Backup only to"
-                + " a restore over an existing guest; with `start`: VM.PowerMgmt; "
+                + " a restore over an existing guest; with `start` or a live restore: VM.PowerMgmt; "
                 + OPTIONS
                 + "; with `archive`: [access to the backup](permissions.md#volumes), and"
                 + " Datastore.AllocateSpace on the target storages",
@@ -55,7 +56,11 @@ record CreationRights(Guests guests, GuestRegistrations registrations) {
     if (restores) {
       VolumeId backup = AllocationRights.archive(call, "archive");
       Restores vms = guests.restores();
-      VmConfig saved = vms.config(AllocationRights.requireBackup(call, vms, backup));
+      Path archive = AllocationRights.requireBackup(call, vms, backup);
+      VmConfig saved = vms.config(archive);
+      if (RestoreHandler.isLive(call, guests, archive)) {
+        call.require(path, "VM.PowerMgmt");
+      }
       requireRestore(call, saved, vms.targetStorages(saved, vmid, RestoreHandler.request(call)));
     } else {
       new GuestRights(guests).options(call, vmid, path).requireChange(VmConfig.empty());

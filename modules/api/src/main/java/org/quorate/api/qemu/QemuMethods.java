@@ -94,6 +94,7 @@ public final class QemuMethods implements MethodSet {
     methods.addAll(changing());
     methods.addAll(new PowerMethods(guests, haRules).methods());
     methods.addAll(new DiskMethods(guests, speed()).methods());
+    methods.addAll(new LiveRestoreMethods(guests, speed()).methods());
     methods.addAll(
         new SnapshotMethods<>(
                 guests.driver(),
@@ -233,10 +234,10 @@ public final class QemuMethods implements MethodSet {
                                 Type.BOOLEAN,
                                 "Generate new unique addresses, such as MAC addresses, for the restored VM")
                             .noEffect("import-working-storage", Type.STORAGE, WITHOUT_EFFECT)
-                            .noEffect(
-                                "live-restore",
+                            .optional(
+                                RestoreHandler.LIVE,
                                 Type.BOOLEAN,
-                                "a VM can start only after its disks are fully restored; use 'start'")
+                                "Start the VM at once, and restore its disks while it runs; only for a backup in a datastore")
                             .requires("force", "archive")
                             .requires("unique", "archive"))
                     .build(),
@@ -377,6 +378,7 @@ public final class QemuMethods implements MethodSet {
     VmId vmid = call.vmid();
     Map<String, String> options = GuestOptions.givenAtCreation(call);
     call.ignore("storage", "", "without 'archive', each disk names its own storage");
+    RestoreHandler.ignoreLive(call);
     guests.creation().check(vmid, options);
     GuestRegistrations.Creation work =
         (placement, log) -> guests.creation().create(vmid, options, placement, log);

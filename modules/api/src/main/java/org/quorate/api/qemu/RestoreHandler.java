@@ -7,13 +7,16 @@ import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.guests.AllocationRights;
 import org.quorate.api.guests.BandwidthLimit;
+import org.quorate.api.guests.FirstStart;
 import org.quorate.api.guests.GuestRegistrations;
 import org.quorate.api.guests.GuestStarter;
 import org.quorate.guest.backup.Restores;
 import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.liverestore.LiveRestores;
 import org.quorate.guest.vm.Guests;
 import org.quorate.ha.manage.commands.HaGuestRules;
 import org.quorate.model.Message;
+import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 
@@ -22,6 +25,8 @@ record RestoreHandler(
     Guests guests, HaGuestRules ha, GuestRegistrations registrations, BandwidthLimit speed) {
   /** Beside the disks and devices, the options that guard the VM's data and who may log in. */
   private static final Set<String> GUARDS = Set.of("protection", "cipassword", "sshkeys", "ciuser");
+
+  static final String LIVE = "live-restore";
 
   /** Checks what can be checked, and restores in a task. */
   Object start(Call call) throws IOException {
@@ -37,6 +42,18 @@ record RestoreHandler(
     Restores.Rights rights =
         (backup, targets) ->
             new CreationRights(guests, registrations).requireRestore(call, backup, targets);
+    if (isLive(call, guests, archive)) {
+      LiveRestores live = guests.liveRestores();
+      return registrations.create(
+          call,
+          "qmrestore",
+          guests.configs(),
+          (placement, log) -> {
+            live.begin(archive, vmid, request, bytesPerSecond, rights, placement, log);
+            startAndFollow(call, log);
+          });
+    }
+    ignoreLive(call);
     GuestRegistrations.Creation work =
         (placement, log) ->
             guests
@@ -44,6 +61,33 @@ record RestoreHandler(
                 .restore(archive, vmid, request, bytesPerSecond, rights, placement, log);
     return registrations.create(
         call, "qmrestore", guests.configs(), GuestStarter.of(guests, ha), ha, work);
+  }
+
+  static boolean isLive(Call call, Guests guests, Path archive) throws IOException {
+    return call.flag(LIVE, false) && guests.liveRestores().supports(archive);
+  }
+
+  static void ignoreLive(Call call) {
+    call.ignore(
+        LIVE,
+        "0",
+        "a VM can start only after its disks are fully restored, unless its backup is in a datastore; use 'start'");
+  }
+
+  private void startAndFollow(Call call, Progress log) throws IOException, InterruptedException {
+    VmId vmid = call.vmid();
+    try {
+      new FirstStart(true, FirstStart.of(call).managed())
+          .begin(GuestStarter.of(guests, ha), ha, vmid, log);
+    } catch (IOException | RuntimeException failed) {
+      log.line(
+          "the restore continues in the background. Correct the cause with 'qm set', and start the VM with 'qm start "
+              + vmid
+              + "'");
+      throw failed;
+    }
+    log.line("VM " + vmid + " was started; restoring its disks");
+    guests.liveRestores().follow(vmid, log);
   }
 
   /** A restored VM has the options of its backup. */

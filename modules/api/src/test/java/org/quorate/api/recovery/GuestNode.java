@@ -77,7 +77,10 @@ final class GuestNode implements Cluster {
     Path storages =
         Files.writeString(
             pve.resolve("storage.cfg"),
-            "dir: store\n\tpath " + root.resolve("store") + "\n\tcontent images,rootdir,backup\n");
+            "dir: store\n\tpath "
+                + root.resolve("store")
+                + "\n\tcontent images,rootdir,backup\n"
+                + datastoreSection());
     settings = GuestSettings.of(HERE, pve, root.resolve("run")).withState(root.resolve("state"));
     journal =
         Journal.ofNode(
@@ -189,5 +192,12 @@ final class GuestNode implements Cluster {
                   case "arrive", "drop" -> true;
                   default -> throw new AssertionError("unexpected call to node2: " + method);
                 });
+  }
+
+  /** Empty unless a scenario has created the datastore. */
+  String datastoreSection() {
+    return Files.exists(root.resolve("ds"))
+        ? "\ndatastore: ds\n\tpath " + root.resolve("ds") + "\n"
+        : "";
   }
 }

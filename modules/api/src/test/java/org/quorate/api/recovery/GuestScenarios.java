@@ -7,6 +7,7 @@ import static org.quorate.api.recovery.GuestNode.PEER;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.LocalDateTime;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.TreeMap;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.quorate.access.pool.PoolPlacement;
+import org.quorate.datastore.Datastore;
 import org.quorate.guest.BackupOptions;
 import org.quorate.guest.ConfigChange;
 import org.quorate.guest.backup.Backups;
@@ -31,6 +33,7 @@ import org.quorate.guest.disk.Reassignment;
 import org.quorate.guest.disk.ReassignmentRecord;
 import org.quorate.guest.lifecycle.GuestStart;
 import org.quorate.guest.lifecycle.Hibernation;
+import org.quorate.guest.liverestore.LiveRestores;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.MigrationId;
 import org.quorate.guest.migration.files.DepartureRecords;
@@ -135,6 +138,7 @@ final class GuestScenarios {
         reassignment(),
         resize(),
         restore(),
+        liveRestore(),
         snapshot(),
         template(),
         clonePlacement(),
@@ -290,6 +294,41 @@ final class GuestScenarios {
         (node, phase) -> {
           assertThat(node.wiring.volumes.guestDisks.snapshots(disk).has("kept")).isTrue();
           assertThat(node.wiring.volumes.guestDisks.snapshots(disk).has("former")).isFalse();
+        });
+  }
+
+  private static CrashScenario liveRestore() {
+    return staged(
+        LiveRestores.KIND,
+        (node, phase) -> {
+          node.guests.creation().create(VM, Map.of("scsi0", "store:0.001"), Progress.SILENT);
+          Datastore.create(Files.createDirectory(node.root.resolve("ds")));
+          Files.writeString(
+              node.root.resolve("pve/storage.cfg"),
+              node.datastoreSection(),
+              StandardOpenOption.APPEND);
+          VolumeId backup =
+              node.guests
+                  .backups()
+                  .take(
+                      VM,
+                      new BackupOptions(new StorageId("ds"), "", 0),
+                      LocalDateTime.of(2027, 1, 1, 0, 0),
+                      Progress.SILENT);
+          node.guests
+              .liveRestores()
+              .begin(
+                  node.guests.restores().file(backup),
+                  VM,
+                  new Restores.Request(Optional.empty(), true, false),
+                  0,
+                  (_, _) -> {},
+                  GuestPlacement.NONE,
+                  Progress.SILENT);
+        },
+        (node, phase) -> {
+          assertThat(node.guests.config(VM).text()).doesNotContain("restoring", "unused");
+          assertThat(node.images(VM)).containsExactly("vm-900210-disk-1.raw");
         });
   }
 

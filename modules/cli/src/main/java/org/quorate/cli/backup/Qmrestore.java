@@ -15,12 +15,13 @@ public final class Qmrestore implements Program {
     return ApiCommand.of("qmrestore", Verb.POST, "/nodes/{node}/qemu")
         .described("Restore a VM from a backup.")
         .arguments("archive", "vmid")
-        .offering("force", "storage", "unique", "start", "pool")
+        .offering("force", "storage", "unique", "start", "pool", "live-restore", "bwlimit")
         .converted("archive", Qmrestore::archive)
         .example("qmrestore local:backup/vzdump-qemu-100-2026_12_19-18_00_00.tar 101 --unique 1")
         .example("qmrestore /var/lib/vz/dump/vzdump-qemu-100-2026_12_19-18_00_00.tar 100 --force 1")
         .example(
             "qmrestore /mnt/vzdump-qemu-100-2026_12_19-18_00_00.vma.zst 100 --storage local-lvm")
+        .example("qmrestore ds:backup/vm/100/2026-12-19T18:00:00Z 100 --force 1 --live-restore 1")
         .spec(session, arguments);
   }
 

@@ -116,6 +116,7 @@ public final class Qm implements Program {
       return qm;
     }
     DiskCommands.add(qm, session, arguments);
+    qm.addSubcommand("live-restore", LiveRestoreCommands.spec(session, arguments));
     SnapshotCommands.add(qm, GuestType.VM, session, arguments);
     CommandSpec cloudInit =
         Commands.group(

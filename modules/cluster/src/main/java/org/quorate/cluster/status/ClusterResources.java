@@ -171,7 +171,8 @@ public final class ClusterResources {
     RowFields state = new RowFields(reported);
     boolean vm = guest.type() == GuestType.VM;
     String status = state.optional("status").orElse("stopped");
-    String lock = config.get("lock").orElse("");
+    String lock =
+        config.get("lock").or(() -> config.get("restoring").map(_ -> "live-restore")).orElse("");
     long maxmem = config.memoryBytes();
     // Nodes publish the memory of the process, which includes QEMU's own.
     Number mem = state.orZero("mem");

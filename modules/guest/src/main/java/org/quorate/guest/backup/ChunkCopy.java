@@ -2,6 +2,7 @@ package org.quorate.guest.backup;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -11,9 +12,12 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.function.IntConsumer;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.quorate.datastore.IndexReader;
 import org.quorate.datastore.StoredBackup;
+import org.quorate.datastore.format.DamagedData;
 import org.quorate.datastore.format.Index;
 import org.quorate.storage.vma.VmaDevice;
 import org.quorate.storage.vma.VmaExtent;
@@ -21,7 +25,7 @@ import org.quorate.storage.vma.VmaExtent;
 /**
  * Passes a disk of a backup to a sink in order, while other threads read and check the next chunks.
  */
-record ChunkCopy(StoredBackup backup, VmaDevice device, VmaExtent.Sink sink) {
+public record ChunkCopy(StoredBackup backup, VmaDevice device, VmaExtent.Sink sink) {
   /** Enough for about 2 GiB/s of SHA-256 and zstd, and to hide a file server's latency. */
   private static final int READERS = 4;
 
@@ -29,16 +33,37 @@ record ChunkCopy(StoredBackup backup, VmaDevice device, VmaExtent.Sink sink) {
   private static final ByteBuffer ZEROS =
       ByteBuffer.allocate(VmaDevice.CLUSTER_BYTES).asReadOnlyBuffer();
 
-  void run(Index index, IntConsumer percent) throws IOException, InterruptedException {
+  private static final Duration POLL = Duration.ofMillis(100);
+
+  /** Follows a copy, and can end it by an exception. */
+  @FunctionalInterface
+  public interface Supervisor {
+    /** The sink has everything before this offset. */
+    void reached(long offset) throws IOException, InterruptedException;
+
+    /** Called repeatedly while the datastore does not answer. */
+    default void waiting() throws IOException, InterruptedException {}
+
+    /** If this returns, the chunk is passed on as zeros. */
+    default void damaged(long offset, int length, DamagedData cause)
+        throws IOException, InterruptedException {
+      throw cause;
+    }
+  }
+
+  /** Begins with the chunk that contains the offset. */
+  public void run(Index index, long offset, Supervisor supervisor)
+      throws IOException, InterruptedException {
     List<IndexReader> readers = new ArrayList<>();
-    try (ExecutorService threads =
-        Executors.newFixedThreadPool(
-            READERS, Thread.ofPlatform().daemon().name("restore-read").factory())) {
+    ThreadFactory factory = Thread.ofPlatform().daemon().name("restore-read").factory();
+    ExecutorService threads = Executors.newFixedThreadPool(READERS, factory);
+    try {
       while (readers.size() < READERS) {
         readers.add(backup.reader(index));
       }
       Deque<Future<Optional<ByteBuffer>>> ahead = new ArrayDeque<>();
-      for (int chunk = 0; chunk < index.count(); chunk++) {
+      int first = offset < index.bytes() ? index.chunkAt(offset) : index.count();
+      for (int chunk = first; chunk < index.count(); chunk++) {
         while (ahead.size() < READERS && chunk + ahead.size() < index.count()) {
           int next = chunk + ahead.size();
           IndexReader reader = readers.get(next % READERS);
@@ -46,25 +71,47 @@ record ChunkCopy(StoredBackup backup, VmaDevice device, VmaExtent.Sink sink) {
               threads.submit(
                   () -> reader.isZero(next) ? Optional.empty() : Optional.of(reader.chunk(next))));
         }
-        Optional<ByteBuffer> data = result(ahead.remove());
-        if (data.isPresent()) {
-          write(index.start(chunk), data.get().slice());
-        } else {
-          sink.zeros(device, index.start(chunk), index.length(chunk));
-        }
-        percent.accept((int) ((chunk + 1L) * 100 / index.count()));
+        pass(ahead.remove(), index.start(chunk), index.length(chunk), supervisor);
+        supervisor.reached(index.end(chunk));
       }
-    } finally {
-      readers.forEach(IndexReader::close);
+    } finally { // a read from a hung datastore still uses its reader's memory
+      factory
+          .newThread(
+              () -> {
+                threads.close();
+                readers.forEach(IndexReader::close);
+              })
+          .start();
     }
   }
 
-  private static <T> T result(Future<T> read) throws IOException, InterruptedException {
-    if (Thread.interrupted()) {
-      throw new InterruptedException();
-    }
+  private void pass(
+      Future<Optional<ByteBuffer>> read, long offset, int length, Supervisor supervisor)
+      throws IOException, InterruptedException {
+    Optional<ByteBuffer> data = Optional.empty();
     try {
-      return read.get();
+      data = result(read, supervisor);
+    } catch (DamagedData damaged) {
+      supervisor.damaged(offset, length, damaged);
+    }
+    if (data.isPresent()) {
+      write(offset, data.get().slice());
+    } else {
+      sink.zeros(device, offset, length);
+    }
+  }
+
+  private static <T> T result(Future<T> read, Supervisor supervisor)
+      throws IOException, InterruptedException {
+    try {
+      while (!Thread.interrupted()) {
+        try {
+          return read.get(POLL.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (TimeoutException slow) {
+          supervisor.waiting();
+        }
+      }
+      throw new InterruptedException();
     } catch (ExecutionException failed) {
       switch (failed.getCause()) {
         case IOException unreadable -> throw unreadable;

@@ -10,7 +10,9 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.IntConsumer;
 import org.quorate.datastore.StoredBackup;
+import org.quorate.datastore.format.Index;
 import org.quorate.datastore.format.Manifest;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.volume.DiskCopy;
@@ -138,7 +140,17 @@ public final class DatastoreBackup implements VmBackup {
 
   private void copy(VmaDevice device, VmaExtent.Sink sink, String activity, Progress progress)
       throws IOException, InterruptedException {
+    IntConsumer percent = DiskCopy.percent(activity, progress);
     new ChunkCopy(stored, device, sink)
-        .run(stored.index(device.name() + INDEX), DiskCopy.percent(activity, progress));
+        .run(index(device), 0, offset -> percent.accept((int) (100 * offset / device.bytes())));
+  }
+
+  /** The disk of one of the options in {@link #disks}. */
+  public VmaDevice device(String key) {
+    return requireNonNull(parsed().disks().get(key));
+  }
+
+  public Index index(VmaDevice device) throws IOException {
+    return stored.index(device.name() + INDEX);
   }
 }

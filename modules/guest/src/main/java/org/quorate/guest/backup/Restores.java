@@ -17,6 +17,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import org.quorate.guest.clone.Clones;
 import org.quorate.guest.config.Drive;
+import org.quorate.guest.config.UnfinishedRestore;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.restore.GuestRestores;
 import org.quorate.guest.restore.RestoredRules;
@@ -51,7 +52,7 @@ public final class Restores extends GuestRestores<VmConfig> {
 
   /** Options that refer to an operation, a snapshot or saved memory, none of which is saved. */
   private static final Set<String> NOT_RESTORED =
-      Set.of("lock", "parent", "vmstate", "runningmachine", "runningcpu");
+      Set.of("lock", "parent", "vmstate", "runningmachine", "runningcpu", UnfinishedRestore.OPTION);
 
   private final QemuVolumes vms;
   private final Clones clones;
@@ -104,7 +105,8 @@ public final class Restores extends GuestRestores<VmConfig> {
     return open(archive).config();
   }
 
-  private VmBackup open(Path archive) throws IOException {
+  /** Opens a backup of any kind. */
+  public VmBackup open(Path archive) throws IOException {
     String name = String.valueOf(archive.getFileName());
     if (BackupName.parse(name)
         .filter(backup -> backup.type().equals(GuestType.CONTAINER.apiName()))
@@ -157,6 +159,40 @@ public final class Restores extends GuestRestores<VmConfig> {
       GuestPlacement placement,
       Progress progress)
       throws IOException, InterruptedException {
+    restore(
+        archive,
+        vmid,
+        request,
+        bytesPerSecond,
+        rights,
+        placement,
+        (_, whole, _, _) -> whole,
+        progress);
+  }
+
+  /** Leaves the content of some disks to a live restore. */
+  @FunctionalInterface
+  public interface Deferral {
+    /** Removes these from {@code disks}, and returns the guest with the record of them. */
+    Restored<VmConfig> apply(
+        VmBackup backup,
+        Restored<VmConfig> whole,
+        Map<String, Volume> disks,
+        RecordedVolumes<VmConfig> allocated)
+        throws IOException, InterruptedException;
+  }
+
+  /** A restore that writes only the disks that are not deferred. */
+  public void restore(
+      Path archive,
+      VmId vmid,
+      Request request,
+      long bytesPerSecond,
+      Rights rights,
+      GuestPlacement placement,
+      Deferral deferral,
+      Progress progress)
+      throws IOException, InterruptedException {
     RestoreTarget writer = new RestoreTarget(storages, diskCopy, settings.run(), bytesPerSecond);
     Planner<VmConfig> planner =
         () -> {
@@ -168,11 +204,14 @@ public final class Restores extends GuestRestores<VmConfig> {
             backup.prepareRestore(progress);
             SequencedMap<String, Volume> disks = new LinkedHashMap<>();
             VmConfig config = restored(backup, targets, request, old, allocated, disks, progress);
+            Restored<VmConfig> whole =
+                new Restored<>(
+                    config.isTemplate() ? config.with("lock", "create") : config,
+                    old.replacedBy(disks.keySet(), config),
+                    new RestoredRules(backup.firewallRules(), request.replaceRules()));
+            Restored<VmConfig> result = deferral.apply(backup, whole, disks, allocated);
             backup.extract(disks, writer, progress);
-            return new Restored<>(
-                config.isTemplate() ? config.with("lock", "create") : config,
-                old.replacedBy(disks.keySet(), config),
-                new RestoredRules(backup.firewallRules(), request.replaceRules()));
+            return result;
           };
         };
     run(archive, vmid, planner, placement, progress);
@@ -181,7 +220,12 @@ public final class Restores extends GuestRestores<VmConfig> {
   @Override
   protected void deleteSnapshot(VmId vmid, VolumeId volume, String name)
       throws IOException, InterruptedException {
-    diskSnapshots.delete(vmid, new TreeMap<>(Map.of("disk", volume)), name);
+    // A disk that a live restore replaces stays as it is until it is freed.
+    if (UnfinishedRestore.of(vms.store().require(vmid).values())
+        .filter(live -> live.obsolete().contains(volume))
+        .isEmpty()) {
+      diskSnapshots.delete(vmid, new TreeMap<>(Map.of("disk", volume)), name);
+    }
   }
 
   @Override

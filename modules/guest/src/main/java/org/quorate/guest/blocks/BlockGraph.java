@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import org.quorate.guest.qemu.RestoreNodes;
 import org.quorate.guest.qmp.QmpClient;
 import tools.jackson.databind.JsonNode;
 
@@ -81,6 +82,7 @@ public final class BlockGraph {
   public List<String> leftovers() {
     return nodes.stream()
         .filter(node -> VOLUME_NODE.matcher(node).matches() && !isUsed(node))
+        .filter(node -> !nodes.contains(RestoreNodes.overlay(node.replaceFirst("drive-", ""))))
         .toList();
   }
 

@@ -308,6 +308,11 @@ public final class BlockLayer {
     return Files.exists(beside(STILL));
   }
 
+  /** Turns a pause into an internal one, which the next daemon would end too. */
+  public void adoptPause() throws IOException {
+    Files.write(beside(STILL), new byte[0]);
+  }
+
   /** Turns an internal pause into a requested one. */
   public void forgetPause() throws IOException {
     Files.deleteIfExists(beside(STILL));

@@ -12,7 +12,7 @@ import java.nio.file.Path;
  * Writes to an export of QEMU's NBD server on a Unix socket. A write's failure is reported by a
  * later call, by {@link #flush} at the latest. For one thread; a failed call leaves it unusable.
  */
-final class NbdClient implements ImageWriters.Writer, Closeable {
+public final class NbdClient implements ImageWriters.Writer, Closeable {
   private static final int OPTION_EXPORT_NAME = 1;
 
   /** The export's size and flags. */
@@ -33,7 +33,7 @@ final class NbdClient implements ImageWriters.Writer, Closeable {
     this.socket = socket;
   }
 
-  static NbdClient connect(Path path, String export) throws IOException {
+  public static NbdClient connect(Path path, String export) throws IOException {
     NbdSocket socket = new NbdSocket(SocketChannel.open(UnixDomainSocketAddress.of(path)));
     try {
       if (socket.receive(NbdSocket.GREETING_BYTES).getLong() != NbdSocket.GREETING_MAGIC) {
@@ -68,7 +68,7 @@ final class NbdClient implements ImageWriters.Writer, Closeable {
   }
 
   /** Returns when all writes have succeeded and QEMU has flushed them. */
-  void flush() throws IOException {
+  public void flush() throws IOException {
     awaitReplies(0); // a flush covers only completed writes
     request(NbdSocket.FLUSH, 0, 0);
     awaitReplies(0);

@@ -7,6 +7,7 @@ import org.quorate.guest.blocks.ZeroFilter;
 import org.quorate.guest.migration.files.MigrationRecords;
 import org.quorate.guest.network.Taps;
 import org.quorate.guest.qemu.RunFiles;
+import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.runtime.GuestFreeze;
 import org.quorate.guest.runtime.HostResources;
 import org.quorate.guest.runtime.QemuProcesses;
@@ -67,6 +68,8 @@ public final class RuntimeCleanup {
     HostResources.end(files, vmid);
     ZeroFilter.removeFiles(processes.blocks(vmid));
     Files.deleteIfExists(processes.pauseMark(vmid));
+    Files.deleteIfExists(QmpClient.switchMark(Path.of(files.qmp(vmid))));
+    Files.deleteIfExists(Path.of(files.restoreTarget(vmid)));
     Files.deleteIfExists(processes.powerOffMark(vmid));
     processes.removePidFile(vmid);
     for (String file : files.all(vmid)) {

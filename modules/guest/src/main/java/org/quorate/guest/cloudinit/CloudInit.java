@@ -142,7 +142,7 @@ public final class CloudInit {
   public void update(VmId vmid) throws IOException, InterruptedException {
     try (GuestLocks.Held held = locker.lock(vmid)) {
       VmConfig config = store.require(vmid);
-      ConfigLock.requireUnlocked(vmid, config, false);
+      ConfigLock.requireNoLock(vmid, config, false);
       if (drives(config).isEmpty()) {
         throw new Refused(
             Message.of(

@@ -69,6 +69,9 @@ public record Drive(Bus bus, int index, PropertyString properties) {
   private static final String IMPORT_FROM = "import-from";
   private static final String CDROM = "cdrom";
 
+  /** In place of the format. Releases without live restore reject it, and thus the drive. */
+  private static final String UNFINISHED = "restoring";
+
   /** The size of an EFI disk of either type, regardless of the requested size. */
   private static final DiskSize EFI_SIZE = new DiskSize(128 << 10);
 
@@ -127,7 +130,10 @@ public record Drive(Bus bus, int index, PropertyString properties) {
                       (bus.word() + index),
                       Quoted.of(queues)));
             });
-    properties.get("format").ifPresent(DiskFormat::parse);
+    properties
+        .get("format")
+        .filter(format -> !format.equals(UNFINISHED))
+        .ifPresent(DiskFormat::parse);
     properties.get("size").ifPresent(DiskSize::parse);
     var limits = Throttle.of(properties);
     for (String flag :
@@ -319,5 +325,18 @@ public record Drive(Bus bus, int index, PropertyString properties) {
           Message.of(
               "drive.raw-only", "{key} supports only the raw format: omit format=qcow2", key()));
     }
+  }
+
+  /** Whether its volume lacks data, which an {@link UnfinishedRestore} provides. */
+  public boolean isUnfinished() {
+    return properties.get("format").filter(UNFINISHED::equals).isPresent();
+  }
+
+  public Drive unfinished() {
+    return new Drive(bus, index, properties.with("format", UNFINISHED));
+  }
+
+  public Drive finished() {
+    return new Drive(bus, index, properties.without("format"));
   }
 }

@@ -10,6 +10,7 @@ import org.quorate.model.Quoted;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Flag;
 import org.quorate.model.config.Tags;
+import org.quorate.storage.DiskFormat;
 
 /** Validates option values before they are used. */
 public final class OptionValidator {
@@ -87,8 +88,14 @@ public final class OptionValidator {
         content(key, value.strip());
         yield key.equals("cipassword") ? hashed(value.strip()) : value.strip();
       }
-      case VmOption.Kind.Disk(Drive.Bus bus) ->
-          Drive.parse(bus, Integer.parseInt(key.substring(bus.word().length())), value).toString();
+      case VmOption.Kind.Disk(Drive.Bus bus) -> {
+        Drive drive = Drive.parse(bus, Integer.parseInt(key.substring(bus.word().length())), value);
+        drive
+            .properties()
+            .get("format")
+            .ifPresent(DiskFormat::parse); // only a restore marks a drive as unfinished
+        yield drive.toString();
+      }
       case VmOption.Kind.Card() -> Net.parse(key, value).toString();
       case VmOption.Kind.Keys() -> SshKeys.normal(value);
       case VmOption.Kind.Notes() -> value;

@@ -9,6 +9,7 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.quorate.guest.config.OptionValidator;
+import org.quorate.guest.config.UnfinishedRestore;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.config.VmOption;
 import org.quorate.guest.lxc.config.ContainerConfig;
@@ -70,7 +71,9 @@ public final class GuestNotices {
   }
 
   private static List<Message> ofVm(String key, SortedMap<String, String> values) {
-    if (RECORDED.matcher(key).matches() || !values.containsKey(key)) {
+    if (key.equals(UnfinishedRestore.OPTION)
+        || RECORDED.matcher(key).matches()
+        || !values.containsKey(key)) {
       return List.of();
     }
     VmOption option = VmOption.of(key).orElse(null);

@@ -1,8 +1,8 @@
 package org.quorate.guest.lifecycle;
 
 import java.io.IOException;
-import java.util.Optional;
 import java.util.SortedSet;
+import org.quorate.guest.ConfigLock;
 import org.quorate.guest.GuestConfig;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.Ownership;
@@ -50,7 +50,8 @@ public abstract class GuestRemoval<C extends GuestConfig> {
 
   /** Refuses what {@link #destroy} would refuse, without changing anything. */
   public final void check(VmId vmid, boolean ignoreLock, boolean force) throws IOException {
-    C config = guests.unlocked(vmid, Optional.empty(), ignoreLock);
+    C config = guests.store().require(vmid);
+    ConfigLock.requireNoLock(vmid, config, ignoreLock);
     Protection.requireOff(vmid, config, Message.of("guest.protected.destroy", "destroy it"));
     requireStopped(vmid, force);
     guests.requireNoClones(guests.owned(vmid, config));

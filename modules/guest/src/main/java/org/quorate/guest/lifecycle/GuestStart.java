@@ -13,6 +13,7 @@ import java.util.SortedMap;
 import java.util.regex.Pattern;
 import org.quorate.guest.GuardedStart;
 import org.quorate.guest.GuestDriver;
+import org.quorate.guest.GuestLocker;
 import org.quorate.guest.HookScript;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.cleanup.ExitWatcher;
@@ -112,9 +113,11 @@ public final class GuestStart {
   private final VfioDevices pci;
   private final Journal journal;
   private final ExitWatcher exitWatcher;
+  private final GuestLocker.Takeover liveRestore;
 
   /**
    * @param locks the file locks of this node's processes
+   * @param liveRestore serves the backup that the VM's unfinished disks are read from
    */
   public GuestStart(
       GuestSettings settings,
@@ -137,7 +140,9 @@ public final class GuestStart {
       KernelFileLocks locks,
       VfioDevices pci,
       Journal journal,
-      ExitWatcher exitWatcher) {
+      ExitWatcher exitWatcher,
+      GuestLocker.Takeover liveRestore) {
+    this.liveRestore = liveRestore;
     this.journal = journal;
     this.exitWatcher = exitWatcher;
     this.pci = pci;
@@ -320,6 +325,7 @@ public final class GuestStart {
     SeedController.warnings(run.values(), run.values().keySet()).forEach(progress::line);
     taps.requireBridges(launch.taps());
     HostResources.require(launch.needs());
+    liveRestore.takeOver(vmid);
     return new Prepared(run, state, launch);
   }
 

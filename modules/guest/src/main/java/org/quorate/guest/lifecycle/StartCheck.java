@@ -18,6 +18,7 @@ import org.quorate.guest.StartObstacle;
 import org.quorate.guest.config.CustomCloudInit;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.Memory;
+import org.quorate.guest.config.UnfinishedRestore;
 import org.quorate.guest.config.VirtiofsShare;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.launch.ClusterDefinitions;
@@ -213,6 +214,12 @@ public final class StartCheck {
         read.addAll(CustomCloudInit.parse(values.getOrDefault("cicustom", "")).values());
       }
     }
+    UnfinishedRestore.overlaysOf(values)
+        .values()
+        .forEach(overlay -> needed.put(overlay, VolumeProbe.Access.WRITE));
+    UnfinishedRestore.of(values)
+        .filter(restore -> !restore.isCopied())
+        .ifPresent(restore -> read.add(restore.backup()));
     Optional.ofNullable(values.get("hookscript")).map(VolumeId::parse).ifPresent(read::add);
     read.forEach(volume -> needed.putIfAbsent(volume, VolumeProbe.Access.READ));
     return needed;

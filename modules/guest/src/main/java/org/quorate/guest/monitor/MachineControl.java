@@ -44,7 +44,7 @@ public final class MachineControl {
   public void pause(VmId vmid, boolean paused, boolean ignoreLock)
       throws IOException, InterruptedException {
     try (GuestLocks.Held held = locker.lock(vmid)) {
-      ConfigLock.requireUnlocked(vmid, store.require(vmid), ignoreLock);
+      ConfigLock.requireNoLock(vmid, store.require(vmid), ignoreLock);
       processes.requireRunning(vmid);
       try (QmpClient qmp = processes.qmp(vmid)) {
         boolean asleep = !paused && PauseTracker.state(qmp).equals("suspended");
@@ -100,7 +100,7 @@ public final class MachineControl {
   private JsonNode command(VmId vmid, boolean ignoreLock, String command, Map<String, ?> arguments)
       throws IOException, InterruptedException {
     try (GuestLocks.Held held = locker.lock(vmid)) {
-      ConfigLock.requireUnlocked(vmid, store.require(vmid), ignoreLock);
+      ConfigLock.requireNoLock(vmid, store.require(vmid), ignoreLock);
       processes.requireRunning(vmid);
       try (QmpClient qmp = processes.qmp(vmid)) {
         return qmp.execute(command, arguments, QemuProcesses.QMP_LIMIT);

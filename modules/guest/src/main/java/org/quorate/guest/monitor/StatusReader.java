@@ -15,6 +15,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.quorate.guest.BootQueue;
+import org.quorate.guest.ConfigLock;
 import org.quorate.guest.ConfigVersions;
 import org.quorate.guest.GuestStatus;
 import org.quorate.guest.config.Drive;
@@ -182,7 +183,7 @@ public final class StatusReader {
         vmid,
         config.get("name").orElse("VM " + vmid),
         Optional.empty(),
-        config.get("lock"),
+        ConfigLock.shown(config),
         config.get("tags"),
         config.isTemplate(),
         agent(config),

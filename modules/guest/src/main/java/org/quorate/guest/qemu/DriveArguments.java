@@ -10,6 +10,7 @@ import org.quorate.guest.config.Drive;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.config.PropertyString;
+import org.quorate.storage.image.BlockOptions;
 import org.quorate.storage.image.Image;
 
 /**
@@ -49,7 +50,7 @@ final class DriveArguments {
     this.bootOrder = bootOrder;
   }
 
-  void add(Drive drive) {
+  void add(Drive drive, RestoreNodes restore) {
     String node = "";
     if (!drive.isEmpty()) {
       Image image = images.get(drive.key());
@@ -73,6 +74,14 @@ final class DriveArguments {
       } else {
         node = ",drive=drive-" + drive.key();
         line.add("-blockdev", BlockNode.text(options(drive, image, ioUring)));
+      }
+    }
+    if (drive.isUnfinished()) {
+      String name = RestoreNodes.overlay(drive.key());
+      node = ",drive=" + name;
+      Image overlay = images.get(name);
+      if (overlay != null) { // a check of the options alone has no images
+        line.add("-blockdev", BlockOptions.json(restore.overlayNode(drive, overlay)));
       }
     }
     String common = node + ",id=" + drive.key() + bootIndex(drive) + tuning(drive);
@@ -99,7 +108,8 @@ final class DriveArguments {
     options.put("node-name", "drive-" + drive.key());
     options.put("read-only", readOnly ? "on" : "off");
     options.put("cache.direct", direct && !drive.cdrom() ? "on" : "off");
-    options.put("cache.no-flush", cache.equals("unsafe") ? "on" : "off");
+    // A live restore relies on its flushes.
+    options.put("cache.no-flush", cache.equals("unsafe") && !drive.isUnfinished() ? "on" : "off");
     boolean discard = p.get("discard").orElse("ignore").equals("on");
     if (discard) {
       options.put("discard", "unmap");

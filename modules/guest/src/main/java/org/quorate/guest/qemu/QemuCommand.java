@@ -228,7 +228,7 @@ public final class QemuCommand {
             bootOrder,
             limits.usesIoUring());
     for (Drive drive : drives) {
-      blocks.add(drive);
+      blocks.add(drive, RestoreNodes.of(vmid, options.values(), files));
     }
     NetArguments cards =
         new NetArguments(vmid, line, host, vhost, arriving, bootOrder, taps, warnings);

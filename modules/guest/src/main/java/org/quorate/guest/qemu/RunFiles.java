@@ -140,4 +140,14 @@ public record RunFiles(String directory) {
                     .flatMap(socket -> Stream.of(socket, socket + ".pid", socket + ".log"))))
         .toList();
   }
+
+  /** The socket on which quorate-api serves the backup of a live restore. It outlasts QEMU. */
+  public String backupExport(VmId vmid) {
+    return directory + "/" + vmid + ".restore-from";
+  }
+
+  /** The socket through which a live restore writes the VM's volumes. */
+  public String restoreTarget(VmId vmid) {
+    return directory + "/" + vmid + ".restore-to";
+  }
 }

@@ -1,6 +1,7 @@
 package org.quorate.guest.qmp;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -11,6 +12,8 @@ import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import org.quorate.model.Message;
+import org.quorate.model.io.ExplainedIOException;
 import org.quorate.model.process.OperationGuard;
 import tools.jackson.databind.JsonNode;
 
@@ -147,6 +150,14 @@ public final class QmpClient implements AutoCloseable {
     return connection;
   }
 
+  /**
+   * While this file exists beside a VM's monitor, the VM must stay paused: its configuration may
+   * not name the disk that it would write to.
+   */
+  public static Path switchMark(Path socket) {
+    return Path.of(socket + ".switch");
+  }
+
   /** Runs a command without arguments; see {@link #execute(String, Map, Duration)}. */
   public JsonNode execute(String command, Duration limit) throws IOException, InterruptedException {
     return execute(command, Map.of(), limit);
@@ -160,6 +171,12 @@ public final class QmpClient implements AutoCloseable {
    */
   public JsonNode execute(String command, Map<String, ?> arguments, Duration limit)
       throws IOException, InterruptedException {
+    if (command.equals("cont") && Files.exists(switchMark(socket))) {
+      throw new ExplainedIOException(
+          Message.of(
+              "live-restore.switching",
+              "the VM stays paused until its live restore has switched to the restored disk: see 'qm live-restore status'"));
+    }
     while (true) {
       awaitHoldEnd();
       long seenBefore = seenHeld.get();

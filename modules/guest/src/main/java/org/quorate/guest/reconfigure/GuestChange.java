@@ -2,6 +2,7 @@ package org.quorate.guest.reconfigure;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,7 @@ import org.quorate.guest.ConfigLock;
 import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.config.PendingChanges;
+import org.quorate.guest.config.UnfinishedRestore;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.config.VmOption;
 import org.quorate.guest.disk.Disks;
@@ -106,10 +108,16 @@ public final class GuestChange {
       throws IOException, InterruptedException {
     VmConfig config = store.require(vmid);
     ConfigChange.requireDigest(config, wanted.digest());
-    ConfigLock.requireUnlocked(vmid, config, wanted.ignoreLock());
+    ConfigLock.requireNoLock(vmid, config, wanted.ignoreLock());
     GuestEdit.requireKnown(config, wanted.delete());
     GuestEdit.requireKnown(config, wanted.revert());
     SortedMap<String, String> values = edit.checked(vmid, wanted.set());
+    if (ConfigLock.isRestoring(config)
+        && (concernsDisks(values, values.keySet())
+            || concernsDisks(config.values(), values.keySet())
+            || concernsDisks(config.values(), wanted.delete()))) {
+      ConfigLock.requireRestored(vmid, config);
+    }
     Protection.requireDisksKept(vmid, config, wanted.delete(), values);
     boolean ofDisks =
         Stream.concat(wanted.delete().stream(), values.keySet().stream())
@@ -244,5 +252,20 @@ public final class GuestChange {
           (String.join(", ", waiting) + (waiting.size() == 1 ? " takes" : " take"))
               + " effect at the next start of the VM");
     }
+  }
+
+  /** Whether one of these options is a disk or describes the disks. ISO images are none. */
+  private static boolean concernsDisks(Map<String, String> options, Collection<String> keys) {
+    return keys.stream()
+        .filter(options::containsKey)
+        .anyMatch(
+            key ->
+                key.matches("unused[0-9]+|template|vmstate|" + UnfinishedRestore.OPTION)
+                    || GuestDisks.drive(key, options.getOrDefault(key, ""))
+                        .filter(
+                            drive ->
+                                !drive.cdrom()
+                                    || drive.volume().flatMap(VolumeId::owner).isPresent())
+                        .isPresent());
   }
 }

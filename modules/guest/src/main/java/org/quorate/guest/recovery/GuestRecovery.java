@@ -21,6 +21,7 @@ import org.quorate.guest.lifecycle.GuestStart;
 import org.quorate.guest.lifecycle.Hibernation;
 import org.quorate.guest.lifecycle.HibernationRecovery;
 import org.quorate.guest.lifecycle.StartRecovery;
+import org.quorate.guest.liverestore.LiveRestores;
 import org.quorate.guest.migration.files.DepartureRecords;
 import org.quorate.guest.migration.files.MigrationDiskRecords.Side;
 import org.quorate.guest.migration.files.MigrationRecords;
@@ -58,6 +59,7 @@ public record GuestRecovery(
     Reassignment reassignment,
     Disks disks,
     Restores restores,
+    LiveRestores liveRestores,
     Snapshots snapshots,
     Clones clones,
     HibernationRecovery hibernations,
@@ -87,6 +89,7 @@ public record GuestRecovery(
     detected.addAll(detect("QEMU tools", () -> StorageDaemon.detect(run)));
     detected.addAll(detect("replica updates", replicas::detect));
     detected.addAll(storages.detect());
+    detected.addAll(detect("live restores", liveRestores::detect));
     detected.forEach(journal::detected);
     register(guests, new Reports(findings));
     scheduler.every("storage-unmount", UNMOUNT_INTERVAL, storages::unmountRemoved);
@@ -139,6 +142,8 @@ public record GuestRecovery(
     journal.register(Hibernation.KIND, afterHelpers(barrier.before(reports.of(hibernations))));
     journal.register(GuestStart.KIND, barrier.before(reports.of(starts)));
     journal.register(Backups.KIND, barrier.before(reports.of(backups::recover)));
+    // Not behind the barrier: QEMU's monitor may wait for a read from the backup.
+    journal.register(LiveRestores.KIND, liveRestores::recover);
     journal.register(GuestFreeze.KIND, freeze::recover);
     journal.register(CloudInit.KIND, barrier.before(reports.of(cloudInit::recover)));
     journal.register(

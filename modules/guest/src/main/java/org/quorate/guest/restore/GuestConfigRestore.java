@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestConfig;
 import org.quorate.guest.GuestLocks;
+import org.quorate.guest.config.UnfinishedRestore;
 import org.quorate.guest.replication.files.ReplicaRecords;
 import org.quorate.guest.volume.GuestVolumes;
 import org.quorate.model.Message;
@@ -126,6 +127,15 @@ public final class GuestConfigRestore<C extends GuestConfig> {
       SavedGuest guest, ConfigLines present, RestoreMode mode, List<String> notes)
       throws IOException, InterruptedException {
     ConfigLines original = new ConfigLines(guest.text());
+    if (original
+        .get(UnfinishedRestore.OPTION)
+        .isPresent()) { // resuming from an earlier state would overwrite the guest's data
+      throw new Refused(
+          Message.of(
+              "live-restore.saved-config",
+              "the configuration of VM {vmid} was saved during a live restore: use an earlier or later copy",
+              guest.vmid()));
+    }
     List<Message> doubts = new ArrayList<>();
     original
         .get("lock")

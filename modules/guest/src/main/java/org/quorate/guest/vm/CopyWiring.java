@@ -4,6 +4,8 @@ import org.quorate.guest.backup.Backups;
 import org.quorate.guest.backup.Restores;
 import org.quorate.guest.clone.Clones;
 import org.quorate.guest.clone.RunningSource;
+import org.quorate.guest.liverestore.LiveRestores;
+import org.quorate.guest.liverestore.RestoreNode;
 import org.quorate.guest.snapshot.Snapshots;
 
 /** Builds snapshots, clones, backups and restores. */
@@ -11,6 +13,7 @@ public final class CopyWiring {
   public final Backups backups;
   public final Clones clones;
   public final Restores restores;
+  public final LiveRestores liveRestores;
   public final Snapshots snapshots;
 
   CopyWiring(RuntimeWiring runtime, VolumeWiring volumes, LifecycleWiring lifecycle) {
@@ -38,6 +41,15 @@ public final class CopyWiring {
     restores =
         new Restores(
             volumes.vms, clones, volumes.diskSnapshots, runtime.activeVolumes, volumes.diskCopy);
+    liveRestores =
+        new LiveRestores(
+            new RestoreNode(
+                volumes.vms,
+                runtime.runFiles,
+                runtime.lockWaiters,
+                runtime.activeVolumes,
+                lifecycle.restoreSources),
+            restores);
     snapshots =
         new Snapshots(
             volumes.vms,

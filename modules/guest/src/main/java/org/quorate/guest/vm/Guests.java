@@ -18,6 +18,7 @@ import org.quorate.guest.firewall.GuestFirewall;
 import org.quorate.guest.importing.DiskImport;
 import org.quorate.guest.launch.LaunchPlanner;
 import org.quorate.guest.lifecycle.StartCheck;
+import org.quorate.guest.liverestore.LiveRestores;
 import org.quorate.guest.lxc.driver.Containers;
 import org.quorate.guest.migration.check.MigrationPreconditions;
 import org.quorate.guest.migration.disks.VolumeLookup;
@@ -264,6 +265,10 @@ public final class Guests {
   /** Restores backups. */
   public Restores restores() {
     return wiring.copies.restores;
+  }
+
+  public LiveRestores liveRestores() {
+    return wiring.copies.liveRestores;
   }
 
   /** Replicates disks to other nodes. */

@@ -7,6 +7,7 @@ import org.quorate.guest.lifecycle.GuestStop;
 import org.quorate.guest.lifecycle.Hibernation;
 import org.quorate.guest.lifecycle.StartCheck;
 import org.quorate.guest.lifecycle.VmRemoval;
+import org.quorate.guest.liverestore.RestoreSources;
 import org.quorate.model.kernel.KernelFileLocks;
 
 /** Builds start, stop, hibernation and removal. */
@@ -17,6 +18,7 @@ public final class LifecycleWiring {
   public final GuardedStart guardedStart;
   public final VmRemoval guestRemoval;
   public final StartCheck startCheck;
+  public final RestoreSources restoreSources;
 
   private final RuntimeWiring runtime;
   private final VolumeWiring volumes;
@@ -26,6 +28,7 @@ public final class LifecycleWiring {
     this.runtime = runtime;
     this.volumes = volumes;
     this.configuration = configuration;
+    restoreSources = new RestoreSources(runtime.store, runtime.storages, runtime.runFiles);
     guestStop =
         new GuestStop(
             runtime.settings,
@@ -95,6 +98,7 @@ public final class LifecycleWiring {
         imageLocks,
         runtime.pci,
         runtime.journal,
-        runtime.exitWatcher);
+        runtime.exitWatcher,
+        restoreSources::beforeStart);
   }
 }

@@ -61,6 +61,7 @@ final class RecoveryWiring {
         volumes.reassignment,
         volumes.disks,
         copies.restores,
+        copies.liveRestores,
         copies.snapshots,
         copies.clones,
         new HibernationRecovery(

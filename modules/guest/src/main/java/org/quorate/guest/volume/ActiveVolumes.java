@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.quorate.guest.config.Drive;
+import org.quorate.guest.config.UnfinishedRestore;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.vmfiles.VmConfigStore;
@@ -53,6 +54,7 @@ public final class ActiveVolumes {
       }
       SortedSet<VolumeId> idle = new TreeSet<>(GuestDisks.named(config.get()));
       if (runs) {
+        idle.removeAll(UnfinishedRestore.overlaysOf(config.get().values()).values());
         for (Drive drive : Drive.in(config.get().values())) {
           drive.volume().ifPresent(attached -> idle.removeIf(attached::isSameAs));
         }

@@ -28,15 +28,27 @@ public final class DetachedVolumeRemoval {
    * @return false if the volume has lost its name and is still being zeroed
    */
   public static boolean free(Storages storages, VolumeId volume) throws IOException {
+    return free(storages, volume, () -> storages.free(volume));
+  }
+
+  /** One of the methods of {@link Storages} that free a volume. */
+  @FunctionalInterface
+  public interface Removal {
+    void run() throws IOException;
+  }
+
+  /** As {@link #free(Storages, VolumeId)}, by another method. */
+  public static boolean free(Storages storages, VolumeId volume, Removal removal)
+      throws IOException {
     // The name of a missing volume is no sign of progress, and may be given to a new disk.
     if (!storages.definition(volume.storage()).has(StorageTrait.SLOW_REMOVAL)
         || storages.find(volume).isEmpty()) {
-      storages.free(volume);
+      removal.run();
       return true;
     }
     return Uninterruptible.get(
         Thread.ofPlatform().daemon(),
-        () -> run(() -> storages.free(volume), () -> storages.find(volume).isEmpty(), PATIENCE));
+        () -> run(removal::run, () -> storages.find(volume).isEmpty(), PATIENCE));
   }
 
   /** Waits for the removal to end or, after the timeout, for the name to disappear. */

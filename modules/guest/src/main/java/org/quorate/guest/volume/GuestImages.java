@@ -9,6 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import org.quorate.guest.config.Drive;
+import org.quorate.guest.config.UnfinishedRestore;
+import org.quorate.guest.qemu.RestoreNodes;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.Refused;
@@ -40,6 +42,12 @@ public final class GuestImages {
   public Map<String, Image> of(SortedMap<String, String> values)
       throws IOException, InterruptedException {
     Map<String, Image> images = new HashMap<>();
+    UnfinishedRestore.requireConsistent(values);
+    for (Map.Entry<String, VolumeId> overlay : UnfinishedRestore.overlaysOf(values).entrySet()) {
+      images.put(
+          RestoreNodes.overlay(overlay.getKey()),
+          storages.openUnfinished(overlay.getValue()).withLocks(locked));
+    }
     for (Drive drive : Drive.in(values)) {
       Optional<VolumeId> volume = drive.volume();
       Optional<Message> base = baseRefusal(drive);
@@ -51,7 +59,7 @@ public final class GuestImages {
       }
       Optional<Image> image =
           volume.isPresent()
-              ? Optional.of(storages.open(volume.get()).withLocks(locked))
+              ? Optional.of(open(drive, volume.get()).withLocks(locked))
               : expected(drive);
       if (image.isPresent()) {
         obstacle(drive, image.get())
@@ -75,6 +83,10 @@ public final class GuestImages {
     Map<String, Image> images = new HashMap<>();
     for (Drive drive : Drive.in(values)) {
       try {
+        VolumeId overlay = UnfinishedRestore.overlaysOf(values).get(drive.key());
+        if (overlay != null) {
+          images.put(RestoreNodes.overlay(drive.key()), storages.image(overlay));
+        }
         Optional<Image> image = expected(drive);
         if (image.isPresent()) {
           images.put(drive.key(), image.get());
@@ -93,6 +105,10 @@ public final class GuestImages {
       }
     }
     return images;
+  }
+
+  private Image open(Drive drive, VolumeId volume) throws IOException {
+    return drive.isUnfinished() ? storages.openUnfinished(volume) : storages.open(volume);
   }
 
   private Optional<Image> expected(Drive drive) throws IOException {

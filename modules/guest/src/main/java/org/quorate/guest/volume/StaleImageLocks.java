@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.quorate.guest.config.Drive;
+import org.quorate.guest.config.UnfinishedRestore;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
@@ -91,7 +92,8 @@ public final class StaleImageLocks {
 
   /** The disks that only this VM writes to; another guest may hold the lock of any other. */
   static List<VolumeId> exclusive(VmId vmid, VmConfig config) {
-    List<VolumeId> volumes = new ArrayList<>();
+    List<VolumeId> volumes =
+        new ArrayList<>(UnfinishedRestore.overlaysOf(config.values()).values());
     for (Drive drive : Drive.in(config.values())) {
       if (!drive.cdrom() && !drive.properties().flag("shared", false)) {
         drive

@@ -53,6 +53,7 @@ import org.quorate.storage.nfs.NfsStorage;
 import org.quorate.storage.usage.Aliases;
 import org.quorate.storage.usage.PreallocatedDisks;
 import org.quorate.storage.usage.Reference;
+import org.quorate.storage.usage.UnfinishedVolumes;
 import org.quorate.storage.usage.VolumeUsage;
 
 /**
@@ -371,6 +372,20 @@ public final class Storages {
 
   /** Activates a volume and returns how QEMU is to open it. */
   public Image open(VolumeId volume) throws IOException {
+    requireComplete(volume);
+    return openUnfinished(volume);
+  }
+
+  /** Refuses one of the {@link UnfinishedVolumes}, as {@link #open} and {@link #activate} do. */
+  public void requireComplete(VolumeId volume) throws IOException {
+    UnfinishedVolumes.requireComplete(
+        etcPve.resolve("nodes"),
+        volume,
+        other -> new Aliases(config(), new Node()).same(volume, other));
+  }
+
+  /** As {@link #open}, also for one of the {@link UnfinishedVolumes}: only for its live restore. */
+  public Image openUnfinished(VolumeId volume) throws IOException {
     volume.requireDrive();
     return storage(volume.storage()).open(volume);
   }
@@ -871,6 +886,7 @@ public final class Storages {
 
   /** Makes an existing volume usable at its path. */
   public void activate(VolumeId volume) throws IOException {
+    requireComplete(volume);
     storage(volume.storage()).activate(volume);
   }
 

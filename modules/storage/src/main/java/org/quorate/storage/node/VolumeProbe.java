@@ -128,6 +128,14 @@ public final class VolumeProbe {
 
   private Result query(Key key) {
     try {
+      if (key.volume().backupId().isPresent()) {
+        return storages
+                .datastores()
+                .openWithoutKey(key.storage().id())
+                .contains(key.volume().backupId().get())
+            ? USABLE
+            : missing(key.volume());
+      }
       Storage storage = storages.storage(key.storage());
       return storages.hasFiles(key.storage()) ? file(storage, key) : device(storage, key);
     } catch (IOException | UncheckedIOException failed) {

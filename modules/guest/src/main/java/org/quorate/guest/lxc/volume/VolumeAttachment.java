@@ -157,6 +157,7 @@ record VolumeAttachment(
       throw new InvalidInput(
           Message.of("ct.mount.base", "it is a template's base volume: clone the template"));
     }
+    storages.requireComplete(volume);
     MountSource source = storages.mountSource(volume, snapshot);
     String label = label(volume, snapshot);
     if (source instanceof MountSource.Directory(Path directory)) {

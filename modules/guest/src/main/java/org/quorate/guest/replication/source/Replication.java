@@ -174,6 +174,10 @@ public final class Replication {
       localReplicas.takeOverToRead(vmid);
       locker.prepare(vmid);
       GuestConfig config = store.require(vmid);
+      if (ConfigLock.isRestoring(config)) {
+        progress.line(store.label(vmid) + " is locked: replication waits for its live restore");
+        return Optional.empty();
+      }
       lock = config.get("lock").orElse(ConfigLock.ROLLBACK);
       if (config.get("lock").isEmpty() && ConfigLock.unfinishedRollback(config).isEmpty()) {
         var unused =

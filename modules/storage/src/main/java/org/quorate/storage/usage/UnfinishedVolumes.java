@@ -1,0 +1,83 @@
+package org.quorate.storage.usage;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.quorate.model.GuestType;
+import org.quorate.model.Message;
+import org.quorate.model.Refused;
+import org.quorate.model.VmId;
+import org.quorate.model.config.DriveKeys;
+import org.quorate.model.config.FileText;
+import org.quorate.model.config.OptionLine;
+import org.quorate.model.config.PropertyString;
+import org.quorate.model.tree.Mount;
+import org.quorate.storage.VolumeId;
+
+/** Refuses the volumes whose content a live restore has not completed, whoever asks for them. */
+public final class UnfinishedVolumes {
+  /**
+   * The option of a VM that records its live restore. It names an overlay for each unfinished
+   * drive.
+   */
+  public static final String OPTION = "restoring";
+
+  private UnfinishedVolumes() {}
+
+  /** Decides whether a volume is the one in question, under any of its names. */
+  @FunctionalInterface
+  public interface Identity {
+    boolean matches(VolumeId other) throws IOException;
+  }
+
+  /** Reads only the configuration of the volume's owner. */
+  public static void requireComplete(Path nodes, VolumeId volume, Identity same)
+      throws IOException {
+    VmId owner = volume.owner().orElse(null);
+    if (owner == null) {
+      return;
+    }
+    for (Path node : Mount.list(nodes)) {
+      Optional<FileText> file =
+          Mount.file(node.resolve(GuestType.VM.directory() + "/" + owner + ".conf"));
+      for (VolumeId unfinished : in(file.map(FileText::text).orElse(""))) {
+        if (same.matches(unfinished)) {
+          throw new Refused(
+              Message.of(
+                  "live-restore.volume-unfinished",
+                  "'{volume}' is incomplete: wait until the live restore of VM {vmid} has finished, see 'qm live-restore status {vmid}'",
+                  volume,
+                  owner));
+        }
+      }
+    }
+  }
+
+  private static List<VolumeId> in(String config) {
+    if (!config.contains(OPTION)) {
+      return List.of();
+    }
+    Map<String, OptionLine> options = new HashMap<>();
+    config
+        .lines()
+        .takeWhile(line -> !OptionLine.isHeader(line))
+        .flatMap(line -> OptionLine.read(line).stream())
+        .forEach(option -> options.putIfAbsent(option.key(), option));
+    OptionLine record = options.get(OPTION);
+    List<String> names = new ArrayList<>();
+    if (record != null) {
+      for (var property : PropertyString.parse(record.value(), "backup").asMap().entrySet()) {
+        OptionLine drive = options.get(property.getKey());
+        if (drive != null && DriveKeys.DRIVE.matcher(drive.key()).matches()) {
+          names.add(property.getValue());
+          names.addAll(Reference.targets(drive));
+        }
+      }
+    }
+    return names.stream().map(VolumeId::parse).toList();
+  }
+}
