@@ -1,0 +1,61 @@
+package org.quorate.guest.lxc.rootfs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.quorate.guest.lxc.config.IdMap;
+
+class TreeWalkTest {
+  @TempDir Path directory;
+
+  private TreeWalk.Scope scope(TestRoot guest) {
+    return new TreeWalk.Scope(guest.root, IdMap.PRIVILEGED, List.of(), List.of(), directory);
+  }
+
+  @Test
+  void filesMayBeRemovedTruncatedAndReplacedDuringTheWalk() throws Exception {
+    TestRoot guest = new TestRoot(directory);
+    for (String path : List.of("/a/file", "/b/file", "/c", "/d", "/e")) {
+      guest.write(path, "text");
+    }
+    List<String> seen = new ArrayList<>();
+    TreeWalk.run(
+        scope(guest),
+        (file, source) -> {
+          seen.add(file.path() + " " + file.kind());
+          if (file.path().equals("/a")) {
+            TestRoot.run(
+                "sh",
+                "-ec",
+                "cd \"$0\"; rm -r a b c d; ln -s ../host a; ln -s ../host b; mkfifo d",
+                guest.root);
+          } else if (file.path().equals("/e")) {
+            guest.write("/e", "t");
+            byte[] bytes = {1, 1, 1, 1};
+            source.read(0, bytes, 0, 4);
+            assertThat(bytes).containsExactly('t', 0, 0, 0);
+          }
+        },
+        guest);
+    assertThat(seen)
+        .containsExactly("/ DIRECTORY", "/a DIRECTORY", "/b SYMLINK", "/d FIFO", "/e FILE");
+  }
+
+  @Test
+  void aPathThatCannotBeRestoredIsNamed() throws Exception {
+    TestRoot guest = new TestRoot(directory);
+    TestRoot.run("mkdir", "-p", guest.root + ("/" + "n".repeat(199)).repeat(22));
+    try {
+      List<TreeFile> seen = new ArrayList<>();
+      TreeWalk.run(scope(guest), (file, _) -> seen.add(file), guest);
+      assertThat(seen.getLast().path()).hasSize(4000);
+      assertThat(guest.warnings).singleElement().asString().contains("more than 4093 bytes");
+    } finally {
+      TestRoot.run("rm", "-r", guest.root);
+    }
+  }
+}
