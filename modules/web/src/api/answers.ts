@@ -202,8 +202,23 @@ export type BackupResultsAnswer = {
   guests: BackupGuestResult[];
 };
 
+export type BackupVerification = {
+  state: string;
+  time: number;
+  reason?: string;
+  'reason-coded'?: CodedMessage;
+};
+
 export type BootInfo = {
   mode: string;
+};
+
+export type BootTest = {
+  state: 'passed' | 'failed' | 'not-tested';
+  time: number;
+  seconds: number;
+  reason: string;
+  'reason-coded'?: CodedMessage;
 };
 
 export type CapacityReport = {
@@ -2268,6 +2283,10 @@ export type StorageVolume = {
   notes?: string;
   path?: string;
   used?: number;
+  encrypted?: string;
+  verification?: BackupVerification;
+  'boot-test'?: BootTest;
+  pinned?: string[];
 };
 
 export type StretchStatus = {

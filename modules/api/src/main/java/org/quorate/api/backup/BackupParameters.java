@@ -72,7 +72,10 @@ final class BackupParameters {
             "stdexcludes",
             Type.text(1024),
             "Containers: leave out temporary files and PID files (default: 1)")
-        .optional("tmpdir", Type.text(1024), "Containers: directory for the copy of mode suspend")
+        .optional(
+            "tmpdir",
+            Type.text(1024),
+            "Containers: directory for the copy of mode suspend; VMs, with a datastore: for the fleecing images")
         .optional(
             ArchiveFormat.OPTION,
             Type.oneOf("tar", "vma"),

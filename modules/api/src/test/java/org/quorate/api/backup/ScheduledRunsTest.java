@@ -685,6 +685,8 @@ class ScheduledRunsTest {
             "100",
             "compress",
             "gzip",
+            "tmpdir",
+            dir.toString(),
             "protected",
             "1",
             "script",
@@ -696,7 +698,8 @@ class ScheduledRunsTest {
     assertThat(one.tasks.log(task))
         .content()
         .contains(
-            "'compress' has no effect", "backup-end ds:backup/" + store.list().getFirst() + " <>");
+            "'compress' has no effect", "backup-end ds:backup/" + store.list().getFirst() + " <>")
+        .doesNotContain("tmpdir");
     assertThat(one.result(one.vzdump(options))).contains("1 of 1");
     assertThat(store.list()).hasSize(1);
   }

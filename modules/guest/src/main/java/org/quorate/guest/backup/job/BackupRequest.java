@@ -252,7 +252,7 @@ public record BackupRequest(
         .orElse(Message.of("backup.target.storage", "storage '{storage}'", storage));
   }
 
-  private Optional<StorageDefinition> targetDatastore(StorageConfig storages) {
+  Optional<StorageDefinition> targetDatastore(StorageConfig storages) {
     return storages
         .storage(storage)
         .filter(target -> dumpDirectory.isEmpty() && target.has(StorageTrait.DEDUPLICATED));

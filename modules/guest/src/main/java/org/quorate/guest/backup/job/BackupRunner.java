@@ -28,6 +28,7 @@ import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.io.ExplainedIOException;
 import org.quorate.operations.journal.Journal;
+import org.quorate.storage.StorageConfig;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.StoredFile;
 import org.quorate.storage.VolumeId;
@@ -340,7 +341,7 @@ public final class BackupRunner {
       throws IOException, InterruptedException {
     BackupReport.Recorder report = new BackupReport.Recorder(log, clock);
     request.warnings().forEach(report::warn);
-    remarks(request, chosen).forEach(remark -> report.line("INFO: " + remark));
+
     Map<VmId, Source> guests = new LinkedHashMap<>();
     chosen.forEach(vmid -> guests.put(vmid, source(vmid)));
     BackupRounds rounds =
@@ -352,14 +353,8 @@ public final class BackupRunner {
             following,
             configuration);
     try {
+      logIgnored(request, chosen, report);
       place.attach();
-      for (IgnoredOption option : request.ignoredByTarget(storages.config())) {
-        if (option.important()) {
-          report.warn(option.text());
-        } else {
-          report.line("INFO: " + option.text());
-        }
-      }
       if (request.stopOthers()) {
         place.stopEarlier(report);
       }
@@ -383,6 +378,23 @@ public final class BackupRunner {
               chosen.size()));
     }
     log.line(VzdumpLines.JOB_SUCCEEDED);
+  }
+
+  private void logIgnored(BackupRequest request, List<VmId> chosen, Progress log)
+      throws IOException {
+    StorageConfig config = storages.config();
+    boolean usesTmpdir = request.targetDatastore(config).isPresent();
+    String tmpdir = IgnoredOption.of("tmpdir").text();
+    remarks(request, chosen).stream()
+        .filter(remark -> !(usesTmpdir && remark.endsWith(tmpdir)))
+        .forEach(remark -> log.line("INFO: " + remark));
+    for (IgnoredOption option : request.ignoredByTarget(config)) {
+      if (option.important()) {
+        log.warn(option.text());
+      } else {
+        log.line("INFO: " + option.text());
+      }
+    }
   }
 
   /** An option may have an effect on one type of guest only, so a run of both says on which. */

@@ -115,7 +115,14 @@ public record IgnoredOption(String name, Message reason, boolean important) {
               name,
               Message.of("backup.option.matchers", "use the matchers in notifications.cfg instead"),
               true);
-      case "tmpdir", "fleecing" ->
+      case "fleecing" ->
+          new IgnoredOption(
+              name,
+              Message.of(
+                  "backup.option.fleecing",
+                  "fleecing is always used, and needs no storage of its own"),
+              false);
+      case "tmpdir" ->
           new IgnoredOption(
               name,
               Message.of(
