@@ -1,0 +1,156 @@
+package org.quorate.datastore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.quorate.datastore.Samples.DISK;
+import static org.quorate.datastore.Samples.KEY;
+import static org.quorate.datastore.Samples.backUp;
+import static org.quorate.datastore.Samples.chunkFiles;
+import static org.quorate.datastore.Samples.collect;
+import static org.quorate.datastore.Samples.digest;
+import static org.quorate.datastore.Samples.id;
+import static org.quorate.datastore.Samples.newStore;
+import static org.quorate.datastore.Samples.rot;
+import static org.quorate.datastore.Samples.stage;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.quorate.datastore.InterceptedFiles.Call;
+import org.quorate.datastore.format.Manifest;
+
+/** What a verification finds, records and has repaired. */
+class VerificationTest {
+  @TempDir Path root;
+  private Datastore store;
+
+  @BeforeEach
+  void twoOfThreeBackupsShareAChunk() throws IOException {
+    store = newStore(root, KEY);
+    backUp(store, 0, 1, 2, 2);
+    backUp(store, 1, 2, 3);
+    backUp(store, 2, 4);
+  }
+
+  private static Verification.Result verify(Datastore store) throws IOException {
+    return Verification.all(store, _ -> {});
+  }
+
+  private List<String> states() throws IOException {
+    List<String> states = new ArrayList<>();
+    for (BackupId id : store.list()) {
+      states.add(
+          Verification.status(store, id).map(status -> status.state().name()).orElse("none"));
+    }
+    return states;
+  }
+
+  private Path chunk(int number) {
+    return store.chunkFile(digest(store, number));
+  }
+
+  @Test
+  void eachChunkIsReadOnce() throws IOException {
+    List<Path> opened = new ArrayList<>();
+    var result =
+        verify(
+            InterceptedFiles.view(
+                store,
+                (call, path) -> {
+                  if (call == Call.OPEN) {
+                    opened.add(path);
+                  }
+                }));
+    assertThat(opened).containsOnlyOnceElementsOf(chunkFiles(store));
+    assertThat(states()).containsOnly("OK");
+    assertThat(Verification.last(store)).contains(result);
+  }
+
+  @Test
+  void damageMarksEveryUserAndTheNextBackupRepairsIt() throws IOException {
+    Files.delete(chunk(1));
+    rot(chunk(2));
+    assertThat(Verification.of(store, List.of(id(0)), _ -> {}).damagedChunks()).isEqualTo(2);
+    assertThat(states()).containsExactly("DAMAGED", "DAMAGED", "none");
+    var result = verify(store);
+    assertThat(Verification.last(store)).contains(result);
+    collect(store);
+    backUp(store, 3, 1, 2);
+    assertThat(root.resolve(".damaged")).isEmptyDirectory();
+    assertThat(verify(store).ok()).isTrue();
+    assertThat(states()).containsOnly("OK");
+  }
+
+  @Test
+  void aRunningBackupDoesNotCommitAChunkThatWasFoundDamaged() throws IOException {
+    try (BackupWriter writer = store.begin()) {
+      stage(writer, 2);
+      Files.copy(chunk(3), chunk(2), StandardCopyOption.REPLACE_EXISTING);
+      verify(store);
+      assertThatThrownBy(() -> writer.commit(id(3))).hasMessageContaining("Run the backup again");
+    }
+    assertThat(store.contains(id(3))).isFalse();
+  }
+
+  @Test
+  void withoutTheKeyOnlyCrcsAreCheckedAndNoVerdictIsLifted() throws IOException {
+    Datastore keyless = Datastore.open(root, Optional.empty());
+    rot(chunk(4));
+    Files.copy(chunk(3), chunk(1), StandardCopyOption.REPLACE_EXISTING);
+    assertThat(verify(keyless).checksumsOnly()).isEqualTo(2);
+    assertThat(states()).containsExactly("CHECKSUMS_ONLY", "CHECKSUMS_ONLY", "DAMAGED");
+    verify(store);
+    verify(keyless);
+    assertThat(states()).containsExactly("DAMAGED", "CHECKSUMS_ONLY", "DAMAGED");
+  }
+
+  @Test
+  void anIoErrorIsNotDamage() throws IOException {
+    Path unreadable = chunk(2);
+    var result =
+        verify(
+            InterceptedFiles.view(
+                store,
+                (_, path) -> {
+                  if (path.equals(unreadable)) {
+                    throw new IOException("Input/output error");
+                  }
+                }));
+    assertThat(result.unreadable()).hasSize(2);
+    assertThat(result.ok()).isFalse();
+    assertThat(states()).containsExactly("none", "none", "OK");
+    assertThat(store.chunks().damaged()).isEmpty();
+  }
+
+  @Test
+  void aChunkThatReadsWellAgainLosesItsMarker() throws IOException {
+    rot(chunk(2));
+    verify(store);
+    rot(chunk(2));
+    assertThat(verify(store).ok()).isTrue();
+    assertThat(store.chunks().damaged()).isEmpty();
+  }
+
+  @Test
+  void aDamagedManifestOrIndexHarmsNoOtherBackup() throws IOException {
+    Files.delete(store.directory(id(0)).resolve(Manifest.FILE));
+    rot(store.directory(id(2)).resolve(DISK));
+    verify(store);
+    assertThat(states()).containsExactly("DAMAGED", "OK", "DAMAGED");
+  }
+
+  @Test
+  void anUnreadableRecordCountsAsNone() throws IOException {
+    for (String text : List.of("", "null", "{}", "[1]", "{\"state\":\"new\"}", "{\"time\":")) {
+      store.annotate(id(0), "verification", Optional.of(text));
+      assertThat(Verification.status(store, id(0))).as(text).isEmpty();
+    }
+  }
+}
