@@ -247,7 +247,7 @@ public final class BackupWriter implements AutoCloseable {
         return false;
       }
       stageManifest(manifest);
-      requireUndamaged(staged);
+      requireUndamaged(staged, manifest);
       Progress.checkInterrupt();
       if (!Uninterruptible.get(() -> publish(id, manifest))) {
         return false;
@@ -255,7 +255,7 @@ public final class BackupWriter implements AutoCloseable {
     } catch (IOException failed) {
       throw explained(failed);
     }
-    Uninterruptible.run(() -> confirm(id));
+    Uninterruptible.run(() -> confirm(id, manifest));
     return true;
   }
 
@@ -286,13 +286,14 @@ public final class BackupWriter implements AutoCloseable {
   }
 
   /** Withdraws a backup that its caller will report as failed. */
-  private void confirm(BackupId id) throws IOException {
+  private void confirm(BackupId id, Manifest manifest) throws IOException {
     Path type = store.root().resolve(id.type());
     try {
       for (Path directory : List.of(type.resolve(id.id()), type, store.root())) {
         Fsync.sync(directory);
       }
-      requireUndamaged(store.directory(id)); // a verification may have ended just before the rename
+      // A verification may have ended just before the rename.
+      requireUndamaged(store.directory(id), manifest);
     } catch (IOException failed) {
       Directories.attempt(() -> store.remove(id));
       throw FreeSpace.explained(store.root(), failed);
@@ -300,7 +301,7 @@ public final class BackupWriter implements AutoCloseable {
   }
 
   /** A verification may have found damage in a chunk since this backup reused it. */
-  private void requireUndamaged(Path directory) throws IOException {
+  private void requireUndamaged(Path directory, Manifest manifest) throws IOException {
     Set<Digest> suspects = chunks.damaged();
     BlobCodec codec = codec();
     try {
@@ -309,7 +310,7 @@ public final class BackupWriter implements AutoCloseable {
           Index index = Index.read(directory.resolve(file.filename()));
           for (int chunk = 0; chunk < index.count(); chunk++) {
             if (suspects.remove(index.digest(chunk))) {
-              chunks.encoded(index.digest(chunk), codec, false);
+              chunks.encoded(index.digest(chunk), codec, manifest.hasKey(store.key()));
             }
           }
         }

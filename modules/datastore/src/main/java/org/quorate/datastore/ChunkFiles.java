@@ -53,6 +53,8 @@ final class ChunkFiles {
           ByteBuffer blob = codec.load(file);
           if (decode) {
             checked(file, digest, codec, codec.decode(file, blob, BlobCodec.MAX_BYTES));
+          } else if (isMarked(digest)) {
+            throw DamagedData.checksum().in(file); // a CRC cannot refute the marker
           }
           return blob;
         });

@@ -81,7 +81,7 @@ public final class StoredBackup {
    * Whether new backups of this datastore name their chunks as this one does, and can reuse them.
    */
   public boolean hasCurrentKey() {
-    return manifest.fingerprint().equals(store.key().map(DatastoreKey::fingerprint).orElse(""));
+    return manifest.hasKey(store.key());
   }
 
   /**
@@ -100,7 +100,7 @@ public final class StoredBackup {
         throw new InvalidInput(
             Message.of(
                 "datastore.unauthenticated",
-                "backup '{backup}' is not encrypted although its storage has a key, so anyone with access to the directory could have written it: if you trust it, read it through a second storage on that path without a key",
+                "backup '{backup}' is not encrypted although its storage has a key, so anyone with access to the directory could have written it: if you trust it, remove the key for the restore with 'pvesm set STORAGE --delete encryption-key'",
                 id));
       }
       return Optional.empty();

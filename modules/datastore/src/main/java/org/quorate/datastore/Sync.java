@@ -228,9 +228,7 @@ public final class Sync {
     ByteBuffer blob;
     try {
       blob = from.chunks().encoded(digest, codec, backup.hasCurrentKey());
-      if (!backup.hasCurrentKey() && from.chunks().isMarked(digest)) {
-        throw DamagedData.checksum().in(from.chunkFile(digest));
-      }
+
     } catch (DamagedData damage) {
       Directories.attempt(() -> from.chunks().markDamaged(digest));
       throw damage;

@@ -254,9 +254,7 @@ public final class Verification {
     try {
       chunks++;
       bytes += store.chunks().encoded(digest, codec, decode).remaining();
-      if (!decode && marked.contains(digest) && store.chunks().isMarked(digest)) {
-        throw DamagedData.checksum().in(store.chunkFile(digest)); // a CRC cannot refute the marker
-      }
+
     } catch (DamagedData damage) {
       // A removed backup's chunk may have been collected, and written again for another.
       if (store.contains(user)) {

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.regex.Pattern;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.DeserializationFeature;
@@ -74,7 +75,15 @@ public record Manifest(
       if (tree.isObject() && !tree.has("quorate")) {
         return Optional.empty();
       }
-      if (tree.path("quorate").asInt(0) != FORMAT) {
+      int version = tree.path("quorate").asInt(0);
+      if (version > FORMAT) {
+        throw new DamagedData(
+            Message.of(
+                "datastore.newer-format",
+                "its format {version} is unknown: if a later release wrote it, upgrade this node",
+                version));
+      }
+      if (version != FORMAT) {
         throw DamagedData.format();
       }
       return Optional.of(JSON.treeToValue(tree, Manifest.class));
@@ -108,9 +117,15 @@ public record Manifest(
         quorate, backup, uuid, files, attributes, key.fingerprint(), mac.toString());
   }
 
+  /** Whether it names this key, or is not encrypted if there is none. */
+  public boolean hasKey(Optional<DatastoreKey> key) {
+    return fingerprint.equals(key.map(DatastoreKey::fingerprint).orElse(""));
+  }
+
   public boolean signedBy(DatastoreKey key) {
-    return MessageDigest.isEqual(
-        signed(key).signature().getBytes(StandardCharsets.UTF_8),
-        signature.getBytes(StandardCharsets.UTF_8));
+    return hasKey(Optional.of(key))
+        && MessageDigest.isEqual(
+            signed(key).signature().getBytes(StandardCharsets.UTF_8),
+            signature.getBytes(StandardCharsets.UTF_8));
   }
 }
