@@ -5,6 +5,7 @@ import backup from './backup.json';
 import ceph from './ceph.json';
 import cluster from './cluster.json';
 import containers from './containers.json';
+import datastoreCore from './datastore-core.json';
 import fileRestore from './file-restore.json';
 import firewallSteps from './firewall-steps.json';
 import firewallFiles from './firewall-files.json';
@@ -25,6 +26,7 @@ export default {
   ...ceph,
   ...cluster,
   ...containers,
+  ...datastoreCore,
   ...fileRestore,
   ...firewallSteps,
   ...firewallFiles,

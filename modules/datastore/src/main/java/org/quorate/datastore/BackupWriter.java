@@ -26,7 +26,6 @@ import org.quorate.datastore.format.Manifest;
 import org.quorate.model.Message;
 import org.quorate.model.io.ExplainedIOException;
 import org.quorate.model.io.Fsync;
-import org.quorate.model.process.MountEntry;
 import org.quorate.model.process.Uninterruptible;
 
 /**
@@ -60,18 +59,10 @@ public final class BackupWriter implements AutoCloseable {
     this.store = store;
     chunks = store.chunks();
     damaged = chunks.damaged();
-    remote = isRemote(store.root());
+    remote = ClientCache.needsRevalidation(store.root());
     writers = new Writers(store);
     writerName = writers.register();
     staged = writers.staged(writerName);
-  }
-
-  private static boolean isRemote(Path root) {
-    try {
-      return !MountEntry.isLocal(Files.getFileStore(root).type());
-    } catch (IOException unknown) {
-      return true;
-    }
   }
 
   /** The finished backup's {@link Manifest#uuid}. */

@@ -33,6 +33,7 @@ import org.quorate.datastore.format.DamagedData;
 import org.quorate.datastore.format.DatastoreKey;
 import org.quorate.datastore.format.Manifest;
 import org.quorate.model.Refused;
+import org.quorate.model.process.MountEntry;
 
 /** Writing, reading, pinning and removing backups, with faults. */
 class DatastoreTest {
@@ -232,5 +233,17 @@ class DatastoreTest {
     store.unpin(id(0), "restore-7");
     store.remove(id(0));
     assertThatThrownBy(() -> store.pin(id(0), "late")).hasMessageContaining("does not exist");
+  }
+
+  @Test
+  void aMountWithoutCloseToOpenConsistencyIsRefused() throws IOException {
+    List<MountEntry> mounts =
+        List.of(
+            new MountEntry(1, "0:1", "/", "/nas", false, "nfs", List.of("rw", "nocto")),
+            new MountEntry(2, "0:2", "/", "/nas/good", false, "nfs", List.of("rw")));
+    ClientCache.requireCloseToOpen("/nas/good/store", mounts);
+    ClientCache.requireCloseToOpen("/nas2", mounts);
+    assertThatThrownBy(() -> ClientCache.requireCloseToOpen("/nas/store", mounts))
+        .hasMessageContaining("nocto");
   }
 }

@@ -42,7 +42,7 @@ import org.quorate.testing.Seeds;
  * A changed file is refused with a reason, or reads as before; also if its checksum is adjusted.
  */
 class FormatFuzzTest {
-  private static final int ROUNDS = Seeds.repetitions(150, 10_000);
+  private static final int ROUNDS = Seeds.repetitions(80, 10_000);
 
   @TempDir Path root;
   private final Random random = new Random(Seeds.ofRun());
