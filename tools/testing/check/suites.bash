@@ -169,6 +169,12 @@ suite_datastore_lab() {
   tagged datastore-lab
 }
 
+suite_datastore_model() {
+  prepare lab
+  stage "random sequences with datastores" bin/test-storage-model --datastore dir "${seed:-1001}" "$(usual_or_soak 200 50)"
+  model_kill_points dir 10 'datastore-.*'
+}
+
 suite_storage_model() {
   prepare lab
   stage "random sequences on directories" bin/test-storage-model dir "${seed:-1001}" "$(usual_or_soak 200 50)"
@@ -183,6 +189,7 @@ model_kill_points() { # storage type, stride, operations
 suite_rbd_model() {
   prepare lab ceph
   stage "random sequences on RBD" bin/test-storage-model rbd "${seed:-1}" "$(usual_or_soak 4 20)"
+  stage "random sequences with datastores on RBD" bin/test-storage-model --datastore rbd "${seed:-1}" "$(usual_or_soak 2 10)"
   model_kill_points rbd 15
 }
 

@@ -147,7 +147,7 @@ class DebianVmLabTest {
     vm.run("qm rollback 100 plain");
     vm.acknowledged.rollBackTo(memory.from());
     try {
-      plain.assertContains(lastRecordOnDisk(100));
+      plain.assertContains(vm.lastRecordOnDisk(100));
     } finally {
       vm.run("qm rollback 100 memory --start 1");
       vm.run("qm delsnapshot 100 plain; qm delsnapshot 100 memory");
@@ -188,25 +188,9 @@ class DebianVmLabTest {
 
   private void checkCopy(Span span) {
     try {
-      span.assertContains(lastRecordOnDisk(101));
+      span.assertContains(vm.lastRecordOnDisk(101));
     } finally {
       vm.run("qm destroy 101");
     }
-  }
-
-  /** The file system was frozen or unmounted, so it must be consistent without its journal. */
-  private String lastRecordOnDisk(int vmid) {
-    return vm.run(
-        """
-        cd $(mktemp -d)
-        trap "rm -r $PWD" EXIT
-        qemu-img convert -O raw $(pvesm path $(qm config %d | grep -oP '^scsi0: \\K[^,]+')) disk
-        partition='disk?offset=1048576'
-        debugfs -R features "$partition" | grep -v needs_recovery >&2
-        e2fsck -fn "$partition" >&2
-        debugfs -R 'rdump /srv/records .' "$partition" >&2
-        env -C records python3 /mnt/shared/records.py
-        """
-            .formatted(vmid));
   }
 }

@@ -182,6 +182,22 @@ final class WritingGuest implements AutoCloseable {
     return copy("rm -f /mnt/shared/dump/*; vzdump %d --storage shared %s".formatted(id, options));
   }
 
+  /** A VM's file system was frozen or unmounted, so it must be consistent without its journal. */
+  String lastRecordOnDisk(int vmid) {
+    return run(
+        """
+        cd $(mktemp -d)
+        trap "rm -r $PWD" EXIT
+        qemu-img convert -O raw $(pvesm path $(qm config %d | grep -oP '^scsi0: \\K[^,]+')) disk
+        partition='disk?offset=1048576'
+        debugfs -R features "$partition" | grep -v needs_recovery >&2
+        e2fsck -fn "$partition" >&2
+        debugfs -R 'rdump /srv/records .' "$partition" >&2
+        env -C records python3 /mnt/shared/records.py
+        """
+            .formatted(vmid));
+  }
+
   void migrate(String options) {
     LabNode target = otherNode();
     run("%s migrate %d %s %s".formatted(tool, id, target.name(), options));

@@ -30,6 +30,44 @@ record Checker(Model model, Observation seen, Statistics statistics) {
     model.guests.forEach((vmid, guest) -> checkForecast(guest, seen.guests().get(vmid)));
     model.guests.forEach(this::checkConflictCopies);
     checkNoOrphans();
+    if (seen.cluster().hasDatastores()) {
+      checkBackups();
+    }
+  }
+
+  private void checkBackups() {
+    statistics.require(
+        Invariant.BACKUPS_LISTED,
+        seen.listed().keySet().equals(model.backups.keySet())
+            && seen.backups().keySet().equals(model.backups.keySet()),
+        "the datastores list %s and have %s, expected %s",
+        seen.listed().keySet(),
+        seen.backups().keySet(),
+        model.backups.keySet());
+    seen.backups()
+        .forEach(
+            (name, backup) -> {
+              statistics.require(
+                  Invariant.BACKUP_CONTENT,
+                  model.damagedChunks.keySet().containsAll(backup.damaged()),
+                  "%s needs %s, which is damaged or missing",
+                  name,
+                  backup.damaged());
+              statistics.require(
+                  Invariant.BACKUP_CONTENT,
+                  backup.has(model.backups.get(name)),
+                  "%s has %s, expected %s",
+                  name,
+                  backup.disks(),
+                  model.backups.get(name));
+              // On disks this small, the sample repairs every missed write, and would hide it.
+              statistics.require(
+                  Invariant.BITMAP_RIGHT,
+                  !backup.manifest().contains("bitmap-mismatch"),
+                  "a bitmap missed a write before %s: %s",
+                  name,
+                  backup.manifest());
+            });
   }
 
   private void checkGuest(Model.Guest guest, GuestFile file) {
@@ -38,13 +76,14 @@ record Checker(Model model, Observation seen, Statistics statistics) {
         file.node().equals(guest.node)
             && file.disks().keySet().equals(guest.disks.keySet())
             && file.snapshots().containsAll(certainSnapshots(guest))
+            && !file.isRestoring()
             && (guest.hibernated ? file.isHibernated() : !file.values().containsKey("lock")),
         "VM %d is on %s with %s, snapshots %s and lock %s; expected %s, %s, %s and %s",
         file.vmid(),
         file.node(),
         file.disks().keySet(),
         file.snapshots(),
-        file.values().get("lock"),
+        file.values().getOrDefault("restoring", file.values().get("lock")),
         guest.node,
         guest.disks.keySet(),
         guest.snapshots.keySet(),

@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * What a guest reads from a disk. Every write fills whole blocks with one byte, its pattern, so one
@@ -18,6 +19,9 @@ record Content(String blocks) {
 
   /** A block whose bytes differ from each other, which no write produces. */
   private static final char GARBAGE = 256;
+
+  /** A block of a backup whose chunk is damaged. */
+  private static final char UNKNOWN = 257;
 
   /** A volume that exists, and is no disk or cannot be read. */
   static final Content UNREADABLE = new Content("");
@@ -43,6 +47,18 @@ record Content(String blocks) {
     return new Content("\0".repeat(mebibytes * BLOCKS_PER_MIB));
   }
 
+  static Content unknown(long bytes) {
+    return new Content(String.valueOf(UNKNOWN).repeat((int) (bytes / BLOCK_BYTES)));
+  }
+
+  /** Whether all blocks are equal that are not unknown. */
+  boolean mayBe(Content other) {
+    return size() == other.size()
+        && IntStream.range(0, size())
+            .allMatch(
+                at -> blocks.charAt(at) == UNKNOWN || blocks.charAt(at) == other.blocks.charAt(at));
+  }
+
   static Content of(byte[] bytes) {
     StringBuilder blocks = new StringBuilder();
     for (int from = 0; from < bytes.length; from += BLOCK_BYTES) {
@@ -65,6 +81,11 @@ record Content(String blocks) {
     return new Content(blocks + zeros(mebibytes).blocks);
   }
 
+  /** Without the zeros at its end. */
+  Content trimmed() {
+    return new Content(blocks.replaceFirst("\0+\\z", ""));
+  }
+
   int size() {
     return blocks.length();
   }
@@ -83,7 +104,7 @@ record Content(String blocks) {
       while (to < size() && blocks.charAt(to) == pattern) {
         to++;
       }
-      String name = pattern == GARBAGE ? "garbage" : "0x%02x".formatted((int) pattern);
+      String name = pattern >= GARBAGE ? "garbage" : "0x%02x".formatted((int) pattern);
       runs.add((to - from) * (BLOCK_BYTES >> 10) + "k " + name);
     }
     return runs.isEmpty() ? "[unreadable]" : runs.toString();

@@ -60,24 +60,41 @@ record Context(Command command, TestCluster cluster, Model model, Observation se
     return files && !isContainer() && command.qcow2() ? "qcow2" : "raw";
   }
 
-  /** The option value that allocates a disk of 1 MiB. */
+  /** The size of a new disk. Beside datastores, a VM's first one has two chunks. */
+  int newDiskMib(String key) {
+    return cluster.hasDatastores() && key.equals("scsi0") && !isContainer()
+        ? DatastoreFiles.CHUNK_MIB + 1
+        : 1;
+  }
+
+  /** The option value that allocates a disk. */
   String newDisk(String key) {
     boolean excluded = !key.equals("scsi0") && command.chance("replicate=0", 15);
     String volume =
         isContainer()
             ? ContainerCalls.newVolume(this)
-            : command.storage() + ":0.0009,format=" + format();
+            : command.storage()
+                + (newDiskMib(key) == 1 ? ":0.0009" : ":0.0048")
+                + ",format="
+                + format();
     return volume + (excluded ? ",replicate=0" : "");
   }
 
   /** A random write of the fresh pattern to one of the guest's disks. */
   Content.Write randomWrite(String key) {
     int size = guest().disks.get(key).content().size();
+    // Both chunks of a large disk are about equally likely to change.
+    int first =
+        size > DatastoreFiles.CHUNK_MIB * Content.BLOCKS_PER_MIB
+            ? (DatastoreFiles.CHUNK_MIB - 1) * Content.BLOCKS_PER_MIB
+            : 0;
     if (command.script().isPresent()) { // elsewhere each time, or a write would hide a lost one
-      return new Content.Write(pattern, 3 * pattern % size, 1);
+      return new Content.Write(
+          pattern, command.asks("last chunk") ? size - 1 : 3 * pattern % size, 1);
     }
-    int blocks = 1 + command.choose("length", command.chance("long", 30) ? size : 4);
-    return new Content.Write(pattern, command.choose("offset", size - blocks + 1), blocks);
+    int blocks = 1 + command.choose("length", command.chance("long", 30) ? size - first : 4);
+    return new Content.Write(
+        pattern, first + command.choose("offset", size - first - blocks + 1), blocks);
   }
 
   /** Options from alternating names and values. */

@@ -218,34 +218,62 @@ final class CopyOperations {
         .planned();
   }
 
+  /** Empty if the command's guest cannot be restored now. */
+  static Optional<String> restoringNode(Context c) {
+    boolean replace = c.guest() != null;
+    return Optional.of(replace ? c.guest().node : c.command().node())
+        .filter(
+            node ->
+                c.cluster().isOn(node)
+                    && !(replace && (c.guest().running || c.guest().hibernated)));
+  }
+
   /** A damaged archive may be restored only if the damage missed everything that matters. */
   static Optional<Plan> restore(Context c) {
-    boolean replace = c.guest() != null;
-    String node = replace ? c.guest().node : c.command().node();
-    if (c.model().archives.isEmpty()
-        || !c.cluster().isOn(node)
-        || replace && (c.guest().running || c.guest().hibernated)) {
-      return Optional.empty();
-    }
-    return restore(c, node).planned();
+    return restoringNode(c)
+        .filter(_ -> !c.model().archives.isEmpty())
+        .map(node -> restore(c, node));
   }
 
   static Plan restore(Context c, String node) {
-    boolean replace = c.guest() != null;
-    boolean start = c.command().asks("start");
     int index = c.command().choose("archive", c.model().archives.size());
     Model.Archive archive = c.model().archives.get(index);
-    boolean container = archive.isOfContainer();
-    String volume = "nas:backup/" + archive.file();
+    return restore(
+        c,
+        node,
+        new Source(
+            "ARCHIVE" + index,
+            "nas:backup/" + archive.file(),
+            archive.isOfContainer(),
+            archive.disks(),
+            archive.damaged()),
+        Map.of());
+  }
+
+  /** An archive or a backup in a datastore, with its name in the transcript. */
+  record Source(
+      String label,
+      String volume,
+      boolean container,
+      Map<String, Model.Disk> disks,
+      boolean damaged) {}
+
+  static Plan restore(Context c, String node, Source archive, Map<String, String> further) {
+    boolean replace = c.guest() != null;
+    boolean start = c.command().asks("start");
+    boolean container = archive.container();
+    String volume = archive.volume();
     Map<String, String> options =
         container
             ? options("vmid", c.vmid(), "ostemplate", volume, "restore", true)
             : options("vmid", c.vmid(), "archive", volume);
     options.putAll(options("storage", c.command().storage(), "force", replace));
+    options.putAll(further);
     if (start) {
       options.put("start", "1");
     }
-    String line = (container ? "pct restore" : "qmrestore") + " ARCHIVE" + index + " " + c.vmid();
+    String line =
+        (container ? "pct restore" : "qmrestore") + " " + archive.label() + " " + c.vmid();
     return c.call(node, line, Verb.POST, "/nodes/" + node + (container ? "/lxc" : "/qemu"), options)
         .onAttempt(replace ? c.invalidateReplicas() : model -> {})
         .effect(model -> model.create(c.vmid(), node, archive.disks()))

@@ -9,7 +9,7 @@ import org.quorate.api.Verb;
 
 /** Writing to disks, and adding, changing and removing them. A guest always keeps scsi0. */
 final class DiskOperations {
-  private static final int MAX_MIB = 3;
+  private static final int MAX_GROWTH_MIB = 2;
 
   private DiskOperations() {}
 
@@ -77,7 +77,8 @@ final class DiskOperations {
     if (!c.hasDisk()
         || c.isRunningContainer() // growing a mounted ext4 needs CAP_SYS_RESOURCE
         || c.file().disks().get(key).name().endsWith(".subvol")
-        || c.guest().disks.get(key).content().size() >= MAX_MIB * Content.BLOCKS_PER_MIB) {
+        || c.guest().disks.get(key).content().size()
+            >= (c.newDiskMib(key) + MAX_GROWTH_MIB) * Content.BLOCKS_PER_MIB) {
       return Optional.empty();
     }
     return c.qm("disk resize", Verb.PUT, "/resize", options("disk", key, "size", "+1M"))

@@ -16,5 +16,7 @@ enum Fault {
   /** The nodes' clocks are days ahead during the command, and are then set back. */
   CLOCK_AHEAD,
   /** The running guest writes to a disk at a checkpoint. The command must cope with that. */
-  CONCURRENT_WRITE
+  CONCURRENT_WRITE,
+  /** Another cluster removes the guest's backups and collects the garbage at a checkpoint. */
+  CONCURRENT_COLLECTION
 }

@@ -36,19 +36,19 @@ final class FaultInjector {
 
   private int callsToDrop;
   private boolean struck;
-  private Supplier<Boolean> guestWrite = () -> false;
+  private Supplier<Boolean> meanwhile = () -> false;
 
   /**
-   * @param write lets the guest write; false if it cannot at that moment
+   * @param concurrent the concurrent write or collection; false if it is impossible at that moment
    */
   synchronized void arm(
-      Fault armed, String on, int checkpoints, String point, Supplier<Boolean> write) {
+      Fault armed, String on, int checkpoints, String point, Supplier<Boolean> concurrent) {
     fault = armed;
     target = point;
     points.clear();
     node = on;
     remaining = checkpoints;
-    guestWrite = write;
+    meanwhile = concurrent;
     struck = armed == Fault.CLOCK_AHEAD;
   }
 
@@ -95,7 +95,7 @@ final class FaultInjector {
       return;
     }
     boolean kills = fault == Fault.KILLED_DAEMON || fault == Fault.KILLED_PEER;
-    if (!kills && name.contains(":")) {
+    if (!kills && fault != Fault.CONCURRENT_COLLECTION && name.contains(":")) {
       return; // the other faults need a free monitor or a call between nodes
     }
     boolean atPeer = fault == Fault.KILLED_PEER || fault == Fault.UNREACHABLE_PEER;
@@ -114,7 +114,7 @@ final class FaultInjector {
         struck = true;
         callsToDrop = LOST_CALLS;
       }
-      case CONCURRENT_WRITE -> struck = guestWrite.get();
+      case CONCURRENT_WRITE, CONCURRENT_COLLECTION -> struck = meanwhile.get();
       case NONE, FULL_STORAGE, WRITE_ERRORS, CLOCK_AHEAD -> {}
     }
   }

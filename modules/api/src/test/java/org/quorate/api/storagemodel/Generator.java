@@ -19,20 +19,24 @@ final class Generator {
   private final int qcow2Percent;
   private final int faultPercent;
 
-  Generator(long seed) {
+  Generator(long seed, boolean datastores) {
     this.seed = seed;
     SplittableRandom random = new SplittableRandom(seed);
-    boolean replication = random.nextInt(3) > 0;
+    boolean replication = random.nextInt(3) > (datastores ? 1 : 0);
     for (Operation operation : Operation.values()) {
       int factor =
           switch (operation.group) {
             case BASIC -> 2;
             case SCRIPTED -> 0;
+            case DATASTORE -> datastores ? 1 + random.nextInt(2) : 0;
             case INSTRUMENTED -> Instrumented.isActive() ? 1 : 0;
             case REPLICATION -> replication ? 2 + random.nextInt(2) : 0;
             case OPTIONAL -> List.of(0, 1, 2, replication ? 3 : 5).get(random.nextInt(4));
           };
-      operations.addAll(Collections.nCopies(operation.weight * factor, operation));
+      int copies = operation.weight * factor;
+      operations.addAll(
+          Collections.nCopies(
+              datastores ? besideDatastores(operation, copies) : copies, operation));
     }
     storages.addAll(Collections.nCopies(6, Storage.TANK));
     for (Storage storage : List.of(Storage.POND, Storage.POND, Storage.NAS)) {
@@ -44,10 +48,22 @@ final class Generator {
     vmids.addAll(Collections.nCopies(random.nextInt(8), Command.VMIDS.getFirst()));
     nodes.addAll(Collections.nCopies(2 * random.nextInt(3), TestCluster.NODES.getFirst()));
     for (Fault fault : Fault.values()) {
-      faults.addAll(Collections.nCopies(fault == Fault.NONE ? 1 : random.nextInt(4), fault));
+      if (datastores || fault != Fault.CONCURRENT_COLLECTION) {
+        faults.addAll(Collections.nCopies(fault == Fault.NONE ? 1 : random.nextInt(4), fault));
+      }
     }
     qcow2Percent = List.of(0, 50, 100, 100).get(random.nextInt(4));
     faultPercent = List.of(0, 20, 40, 60).get(random.nextInt(4));
+  }
+
+  /** Only a guest that keeps running between its backups has incremental ones. */
+  private static int besideDatastores(Operation operation, int copies) {
+    return switch (operation) {
+      case START -> 6 * copies;
+      case WRITE, ROLLBACK -> 3 * copies;
+      case MIGRATE, SNAPSHOT, MOVE_DISK -> copies;
+      default -> operation.group == Operation.Group.DATASTORE ? copies : Math.ceilDiv(copies, 3);
+    };
   }
 
   Command command(int index) {

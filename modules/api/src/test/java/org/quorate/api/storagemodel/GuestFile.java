@@ -102,6 +102,11 @@ record GuestFile(
     return "suspended".equals(values.get("lock")) && values.containsKey("vmstate");
   }
 
+  /** Whether a live restore is unfinished. */
+  boolean isRestoring() {
+    return values.containsKey("restoring");
+  }
+
   boolean isTemplate() {
     return isSet("template");
   }

@@ -40,7 +40,7 @@ final class GuestOperations {
     Map<String, Model.Disk> disks = new TreeMap<>();
     for (String key : Command.DISKS.subList(0, c.command().chance("two disks", 40) ? 2 : 1)) {
       options.put(key, c.newDisk(key));
-      disks.put(key, new Model.Disk(0, Content.zeros(1)));
+      disks.put(key, new Model.Disk(0, Content.zeros(c.newDiskMib(key))));
     }
     if (c.command().chance("cloud-init", 12)) {
       options.put("ide2", c.command().storage() + ":cloudinit");

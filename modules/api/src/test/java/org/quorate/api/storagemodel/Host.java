@@ -2,6 +2,7 @@ package org.quorate.api.storagemodel;
 
 import com.sun.nio.file.ExtendedOpenOption;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -45,6 +46,29 @@ final class Host {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException(e);
+    }
+  }
+
+  /** Passes bytes through a program that must succeed. */
+  static byte[] filter(byte[] input, String... argv) {
+    try {
+      Path file = Files.write(Files.createTempFile("model", ".input"), input);
+      try {
+        Process process =
+            new ProcessBuilder(argv)
+                .redirectInput(file.toFile())
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        byte[] output = process.getInputStream().readAllBytes();
+        if (process.onExit().join().exitValue() != 0) {
+          throw new IOException(Arrays.toString(argv) + " failed");
+        }
+        return output;
+      } finally {
+        Files.delete(file);
+      }
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
     }
   }
 

@@ -1,5 +1,8 @@
 package org.quorate.api.storagemodel;
 
+import java.util.EnumSet;
+import java.util.Set;
+
 /**
  * What the test checks, in that order. A long run fails if one of them never had anything to check.
  */
@@ -37,6 +40,18 @@ enum Invariant {
   CONFLICT_COPY,
   /** Each volume is named by a configuration, or is a replica or a conflict copy. */
   NO_ORPHAN,
+  /** The datastores have and list exactly the backups that were committed and not removed. */
+  BACKUPS_LISTED,
+  /** Every listed backup has the disks that its guest had, but for chunks that the test damaged. */
+  BACKUP_CONTENT,
+  /**
+   * A backup is incremental unless its bitmap may be lost, and its sample finds no missed write.
+   */
+  BITMAP_RIGHT,
+  /** A verification marks exactly the backups that use a damaged chunk. */
+  DAMAGE_REPORTED,
+  /** A collection leaves no unused chunk, unless an unfinished backup may need it. */
+  NO_GARBAGE,
   /**
    * Where the HA managers run: a managed guest starts only where the master wants it, under an
    * armed watchdog unless HA is disarmed, and its HA status agrees with its node and power state.
@@ -48,6 +63,8 @@ enum Invariant {
   MUST_REFUSE,
   /** The test itself can go on: no call hangs, and a guest can write. */
   PROGRESS;
+
+  static final Set<Invariant> OF_DATASTORES = Set.copyOf(EnumSet.range(BACKUPS_LISTED, NO_GARBAGE));
 
   /** A broken invariant. */
   static final class Violation extends RuntimeException {

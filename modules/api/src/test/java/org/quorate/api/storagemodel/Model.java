@@ -1,6 +1,8 @@
 package org.quorate.api.storagemodel;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -32,6 +34,9 @@ final class Model {
       return file.startsWith("vzdump-lxc-");
     }
   }
+
+  /** A running VM's last backup to a datastore, and whether the VM has migrated since. */
+  record Base(Store.Backup backup, boolean migrated) {}
 
   /** A volume on one node. */
   record Located(String node, Volume volume) {}
@@ -89,6 +94,9 @@ final class Model {
     /** The node of its last failover's origin; empty if it never failed over. */
     String failedNode = "";
 
+    /** The backups from which its bitmaps certainly count. */
+    final Map<Store, Base> bases = new EnumMap<>(Store.class);
+
     Guest(String node) {
       this.node = node;
     }
@@ -111,6 +119,7 @@ final class Model {
       copy.inherited.addAll(inherited);
       copy.awaitingTakeover.addAll(awaitingTakeover);
       copy.failedNode = failedNode;
+      copy.bases.putAll(bases);
       return copy;
     }
 
@@ -149,6 +158,15 @@ final class Model {
   final Map<Integer, Guest> guests = new TreeMap<>();
   final List<Archive> archives = new ArrayList<>();
 
+  /** The disks that each backup in a datastore must have. */
+  final Map<Store.Backup, Map<String, Disk>> backups = new TreeMap<>();
+
+  /** Removed backups included, which a sync does not copy again. */
+  final Set<Store.Backup> everListed = new HashSet<>();
+
+  /** The chunks that the test has damaged, and whether a verification has read them since. */
+  final Map<Path, Boolean> damagedChunks = new HashMap<>();
+
   /**
    * Volumes that the product is documented to leave, such as the replica of {@code pvesr delete
    * --keep}.
@@ -161,6 +179,9 @@ final class Model {
     Model copy = new Model();
     guests.forEach((vmid, guest) -> copy.guests.put(vmid, guest.copy()));
     copy.archives.addAll(archives);
+    copy.backups.putAll(backups);
+    copy.everListed.addAll(everListed);
+    copy.damagedChunks.putAll(damagedChunks);
     copy.leftBehind.addAll(leftBehind);
     copy.lastDiskId = lastDiskId;
     return copy;
@@ -180,6 +201,10 @@ final class Model {
 
   /** Appends the present state to each guest's history. Only names are taken from what is seen. */
   void record(Observation seen) {
+    everListed.addAll(backups.keySet());
+    seen.backups()
+        .values()
+        .forEach(backup -> damagedChunks.keySet().removeAll(backup.intactChunks()));
     guests.forEach(
         (vmid, guest) -> {
           if (!guest.running && !guest.hibernated) {

@@ -11,6 +11,7 @@ import org.quorate.api.MethodSet;
 import org.quorate.api.MethodTable;
 import org.quorate.api.backup.BackupMethods;
 import org.quorate.api.console.ConsoleTickets;
+import org.quorate.api.datastore.MaintenanceMethods;
 import org.quorate.api.forward.FakeTopology;
 import org.quorate.api.guests.GuestRegistrations;
 import org.quorate.api.ha.HaInsightMethods;
@@ -22,6 +23,7 @@ import org.quorate.api.replication.ManualScheduler;
 import org.quorate.api.replication.NodeReplicationMethods;
 import org.quorate.api.replication.ReplicaHostMethods;
 import org.quorate.api.replication.ReplicationMethods;
+import org.quorate.api.storage.StorageMethods;
 import org.quorate.cluster.pki.ClusterKeys;
 import org.quorate.cluster.pki.NodeTls;
 import org.quorate.cluster.route.NodeRoutes;
@@ -44,6 +46,8 @@ import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.ha.manage.commands.HaRequests;
 import org.quorate.ha.manage.config.HaResources;
 import org.quorate.ha.manage.live.Evacuation;
+import org.quorate.health.datastore.DatastoreMaintenance;
+import org.quorate.health.datastore.DatastoreStates;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.process.Uninterruptible;
@@ -54,6 +58,7 @@ import org.quorate.model.tree.SectionFile;
 import org.quorate.model.tree.Tree;
 import org.quorate.operations.journal.Journal;
 import org.quorate.storage.node.Storages;
+import org.quorate.storage.usage.VolumeOwners;
 
 /** The product's methods of one node, wired as in {@code ApiDaemon}. */
 record NodeApi(
@@ -145,6 +150,18 @@ record NodeApi(
                 new ConsoleTickets(System::nanoTime)),
             new ContainerTargetMethods(guests.containers()),
             new BackupMethods(backups, storages, node),
+            new MaintenanceMethods(
+                new DatastoreMaintenance(
+                    node,
+                    storages,
+                    new DatastoreStates(
+                        tree,
+                        () -> List.of(node),
+                        () -> List.of(node),
+                        List::of,
+                        InstantSource.system()),
+                    lock)),
+            new StorageMethods(storages, node, tree, lock, new VolumeOwners(configs::texts)::user),
             new ReplicationMethods(new ReplicationConfig(jobFile, places(guests))),
             new NodeReplicationMethods(jobs),
             new ReplicaHostMethods(guests.replication()),

@@ -25,6 +25,8 @@ import tools.jackson.databind.json.JsonMapper;
  * @param jobs the rows of {@code pvesr status} on the nodes that are on
  * @param configuredJobs the ids in replication.cfg
  * @param restarts for each guest, the node where the forecast restarts it if its own node fails
+ * @param backups what the directories of the datastores hold
+ * @param listed the rows of {@code pvesm list} for the datastores
  */
 record Observation(
     TestCluster cluster,
@@ -33,7 +35,9 @@ record Observation(
     Map<Pool, Map<String, Content>> volumes,
     List<Job> jobs,
     Set<String> configuredJobs,
-    Map<Integer, String> restarts) {
+    Map<Integer, String> restarts,
+    Map<Store.Backup, DatastoreFiles.Backup> backups,
+    Map<Store.Backup, JsonNode> listed) {
 
   /** A row of {@code pvesr status}; times in seconds since 1970. */
   record Job(
@@ -100,7 +104,42 @@ record Observation(
       jobs.addAll(jobs(cluster, node));
     }
     return new Observation(
-        cluster, guests, instances, volumes, jobs, configured, restarts(cluster, guests));
+        cluster,
+        guests,
+        instances,
+        volumes,
+        jobs,
+        configured,
+        restarts(cluster, guests),
+        backups(cluster),
+        listed(cluster));
+  }
+
+  static Map<Store.Backup, DatastoreFiles.Backup> backups(TestCluster cluster) {
+    Map<Store.Backup, DatastoreFiles.Backup> backups = new TreeMap<>();
+    cluster
+        .datastores()
+        .forEach(
+            (store, files) ->
+                files
+                    .read()
+                    .forEach((name, backup) -> backups.put(new Store.Backup(store, name), backup)));
+    return backups;
+  }
+
+  private static Map<Store.Backup, JsonNode> listed(TestCluster cluster) {
+    Map<Store.Backup, JsonNode> listed = new TreeMap<>();
+    for (Store store : cluster.datastores().keySet()) {
+      String node = cluster.nodesOn().getFirst();
+      JsonNode rows =
+          JsonMapper.shared()
+              .valueToTree(cluster.call(node, Verb.GET, store.path(node) + "/content", Map.of()));
+      rows.forEach(
+          row ->
+              listed.put(
+                  new Store.Backup(store, row.path("volid").asString().split("/", 2)[1]), row));
+    }
+    return listed;
   }
 
   static Map<Integer, GuestFile> guests(TestCluster cluster) throws IOException {

@@ -40,6 +40,15 @@ enum Operation {
   SHUT_DOWN(Group.INSTRUMENTED, 1, PowerOperations::shutDown),
   REBOOT(Group.INSTRUMENTED, 1, PowerOperations::reboot),
   BACKUP_MODE_STOP(Group.INSTRUMENTED, 2, CopyOperations::backupInModeStop),
+  STORE(Group.DATASTORE, 30, DatastoreBackups::backup),
+  RESTORE_STORED(Group.DATASTORE, 10, DatastoreRestores::restore),
+  RESTORE_LIVE(Group.DATASTORE, 16, DatastoreRestores::restoreLive),
+  REMOVE_STORED(Group.DATASTORE, 1, DatastoreOperations::remove),
+  PRUNE(Group.DATASTORE, 3, DatastoreOperations::prune),
+  COLLECT(Group.DATASTORE, 6, DatastoreOperations::collect),
+  DAMAGE_CHUNK(Group.DATASTORE, 2, DatastoreOperations::damage),
+  VERIFY(Group.DATASTORE, 12, DatastoreOperations::verify),
+  COPY_OFFSITE(Group.DATASTORE, 3, DatastoreOperations::sync),
   SUSPEND(Group.SCRIPTED, 0, PowerOperations::suspend),
   REFUSED(Group.SCRIPTED, 0, Refusal::plan),
   START_HA(Group.SCRIPTED, 0, HaOperations::startManagers),
@@ -54,6 +63,8 @@ enum Operation {
     OPTIONAL,
     /** Every seed of an {@link Instrumented} test. */
     INSTRUMENTED,
+    /** Every seed of a run with datastores. */
+    DATASTORE,
     /** No seed: only scenarios and the contract test. */
     SCRIPTED
   }

@@ -6,6 +6,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.quorate.api.ApiException;
@@ -45,8 +46,8 @@ final class Plan {
 
   final Set<Fault> faults = EnumSet.noneOf(Fault.class);
 
-  /** The pool that storage faults strike. */
-  Optional<Pool> destination = Optional.empty();
+  /** Where storage faults strike. */
+  Optional<Space> destination = Optional.empty();
 
   /** Whether the documented recovery from an interruption is to give the command again. */
   Predicate<Observation> needsRepeat = seen -> false;
@@ -59,6 +60,12 @@ final class Plan {
 
   /** A loss of data that may follow the effect. */
   Consumer<Model> loss = model -> {};
+
+  /** What {@link Fault#CONCURRENT_COLLECTION} runs. */
+  Action collection = () -> {};
+
+  /** Checks what holds only directly after the command, if no fault has struck. */
+  BiConsumer<Observation, Statistics> postcondition = (_, _) -> {};
 
   /** Disks whose first write follows, so that no two disks are alike. */
   List<String> newDisks = List.of();
@@ -103,9 +110,19 @@ final class Plan {
     return this;
   }
 
-  Plan writesTo(Pool pool) {
-    destination = Optional.of(pool);
+  Plan writesTo(Space space) {
+    destination = Optional.of(space);
     return under(Fault.FULL_STORAGE, Fault.WRITE_ERRORS);
+  }
+
+  Plan underCollection(Action concurrent) {
+    collection = concurrent;
+    return under(Fault.CONCURRENT_COLLECTION);
+  }
+
+  Plan ensures(BiConsumer<Observation, Statistics> check) {
+    postcondition = check;
+    return this;
   }
 
   Plan repeatIf(Predicate<Observation> needed) {

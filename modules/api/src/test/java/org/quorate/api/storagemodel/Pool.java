@@ -7,7 +7,7 @@ import java.util.Map;
  * The place where a storage keeps its volumes, accessed without the product's code. Storages that
  * are aliases of each other have the same pool.
  */
-interface Pool extends AutoCloseable {
+interface Pool extends Space, AutoCloseable {
   /** The storage's type and options for storage.cfg, with {@code %s} for its id. */
   String definition();
 
@@ -29,16 +29,6 @@ interface Pool extends AutoCloseable {
 
   /** Removes a volume without the product's knowledge. */
   void remove(String name) throws IOException;
-
-  /** Leaves about that much free space until {@link #heal}; false if the pool cannot do that. */
-  boolean fill(int freeKib) throws IOException;
-
-  /** Lets writes fail after about that much, although space is reported as free. */
-  default boolean failWrites(int afterKib) throws IOException {
-    return fill(afterKib);
-  }
-
-  void heal() throws IOException;
 
   @Override
   void close() throws IOException;

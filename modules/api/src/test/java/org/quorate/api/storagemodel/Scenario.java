@@ -5,6 +5,8 @@ import static org.quorate.api.storagemodel.Operation.ADD_DISK;
 import static org.quorate.api.storagemodel.Operation.BACKUP;
 import static org.quorate.api.storagemodel.Operation.BACKUP_MODE_STOP;
 import static org.quorate.api.storagemodel.Operation.CLONE;
+import static org.quorate.api.storagemodel.Operation.COLLECT;
+import static org.quorate.api.storagemodel.Operation.COPY_OFFSITE;
 import static org.quorate.api.storagemodel.Operation.CREATE;
 import static org.quorate.api.storagemodel.Operation.CREATE_JOB;
 import static org.quorate.api.storagemodel.Operation.DELETE_SNAPSHOT;
@@ -15,11 +17,14 @@ import static org.quorate.api.storagemodel.Operation.MANAGE;
 import static org.quorate.api.storagemodel.Operation.MIGRATE;
 import static org.quorate.api.storagemodel.Operation.MOVE_DISK;
 import static org.quorate.api.storagemodel.Operation.POWER_ON;
+import static org.quorate.api.storagemodel.Operation.PRUNE;
 import static org.quorate.api.storagemodel.Operation.REASSIGN;
 import static org.quorate.api.storagemodel.Operation.REBOOT;
 import static org.quorate.api.storagemodel.Operation.REMOVE_DISK;
 import static org.quorate.api.storagemodel.Operation.RESIZE;
 import static org.quorate.api.storagemodel.Operation.RESTORE;
+import static org.quorate.api.storagemodel.Operation.RESTORE_LIVE;
+import static org.quorate.api.storagemodel.Operation.RESTORE_STORED;
 import static org.quorate.api.storagemodel.Operation.RESUME;
 import static org.quorate.api.storagemodel.Operation.ROLLBACK;
 import static org.quorate.api.storagemodel.Operation.SHUT_DOWN;
@@ -28,8 +33,10 @@ import static org.quorate.api.storagemodel.Operation.SNAPSHOT;
 import static org.quorate.api.storagemodel.Operation.START;
 import static org.quorate.api.storagemodel.Operation.START_HA;
 import static org.quorate.api.storagemodel.Operation.STOP;
+import static org.quorate.api.storagemodel.Operation.STORE;
 import static org.quorate.api.storagemodel.Operation.SYNC;
 import static org.quorate.api.storagemodel.Operation.TEMPLATE;
+import static org.quorate.api.storagemodel.Operation.VERIFY;
 import static org.quorate.api.storagemodel.Operation.WRITE;
 
 import java.util.ArrayList;
@@ -124,6 +131,7 @@ record Scenario(String name, List<Command> setup, Command subject) {
 
   private static final List<Scenario> VMS_ONLY =
       List.of(
+          stored("datastore-live-restore", step(STOP), step(RESTORE_LIVE)),
           of("clone-running", step(CREATE), step(START), step(WRITE), step(CLONE).with("running")),
           of("resize-running", step(CREATE), step(START), step(WRITE), step(RESIZE)),
           of(
@@ -163,6 +171,23 @@ record Scenario(String name, List<Command> setup, Command subject) {
               step(WRITE),
               step(DELETE_SNAPSHOT)));
 
+  private static final List<Scenario> DATASTORES =
+      List.of(
+          of("datastore-first", step(CREATE), step(START), step(WRITE), step(STORE)),
+          of(
+              "datastore-stopped",
+              step(CREATE),
+              step(STORE),
+              step(WRITE).with("last chunk"),
+              step(STORE)),
+          stored("datastore-next", step(STORE)),
+          stored("datastore-migrate", step(MIGRATE).to("node2")),
+          stored("datastore-prune", step(STORE), step(STORE), step(PRUNE)),
+          stored("datastore-collect", step(STORE), step(PRUNE), step(COLLECT)),
+          stored("datastore-verify", step(VERIFY)),
+          stored("datastore-sync", step(STORE), step(COPY_OFFSITE)),
+          stored("datastore-restore", step(STOP), step(RESTORE_STORED)));
+
   /** The last command is the one that is interrupted. */
   private static Scenario of(String name, Command... commands) {
     List<Command> all = List.of(commands);
@@ -182,8 +207,18 @@ record Scenario(String name, List<Command> setup, Command subject) {
     return of(name, Stream.concat(first, Stream.of(last)).toArray(Command[]::new));
   }
 
+  /** The guest runs, and has changed a chunk since its backup that no later write changes. */
+  private static Scenario stored(String name, Command... last) {
+    Stream<Command> first =
+        Stream.of(step(CREATE), step(START), step(STORE), step(WRITE).with("last chunk"));
+    return of(name, Stream.concat(first, Stream.of(last)).toArray(Command[]::new));
+  }
+
   /** Containers have no snapshots on directories. */
   Settings adapt(Settings settings) {
+    if (uses(STORE)) {
+      return settings.withDatastores();
+    }
     return settings.containers() && uses(SNAPSHOT) ? settings.on(StorageKind.BTRFS) : settings;
   }
 
@@ -199,6 +234,7 @@ record Scenario(String name, List<Command> setup, Command subject) {
             step(SHUT_DOWN_NODE));
     return Stream.of(
             ANY_GUEST,
+            DATASTORES,
             NODE_SHUTDOWNS,
             List.of(shared),
             settings.containers() ? List.<Scenario>of() : VMS_ONLY)
@@ -222,6 +258,10 @@ record Scenario(String name, List<Command> setup, Command subject) {
 
   /** What follows the recovery. Commands that do not apply to the guest's state are skipped. */
   List<Command> followUp() {
+    if (uses(STORE)) {
+      return List.of(
+          subject, step(STORE), step(PRUNE), step(COLLECT), step(RESTORE_STORED).of(102));
+    }
     if (subject.operation() == SHUT_DOWN_NODE) {
       return List.of(step(POWER_ON), step(START), step(SYNC), step(WRITE), step(MIGRATE));
     }

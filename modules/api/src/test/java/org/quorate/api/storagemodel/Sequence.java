@@ -156,7 +156,10 @@ final class Sequence {
       cluster.restartIfKilled(node);
     }
 
-    boolean harmless = fault == Fault.CONCURRENT_WRITE || fault == Fault.CLOCK_AHEAD;
+    boolean harmless =
+        fault == Fault.CONCURRENT_WRITE
+            || fault == Fault.CLOCK_AHEAD
+            || fault == Fault.CONCURRENT_COLLECTION;
     boolean faulty = struck.isPresent() && !harmless;
     String outcome = failure.isEmpty() ? "done" : faulty ? "interrupted" : "refused";
     statistics.count(command.operation(), outcome);
@@ -168,6 +171,7 @@ final class Sequence {
     if (written) {
       context.change(guest -> guest.write("scsi0", context.randomWrite("scsi0"))).accept(before);
     }
+    DatastoreBackups.note(before, command, faulty || failure.isPresent());
     plan.attempt.accept(before);
     Model after = before.copy();
     plan.effect.accept(after);
@@ -194,6 +198,9 @@ final class Sequence {
       plan.loss.accept(legal.getLast());
     }
     settle(legal, faulty || cluster.ha().isPresent() ? AFTER_FAULT : AFTER_SUCCESS);
+    if (!faulty) {
+      plan.postcondition.accept(seen, statistics);
+    }
     if (failure.isEmpty()) {
       fillNewDisks(command, plan);
     }
@@ -232,11 +239,19 @@ final class Sequence {
   private Optional<String> inject(Context context, Plan plan, Fault fault) throws IOException {
     Command command = context.command();
     boolean kills = fault == Fault.KILLED_DAEMON || fault == Fault.KILLED_PEER;
-    int density = kills && Instrumented.isActive() ? 4 : 1;
+    boolean collects = fault == Fault.CONCURRENT_COLLECTION;
+    int density = (kills || collects) && Instrumented.isActive() ? 4 : 1;
     int checkpoint = command.choose("checkpoint", density * (command.chance("early", 50) ? 3 : 14));
     String point = command.script().map(Command.Script::point).orElse("");
     int kib = command.pick("free", FREE_KIB);
-    cluster.faults().arm(fault, plan.node, checkpoint, point, () -> writeConcurrently(context));
+    cluster
+        .faults()
+        .arm(
+            fault,
+            plan.node,
+            checkpoint,
+            point,
+            () -> collects ? collectConcurrently(plan) : writeConcurrently(context));
     return switch (fault) {
       case NONE -> Optional.empty();
       case FULL_STORAGE ->
@@ -247,13 +262,22 @@ final class Sequence {
           plan.destination.orElseThrow().failWrites(kib)
               ? Optional.of("write errors on the target storage after " + kib + " KiB")
               : Optional.empty();
-      case KILLED_DAEMON, KILLED_PEER, UNREACHABLE_PEER ->
+      case KILLED_DAEMON, KILLED_PEER, UNREACHABLE_PEER, CONCURRENT_COLLECTION ->
           Optional.of(fault + (point.isEmpty() ? " at checkpoint " + checkpoint : ""));
       case CLOCK_AHEAD ->
           Optional.of("clock " + FaultInjector.CLOCK_ERROR.toDays() + " days ahead");
       case CONCURRENT_WRITE ->
           Optional.of(context.randomWrite("scsi0") + " to scsi0 at checkpoint " + checkpoint);
     };
+  }
+
+  private static boolean collectConcurrently(Plan plan) {
+    try {
+      plan.collection.run();
+      return true;
+    } catch (IOException | InterruptedException failed) {
+      throw new IllegalStateException(failed);
+    }
   }
 
   private boolean writeConcurrently(Context context) {
@@ -274,7 +298,7 @@ final class Sequence {
   }
 
   /** Runs the plan's action, and returns why it failed. */
-  private static Optional<String> attempt(Plan plan) throws IOException, InterruptedException {
+  static Optional<String> attempt(Plan plan) throws IOException, InterruptedException {
     try {
       plan.action.run();
       return Optional.empty();

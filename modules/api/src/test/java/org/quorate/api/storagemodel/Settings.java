@@ -15,6 +15,7 @@ import org.quorate.testing.Seeds;
  * @param seeds one for each sequence: a list, or {@code sequences} of them from the run's seed on
  * @param parallel sequences at once; they mostly wait for QEMU
  * @param containers whether most guests are containers, which needs root and directories
+ * @param datastores whether the cluster has datastores, which most commands then concern
  * @param shrinkRuns how many runs may be spent on shrinking one failure
  */
 record Settings(
@@ -24,7 +25,8 @@ record Settings(
     int steps,
     int parallel,
     int shrinkRuns,
-    boolean containers) {
+    boolean containers,
+    boolean datastores) {
   static final String PREFIX = "quorate.model.";
 
   static Settings of(boolean mounts, int sequences, int steps) {
@@ -35,15 +37,21 @@ record Settings(
         Integer.getInteger(PREFIX + "steps", steps),
         Integer.getInteger(PREFIX + "parallel", 2 * Runtime.getRuntime().availableProcessors()),
         Integer.getInteger(PREFIX + "shrink", 60),
+        false,
         false);
   }
 
   Settings withContainers() {
-    return new Settings(StorageKind.DIR, mounts, seeds, steps, parallel, shrinkRuns, true);
+    return new Settings(
+        StorageKind.DIR, mounts, seeds, steps, parallel, shrinkRuns, true, datastores);
+  }
+
+  Settings withDatastores() {
+    return new Settings(kind, mounts, seeds, steps, parallel, shrinkRuns, containers, true);
   }
 
   Settings on(StorageKind other) {
-    return new Settings(other, mounts, seeds, steps, parallel, shrinkRuns, containers);
+    return new Settings(other, mounts, seeds, steps, parallel, shrinkRuns, containers, datastores);
   }
 
   private static List<Long> seeds(int count) {

@@ -25,19 +25,49 @@ final class Statistics {
 
   /** The operations, faults and invariants that the run never exercised. */
   List<String> gaps(Collection<String> variants) {
+    return gaps(
+        Stream.of(Operation.values())
+            .filter(
+                one ->
+                    one.group != Operation.Group.SCRIPTED
+                        && one.group != Operation.Group.DATASTORE),
+        variants,
+        Stream.of(Fault.values())
+            .filter(one -> one != Fault.NONE && one != Fault.CONCURRENT_COLLECTION),
+        Stream.of(Invariant.values())
+            .filter(one -> one != Invariant.HA_RULES && !Invariant.OF_DATASTORES.contains(one)));
+  }
+
+  private List<String> gaps(
+      Stream<Operation> operations,
+      Collection<String> variants,
+      Stream<Fault> faults,
+      Stream<Invariant> invariants) {
     List<String> gaps = new ArrayList<>();
-    Stream.concat(
-            Stream.of(Operation.values()).filter(one -> one.group != Operation.Group.SCRIPTED),
-            variants.stream())
+    Stream.concat(operations, variants.stream())
         .filter(operation -> of(operation, "done") == 0)
         .forEach(operation -> gaps.add(operation + " never succeeded"));
-    Stream.of(Fault.values())
-        .filter(fault -> fault != Fault.NONE && of(fault, "struck") == 0)
+    faults
+        .filter(fault -> of(fault, "struck") == 0)
         .forEach(fault -> gaps.add(fault + " never struck"));
-    Stream.of(Invariant.values())
-        .filter(invariant -> invariant != Invariant.HA_RULES && of(invariant, "checked") == 0)
+    invariants
+        .filter(invariant -> of(invariant, "checked") == 0)
         .forEach(invariant -> gaps.add(invariant + " was never checked"));
     return gaps;
+  }
+
+  /** What a run with datastores never exercised. */
+  List<String> datastoreGaps(Collection<String> variants) {
+    return gaps(
+        Stream.of(Operation.values()).filter(one -> one.group == Operation.Group.DATASTORE),
+        variants,
+        Stream.of(
+            Fault.FULL_STORAGE,
+            Fault.WRITE_ERRORS,
+            Fault.KILLED_DAEMON,
+            Fault.CONCURRENT_WRITE,
+            Fault.CONCURRENT_COLLECTION),
+        Invariant.OF_DATASTORES.stream());
   }
 
   /** Counts a check, and throws if it fails. */

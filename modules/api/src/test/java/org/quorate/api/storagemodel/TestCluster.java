@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -23,6 +24,7 @@ import org.quorate.api.Request;
 import org.quorate.api.Verb;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
+import org.quorate.datastore.Datastore;
 import org.quorate.model.NodeName;
 import org.quorate.model.tree.FileLock;
 
@@ -39,6 +41,7 @@ final class TestCluster implements AutoCloseable {
   private final Path root;
   private final FaultInjector faults = new FaultInjector();
   private final Map<String, Map<Storage, Pool>> pools = new TreeMap<>();
+  private final Map<Store, DatastoreFiles> datastores = new EnumMap<>(Store.class);
   private final Map<String, Daemon> daemons = new ConcurrentHashMap<>();
   private final Set<String> poweredOff = ConcurrentHashMap.newKeySet();
   private final List<AutoCloseable> resources = new ArrayList<>();
@@ -61,6 +64,9 @@ final class TestCluster implements AutoCloseable {
     cluster.containers = settings.containers();
     try {
       cluster.start(settings.mounts());
+      if (settings.datastores()) {
+        cluster.addDatastores(settings.mounts());
+      }
       return cluster;
     } catch (IOException | RuntimeException failed) {
       try (cluster) {
@@ -135,6 +141,31 @@ final class TestCluster implements AutoCloseable {
     if (kind == StorageKind.RBD) {
       Files.copy(RbdImages.configuration(), etcPve().resolve("ceph.conf"));
     }
+  }
+
+  /** Call it before the first guest is created. */
+  void addDatastores(boolean mounts) throws IOException {
+    for (Store store : Store.values()) {
+      Path mountPoint = root.resolve(store.toString());
+      Optional<FaultyFileSystem> fileSystem = fileSystem(mountPoint, mounts);
+      Path directory = Files.createDirectories(mountPoint.resolve("datastore"));
+      Datastore.create(directory);
+      datastores.put(store, new DatastoreFiles(directory, fileSystem));
+      String section =
+          "datastore: %s\n\tpath %s\n\tcontent backup\n\tshared 1\n\n".formatted(store, directory);
+      for (String node : NODES) {
+        Files.writeString(storageCfg(node), section, StandardOpenOption.APPEND);
+      }
+      Files.writeString(etcPve().resolve("storage.cfg"), section, StandardOpenOption.APPEND);
+    }
+  }
+
+  boolean hasDatastores() {
+    return !datastores.isEmpty();
+  }
+
+  Map<Store, DatastoreFiles> datastores() {
+    return datastores;
   }
 
   private Optional<FaultyFileSystem> fileSystem(Path at, boolean mounts) throws IOException {
@@ -275,6 +306,11 @@ final class TestCluster implements AutoCloseable {
 
   void log(String node, String line) {
     log.add(node + ": " + line);
+  }
+
+  /** What the tasks of the current command have logged. */
+  List<String> peekLog() {
+    return List.copyOf(log);
   }
 
   /** What the tasks logged since the last call. */
