@@ -50,7 +50,6 @@ class ParameterRulesTest {
               "comstar_hg",
               "comstar_tg",
               "datastore",
-              "encryption-key",
               "fingerprint",
               "iscsiprovider",
               "lio_tpg",

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.quorate.datastore.Datastore;
 import org.quorate.guest.backup.job.BackupCoverage;
 import org.quorate.guest.backup.job.BackupJobList;
 import org.quorate.guest.backup.job.BackupRecipients;
@@ -321,5 +322,38 @@ class BackupResultsTest {
         Message.EMPTY,
         List.of(),
         due);
+  }
+
+  @Test
+  void aDatastoresBackupCountsWhileUnmountedAndUntilItIsRemoved() throws Exception {
+    Path root = Files.createDirectory(directory.resolve("ds"));
+    Datastore.create(root);
+    String name = "vm/100/1970-01-01T00:15:00Z";
+    Path backup = Files.createDirectories(root.resolve(name));
+    archives =
+        new BackupInventory(new Storages(directory.resolve("storage.cfg"), NODE1), NODE1)::list;
+    try (Tree tree = new Tree(directory, Duration.ofMinutes(1))) {
+      tree.write("storage.cfg", "datastore: ds\n\tpath " + root + "\n");
+      BackupRecords records = records(tree, NODE1, "Asia/Tokyo");
+      records.add(
+          new BackupReport(
+              BackupRecipients.of(Map.of()),
+              List.of(
+                  new BackupReport.GuestResult(
+                      VM, "web", Message.EMPTY, 3, "ds:backup/" + name, 1)),
+              Message.EMPTY,
+              List.of()));
+      records.save(Map.of(VM, NODE1), jobs(tree));
+      Files.move(root, directory.resolve("unmounted"));
+      Files.createDirectory(root);
+      records.save(Map.of(VM, NODE1), jobs(tree));
+      assertThat(shown(records, tree, NODE1)).contains("success=1000").doesNotContain("removed");
+
+      Files.delete(root);
+      Files.move(directory.resolve("unmounted"), root);
+      Files.move(backup, backup.resolveSibling("1970-01-01T00:10:00Z"));
+      records.save(Map.of(VM, NODE1), jobs(tree));
+      assertThat(shown(records, tree, NODE1)).contains("success=600", "removed=1000");
+    }
   }
 }
