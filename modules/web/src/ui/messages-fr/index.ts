@@ -2,6 +2,7 @@
 import access from './access.json';
 import api from './api.json';
 import backup from './backup.json';
+import liveRestore from './live-restore.json';
 import ceph from './ceph.json';
 import cluster from './cluster.json';
 import containers from './containers.json';
@@ -24,6 +25,7 @@ export default {
   ...api,
   ...backup,
   ...ceph,
+  ...liveRestore,
   ...cluster,
   ...containers,
   ...datastoreCore,

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.LocalDateTime;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -34,6 +35,7 @@ import org.quorate.api.Target;
 import org.quorate.api.TasksAtOnce;
 import org.quorate.api.Verb;
 import org.quorate.api.guests.GuestRegistrations;
+import org.quorate.datastore.Datastore;
 import org.quorate.guest.BackupOptions;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.migration.nodes.TargetNode;
@@ -863,5 +865,52 @@ class QemuMethodsTest {
     HoldRecords.below(dir.resolve("run")).begin(ServiceId.parse("vm:100"));
     assertThatThrownBy(() -> call(Verb.GET, GUESTS + "/100/quorate/sockets", Map.of()))
         .hasMessageStartingWith("VM 100 is held since");
+  }
+
+  @Test
+  void aLiveRestoreStartsTheVmAndCanBeResumedOrAborted() throws Exception {
+    create(Map.of("virtio0", "local:0.001"));
+    Datastore.create(Files.createDirectory(dir.resolve("ds")));
+    Files.writeString(
+        dir.resolve("pve/storage.cfg"),
+        "\ndatastore: ds\n\tpath " + dir.resolve("ds") + "\n",
+        StandardOpenOption.APPEND);
+    String backup =
+        guests
+            .backups()
+            .take(
+                new VmId(100),
+                new BackupOptions(new StorageId("ds"), "", 0),
+                LocalDateTime.of(2027, 1, 1, 0, 0),
+                Progress.SILENT)
+            .toString();
+    call(
+        Verb.POST,
+        GUESTS,
+        Map.of("vmid", "101", "archive", backup, "live-restore", "1", "ha-managed", "1"));
+    assertThat(log).contains("the live restore has finished").last().isEqualTo("TASK OK");
+    assertThat(requests).contains("vm:101 managed, started");
+
+    guests
+        .driver()
+        .enforce(
+            _ -> {
+              throw new Refused("no start");
+            });
+    String restore = GUESTS + "/100/quorate/live-restore";
+    for (Verb verb : List.of(Verb.POST, Verb.DELETE)) {
+      call(
+          Verb.POST,
+          GUESTS,
+          Map.of("vmid", "100", "archive", backup, "live-restore", "1", "force", "1"));
+      assertThat(log).last().asString().contains("no start");
+      assertThat(map(restore)).containsEntry("state", "copying").containsEntry("archive", backup);
+      assertThat(map(GUESTS + "/100/config")).containsKey("restoring");
+      call(verb, restore, Map.of());
+      assertThat(log).last().isEqualTo("TASK OK");
+      assertThat(map(restore)).containsEntry("state", "none");
+      assertThat(map(GUESTS + "/100/config"))
+          .containsKey(verb == Verb.POST ? "virtio0" : "unused1");
+    }
   }
 }

@@ -107,7 +107,8 @@ class ParameterRulesTest {
         }
       }
     }
-    assertThat(tried).contains("with-conntrack-state", "live-restore", "force", "keepActive");
+    assertThat(tried)
+        .contains("with-conntrack-state", "import-working-storage", "force", "keepActive");
   }
 
   @Test

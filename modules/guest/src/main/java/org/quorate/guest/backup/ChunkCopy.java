@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -68,8 +69,9 @@ public record ChunkCopy(StoredBackup backup, VmaDevice device, VmaExtent.Sink si
           int next = chunk + ahead.size();
           IndexReader reader = readers.get(next % READERS);
           ahead.add(
-              threads.submit(
-                  () -> reader.isZero(next) ? Optional.empty() : Optional.of(reader.chunk(next))));
+              reader.isZero(next)
+                  ? CompletableFuture.completedFuture(Optional.empty())
+                  : threads.submit(() -> Optional.of(reader.chunk(next))));
         }
         pass(ahead.remove(), index.start(chunk), index.length(chunk), supervisor);
         supervisor.reached(index.end(chunk));

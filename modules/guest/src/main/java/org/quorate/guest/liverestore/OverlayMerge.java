@@ -8,9 +8,11 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 import org.quorate.guest.blocks.BlockLayer;
-import org.quorate.guest.blocks.NbdClient;
+import org.quorate.guest.blocks.DurableWrites;
+import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.UnfinishedRestore;
 import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.qemu.BlockNode;
 import org.quorate.guest.qemu.RestoreNodes;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.volume.DiskCopy;
@@ -20,6 +22,7 @@ import org.quorate.model.VmId;
 import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.model.process.Uninterruptible;
+import org.quorate.storage.image.Image;
 
 /**
  * Copies the guest's writes from an overlay into the filled volume, and switches the drive to that.
@@ -153,14 +156,15 @@ record OverlayMerge(RestoreNode node, RestoreDisks disks, RestoreAttempt attempt
       confirmConfig();
       return;
     }
-    try (NbdClient volume = disks.connect(key, false)) {
-      volume.flush(); // a job flushes its target only when it becomes ready
+    Drive drive = disks.drive(key);
+    Image volume = node.storages().image(drive.volume().orElseThrow());
+    // A job flushes its target only when it becomes ready.
+    try (DurableWrites writes = DurableWrites.toExisting(volume.address())) {
+      writes.confirmInUse(disks.blocks(), BlockNode.of(drive, volume, RestoreNodes.volume(key)));
     }
-    disks.disconnect();
     VmConfig config = node.store().require(disks.vmid());
     node.store()
         .write(
-            disks.vmid(),
-            restore.without(key).in(config.with(key, disks.drive(key).finished().toString())));
+            disks.vmid(), restore.without(key).in(config.with(key, drive.finished().toString())));
   }
 }

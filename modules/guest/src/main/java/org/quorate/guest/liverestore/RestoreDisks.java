@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
@@ -176,26 +175,17 @@ final class RestoreDisks implements AutoCloseable {
     return new Drive(drive.bus(), drive.index(), drive.properties().without("aio"));
   }
 
-  /** Connects to a drive's volume, and ends all earlier connections. Call it {@link #locked}. */
-  NbdClient connect(String key, boolean writable) throws IOException, InterruptedException {
+  /**
+   * Connects to a drive's volume, and ends all earlier connections. Call it {@link #locked}, and
+   * only before the merge moves the volume to the drive's I/O thread: there, QEMU 7.2 aborts when a
+   * client disconnects.
+   */
+  NbdClient connect(String key) throws IOException, InterruptedException {
     disconnect();
     openVolume(key);
     Path socket = Path.of(node.files().restoreTarget(vmid));
     new Exports(blocks()).listen(socket);
-    blocks()
-        .execute(
-            "block-export-add",
-            Map.of(
-                "type",
-                "nbd",
-                "id",
-                EXPORT,
-                "name",
-                EXPORT,
-                "node-name",
-                RestoreNodes.volume(key),
-                "writable",
-                writable));
+    new Exports(blocks()).add(EXPORT, RestoreNodes.volume(key));
     return NbdClient.connect(socket, EXPORT);
   }
 

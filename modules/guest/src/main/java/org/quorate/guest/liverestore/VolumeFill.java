@@ -59,7 +59,7 @@ final class VolumeFill {
   /** Completes the first volume that lacks data. */
   void run(Part part) throws IOException, InterruptedException {
     VolumeId volume = disks.drive(part.key()).volume().orElseThrow();
-    try (NbdClient client = disks.locked(() -> disks.connect(part.key(), true))) {
+    try (NbdClient client = disks.locked(() -> disks.connect(part.key()))) {
       Target target = new Target(part, volume, client, storages.allocatesZeroed(volume.storage()));
       VmaDevice device = backup.device(part.key());
       long end = disks.blocks().size(RestoreNodes.volume(part.key()));

@@ -7,8 +7,11 @@ import static org.quorate.guest.liverestore.RestoringNode.PLAIN;
 import static org.quorate.guest.liverestore.RestoringNode.VM;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.time.LocalDateTime;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -30,8 +33,11 @@ import org.junit.jupiter.api.io.TempDirDeletionStrategy;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.datastore.BackupId;
+import org.quorate.datastore.BackupWriter;
 import org.quorate.datastore.StoredBackup;
 import org.quorate.datastore.Sync;
+import org.quorate.datastore.format.Index;
 import org.quorate.guest.BackupLog;
 import org.quorate.guest.BackupOptions;
 import org.quorate.guest.DiskWriter;
@@ -39,9 +45,11 @@ import org.quorate.guest.StartObstacle;
 import org.quorate.guest.config.UnfinishedRestore;
 import org.quorate.guest.recovery.GuestRecovery;
 import org.quorate.guest.recovery.NextDaemon;
+import org.quorate.guest.recovery.Reattach;
 import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
 import org.quorate.model.process.OperationGuard;
+import org.quorate.operations.schedule.Scheduler;
 import org.quorate.storage.VolumeId;
 import org.quorate.testing.Suite;
 
@@ -148,11 +156,12 @@ class LiveRestoreTest {
 
   @Test
   void readsWaitForTheNextDaemon() throws Exception {
-    node.begin(node.backUp(PLAIN));
+    node.begin(node.backUp(PLAIN + "scsi0: store:100/vm-100-disk-1.raw,iothread=1\n"));
     node.start();
     node.restart();
-    node.write("virtio0", "aio_write", 9 * MIB, 4096, 7);
+    node.write("scsi0", "aio_write", 9 * MIB, 4096, 7);
     node.recover();
+    assertThat(node.runState()).isEqualTo("running");
     node.requireRestored();
   }
 
@@ -254,6 +263,33 @@ class LiveRestoreTest {
     assertThat(node.volumes()).containsExactlyInAnyOrder(old, node.volume("virtio0"));
   }
 
+  @Test
+  void aLargeDiskStaysSparse() throws Exception {
+    long bytes = 2L << 40;
+    StoredBackup backup;
+    try (BackupWriter writer = node.datastore.begin()) {
+      writer.addBlob(
+          "qemu-server.conf.blob",
+          ("memory: 16\n" + PLAIN.replace("raw", "qcow2")).getBytes(StandardCharsets.UTF_8));
+      Index.Fixed index = new Index.Fixed(bytes, Index.CHUNK_BYTES);
+      for (int chunk = 0; chunk < bytes / Index.CHUNK_BYTES; chunk++) {
+        index.set(chunk, writer.putZeros(Index.CHUNK_BYTES));
+      }
+      writer.addIndex("drive-virtio0.img.fidx", index.build());
+      backup =
+          node.datastore.backup(
+              writer.commit(new BackupId("vm", "100", Instant.parse("2026-12-19T18:00:00Z"))));
+    }
+    System.out.println("STEPS begin " + Instant.now());
+    node.begin(backup);
+    node.start();
+    System.out.println("STEPS started " + Instant.now());
+    node.follow();
+    System.out.println("STEPS done " + Instant.now());
+    assertThat(Files.size(node.wiring.runtime.storages.path(node.volume("virtio0"))))
+        .isLessThan(MIB);
+  }
+
   enum Victim {
     DAEMON,
     DAEMON_AND_QEMU,
@@ -276,6 +312,7 @@ class LiveRestoreTest {
       while (diesAtNewStep(steps, node::follow)) {
         continueAfter(victim);
       }
+      node.restart();
       node.recover();
       if (victim != Victim.DAEMON_OF_STOPPED_VM) {
         assertThat(node.runState()).isEqualTo("running");
@@ -308,6 +345,10 @@ class LiveRestoreTest {
       if (restore.isPresent()) { // the next attempt may die before it gets to this
         sources.serve(VM, restore.get().id(), sources.open(restore.get()).stored());
       }
+      Scheduler idle = new Scheduler(InstantSource.system());
+      idle.close();
+      node.guests.recovery().start(idle, (_, _) -> {});
+      node.wiring.runtime.journal.recoverNow(Reattach.KIND);
     }
   }
 

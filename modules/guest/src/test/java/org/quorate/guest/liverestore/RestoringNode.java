@@ -223,9 +223,7 @@ final class RestoringNode {
   }
 
   void write(String key, String command, int offset, int length, int pattern) throws Exception {
-    io(
-        key,
-        command + " -q " + (pattern == 0 ? "-z" : "-P " + pattern) + " " + offset + " " + length);
+    io(key, command + " -q -P " + pattern + " " + offset + " " + length);
     Arrays.fill(expected(key), offset, offset + length, (byte) pattern);
   }
 
@@ -237,14 +235,19 @@ final class RestoringNode {
             + " \""
             + command
             + "\"";
-    assertThat(
-            wiring
-                .runtime
-                .processes
-                .blocks(VM)
-                .execute("human-monitor-command", Map.of("command-line", line))
-                .asString(""))
-        .isBlank();
+    try {
+      assertThat(
+              wiring
+                  .runtime
+                  .processes
+                  .blocks(VM)
+                  .execute("human-monitor-command", Map.of("command-line", line))
+                  .asString(""))
+          .isBlank();
+    } catch (IOException crashed) {
+      throw new AssertionError(
+          line + ": " + Files.readString(Path.of(wiring.runtime.runFiles.output(VM))), crashed);
+    }
   }
 
   VolumeId volume(String key) throws IOException {
