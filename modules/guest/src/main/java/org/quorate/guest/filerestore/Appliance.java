@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -126,9 +127,7 @@ final class Appliance implements Closeable {
     for (Matcher array : lines("list-md-devices", VOLUME)) {
       probe(array.group(), array.group().replaceFirst("/dev", "/raid"), found);
     }
-    if (found.isEmpty()) {
-      disks.requireReadable();
-    }
+
     return found;
   }
 
@@ -148,6 +147,9 @@ final class Appliance implements Closeable {
     } catch (Guestfish.CommandFailed unreadable) {
       type = "unknown"; // stays visible, and its mount gives the reason
     }
+    if (type.isEmpty() && disks.readFailure().isPresent()) {
+      type = "unknown"; // a damaged chunk may hide its file system or its partitions
+    }
     if (!WITHOUT_FILES.matcher(type).matches()) {
       found.put(path, new Device(device, type));
     }
@@ -165,11 +167,12 @@ final class Appliance implements Closeable {
             case "btrfs" -> "ro,subvolid=5"; // the top level, with all subvolumes
             default -> "ro";
           };
+      Optional<IOException> earlier = disks.readFailure();
       try {
         fish.run("mkmountpoint", point);
         fish.run("mount-options", options, device.name(), point);
       } catch (Guestfish.CommandFailed failed) {
-        disks.requireReadable();
+        disks.requireReadableSince(earlier);
         throw new ExplainedIOException(
             Message.of(
                 "file-restore.mount",

@@ -194,13 +194,14 @@ final class VmBackupFiles implements BackupFiles {
 
   @Override
   public void copy(Entry file, OutputStream out) throws IOException {
+    Optional<IOException> earlier = appliance.disks().readFailure();
     try {
       if (file.size() > 0
           && fish.copy(out, file.size(), "download", mounted(file.path()), "-") != file.size()) {
         throw Guestfish.invalidAnswer();
       }
     } catch (Guestfish.CommandFailed failed) {
-      appliance.disks().requireReadable(); // names the damaged chunk
+      appliance.disks().requireReadableSince(earlier); // names the damaged chunk
       throw failed;
     }
   }

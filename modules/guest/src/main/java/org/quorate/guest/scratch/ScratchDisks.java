@@ -109,10 +109,20 @@ public final class ScratchDisks implements Closeable {
     }
   }
 
+  /** The cause of the VM's latest read error. */
+  public Optional<IOException> readFailure() {
+    return export.failure();
+  }
+
   /** Throws the cause if the VM got a read error. */
   public void requireReadable() throws IOException {
-    Optional<IOException> failure = export.failure();
-    if (failure.isPresent()) {
+    requireReadableSince(Optional.empty());
+  }
+
+  /** The same for the errors after an earlier {@link #readFailure}. */
+  public void requireReadableSince(Optional<IOException> earlier) throws IOException {
+    Optional<IOException> failure = readFailure();
+    if (failure.isPresent() && !failure.equals(earlier)) {
       throw failure.get();
     }
   }
