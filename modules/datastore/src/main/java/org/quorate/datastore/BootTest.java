@@ -45,4 +45,32 @@ public record BootTest(State state, long time, long seconds, Message reason) {
       store.annotate(id, ANNOTATION, Optional.of(StoredJson.text(this)));
     }
   }
+
+  /** One line for a log or a notification. */
+  public Message describe(String volume) {
+    return switch (state) {
+      case PASSED ->
+          Message.of(
+              "boot-test.passed",
+              "boot test of '{volume}' passed: the guest agent answered after {seconds} s",
+              volume,
+              seconds);
+      case FAILED ->
+          Message.of(
+              "boot-test.failed",
+              "boot test of '{volume}' failed: {reason}",
+              volume,
+              reason);
+      case NOT_TESTED ->
+          Message.of(
+              "boot-test.not-tested",
+              "boot test of '{volume}': not tested: {reason}",
+              volume,
+              reason);
+    };
+  }
+
+
+/** Whether backups of this kind can be tested at all. */
+public static boolean appliesTo(BackupId id) { return id.type().equals(BackupId.VM); }
 }

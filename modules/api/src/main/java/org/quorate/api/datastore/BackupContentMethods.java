@@ -138,7 +138,7 @@ public final class BackupContentMethods implements MethodSet {
             call.user(),
             log -> {
               BootTest test = bootTests.run(volume, limit, log);
-              Message text = BootTests.describe(volume, test);
+              Message text = test.describe(volume.toString());
               switch (test.state()) {
                 case PASSED -> log.line(text.text());
                 case NOT_TESTED -> log.warn(text.text());

@@ -84,7 +84,7 @@ public final class BootTests {
     }
     Datastore store = storages.datastores().open(volume.storage());
     BootTest result =
-        id.get().type().equals(BackupId.VM)
+        BootTest.appliesTo(id.get())
             ? test(store, id.get(), limit, log)
             : result(
                 State.NOT_TESTED,
@@ -96,29 +96,6 @@ public final class BootTests {
     return result;
   }
 
-  /** One line for a log or a notification. */
-  public static Message describe(VolumeId volume, BootTest test) {
-    return switch (test.state()) {
-      case PASSED ->
-          Message.of(
-              "boot-test.passed",
-              "boot test of '{volume}' passed: the guest agent answered after {seconds} s",
-              volume,
-              test.seconds());
-      case FAILED ->
-          Message.of(
-              "boot-test.failed",
-              "boot test of '{volume}' failed: {reason}",
-              volume,
-              test.reason());
-      case NOT_TESTED ->
-          Message.of(
-              "boot-test.not-tested",
-              "boot test of '{volume}': not tested: {reason}",
-              volume,
-              test.reason());
-    };
-  }
 
   private BootTest test(Datastore store, BackupId id, Optional<Duration> limit, Progress log)
       throws InterruptedException {

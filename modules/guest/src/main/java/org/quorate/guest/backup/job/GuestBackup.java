@@ -201,8 +201,8 @@ final class GuestBackup {
       return Optional.empty();
     }
     BootTest test = source.tester().get().run(backup, progress);
-    Message text = BootTests.describe(backup, test);
-    if (test.state() == BootTest.State.NOT_TESTED && driver.type() == GuestType.VM) {
+    Message text = test.describe(backup.toString());
+    if (test.state() == BootTest.State.NOT_TESTED && BootTest.appliesTo(backup.backupId().orElseThrow())) {
       log.warn(text.text());
     } else {
       log.line("INFO: " + text);
