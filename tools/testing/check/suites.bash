@@ -166,6 +166,7 @@ suite_datastore_host() {
 suite_datastore_lab() {
   prepare lab containers datastore debian-guests
   stage "a Debian cloud image" bin/debian-guest # the tests' own hosts have no network to the outside
+  stage "libguestfs's appliance" bin/guestfs-appliance
   tagged datastore-lab
 }
 
