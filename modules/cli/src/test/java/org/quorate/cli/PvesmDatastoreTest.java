@@ -373,6 +373,9 @@ class PvesmDatastoreTest {
     new BootTest(BootTest.State.PASSED, 1, 1, Message.EMPTY)
         .write(store, booted.backupId().orElseThrow());
     assertThat(pruned("")).containsExactly(booted, untested);
+    new BootTest(BootTest.State.NOT_TESTED, 1, 0, Message.verbatim("no memory"))
+        .write(store, newest);
+    assertThat(pruned("")).containsExactly(untested);
     new BootTest(BootTest.State.FAILED, 1, 1, Message.verbatim("no agent")).write(store, newest);
     assertThat(Verification.all(store, _ -> {}).ok()).isTrue();
 

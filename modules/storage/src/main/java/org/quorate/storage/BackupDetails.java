@@ -25,7 +25,7 @@ public record BackupDetails(
     return verification.filter(last -> last.state() == Verification.State.DAMAGED).isPresent();
   }
 
-  boolean hasBootResult(BootTest.State state) {
-    return bootTest.filter(last -> last.state() == state).isPresent();
+  boolean hasBooted() {
+    return bootTest.filter(last -> last.state() == BootTest.State.PASSED).isPresent();
   }
 }

@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
-import org.quorate.datastore.BootTest;
+import java.util.function.Predicate;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.Quoted;
@@ -156,12 +156,11 @@ public record Retention(Map<Rule, Integer> counts) {
       Set<StoredFile> kept = keptFiles(own);
       List<StoredFile> intact = own.stream().filter(file -> !file.details().isDamaged()).toList();
       kept.addAll(keptFiles(intact));
-      newest(intact, BootTest.State.PASSED)
+      newest(intact, BackupDetails::hasBooted)
           .filter(
               booted ->
-                  newest(own, BootTest.State.FAILED)
-                      .filter(failed -> failed.createdSeconds() > booted.createdSeconds())
-                      .isPresent())
+                  !newest(own, details -> details.bootTest().isPresent())
+                      .equals(Optional.of(booted)))
           .ifPresent(kept::add);
       own.stream().filter(file -> !file.details().pins().isEmpty()).forEach(kept::add);
       own.forEach(file -> marks.put(file, kept.contains(file) ? "keep" : "remove"));
@@ -189,9 +188,10 @@ public record Retention(Map<Rule, Integer> counts) {
         : namedTime(file).isAfter(time);
   }
 
-  private static Optional<StoredFile> newest(List<StoredFile> files, BootTest.State result) {
+  private static Optional<StoredFile> newest(
+      List<StoredFile> files, Predicate<BackupDetails> wanted) {
     return files.stream()
-        .filter(file -> file.details().hasBootResult(result))
+        .filter(file -> wanted.test(file.details()))
         .max(Comparator.comparingLong(StoredFile::createdSeconds));
   }
 }
