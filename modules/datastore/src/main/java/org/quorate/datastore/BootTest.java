@@ -57,10 +57,7 @@ public record BootTest(State state, long time, long seconds, Message reason) {
               seconds);
       case FAILED ->
           Message.of(
-              "boot-test.failed",
-              "boot test of '{volume}' failed: {reason}",
-              volume,
-              reason);
+              "boot-test.failed", "boot test of '{volume}' failed: {reason}", volume, reason);
       case NOT_TESTED ->
           Message.of(
               "boot-test.not-tested",
@@ -70,7 +67,8 @@ public record BootTest(State state, long time, long seconds, Message reason) {
     };
   }
 
-
-/** Whether backups of this kind can be tested at all. */
-public static boolean appliesTo(BackupId id) { return id.type().equals(BackupId.VM); }
+  /** Whether backups of this kind can be tested at all. */
+  public static boolean appliesTo(BackupId id) {
+    return id.type().equals(BackupId.VM);
+  }
 }

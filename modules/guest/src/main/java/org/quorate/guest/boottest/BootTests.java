@@ -96,7 +96,6 @@ public final class BootTests {
     return result;
   }
 
-
   private BootTest test(Datastore store, BackupId id, Optional<Duration> limit, Progress log)
       throws InterruptedException {
     try {

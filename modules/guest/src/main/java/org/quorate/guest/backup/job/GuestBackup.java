@@ -15,8 +15,6 @@ import org.quorate.guest.BackupOptions;
 import org.quorate.guest.GuestDriver;
 import org.quorate.guest.GuestWaits;
 import org.quorate.guest.backup.job.BackupHook.Phase;
-import org.quorate.guest.boottest.BootTests;
-import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
@@ -202,7 +200,8 @@ final class GuestBackup {
     }
     BootTest test = source.tester().get().run(backup, progress);
     Message text = test.describe(backup.toString());
-    if (test.state() == BootTest.State.NOT_TESTED && BootTest.appliesTo(backup.backupId().orElseThrow())) {
+    if (test.state() == BootTest.State.NOT_TESTED
+        && BootTest.appliesTo(backup.backupId().orElseThrow())) {
       log.warn(text.text());
     } else {
       log.line("INFO: " + text);
