@@ -25,7 +25,7 @@ import org.quorate.datastore.format.Index;
 import org.quorate.datastore.format.Manifest;
 import org.quorate.model.Message;
 import org.quorate.model.io.ExplainedIOException;
-import org.quorate.model.io.Fsync;
+import org.quorate.model.process.Fsync;
 import org.quorate.model.process.Uninterruptible;
 
 /**

@@ -17,7 +17,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.io.ExplainedIOException;
-import org.quorate.model.io.Fsync;
+import org.quorate.model.process.Fsync;
 
 /** A datastore's directory with the key for it. It holds nothing open, and caches nothing. */
 public final class Datastore {

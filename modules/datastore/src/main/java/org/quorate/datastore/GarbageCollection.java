@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 import org.quorate.datastore.format.BlobCodec;
 import org.quorate.datastore.format.Digest;
 import org.quorate.model.ByteSize;
-import org.quorate.model.io.Fsync;
+import org.quorate.model.process.Fsync;
 
 /**
  * Deletes the chunks that no backup uses, without locks or clocks (design note 0027).

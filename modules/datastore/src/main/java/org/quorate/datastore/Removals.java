@@ -11,7 +11,7 @@ import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
 import org.quorate.model.io.ExplainedIOException;
-import org.quorate.model.io.Fsync;
+import org.quorate.model.process.Fsync;
 
 /**
  * Removes backups, and pins them against that. A remover creates its destination and then looks for

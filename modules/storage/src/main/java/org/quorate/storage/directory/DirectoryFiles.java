@@ -18,7 +18,7 @@ import org.quorate.model.Quoted;
 import org.quorate.model.StorageId;
 import org.quorate.model.config.FileNotice;
 import org.quorate.model.io.DurableFile;
-import org.quorate.model.io.Fsync;
+import org.quorate.model.process.Fsync;
 import org.quorate.storage.BackupName;
 import org.quorate.storage.Content;
 import org.quorate.storage.DirectoryLayout;

@@ -5,7 +5,7 @@ import java.io.RandomAccessFile;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.quorate.model.io.Fsync;
+import org.quorate.model.process.Fsync;
 import org.quorate.model.process.Program;
 import org.quorate.model.process.Uninterruptible;
 import org.quorate.storage.DiskFormat;

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Optional;
-import org.quorate.model.io.Fsync;
+import org.quorate.model.process.Fsync;
 import org.quorate.model.process.Program;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.SnapshotName;

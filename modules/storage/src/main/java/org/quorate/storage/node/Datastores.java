@@ -16,7 +16,7 @@ import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
 import org.quorate.model.config.StorageTrait;
-import org.quorate.model.io.Fsync;
+import org.quorate.model.process.Fsync;
 import org.quorate.storage.BackupDetails;
 import org.quorate.storage.Content;
 import org.quorate.storage.StorageDefinition;

@@ -1,9 +1,10 @@
-package org.quorate.model.io;
+package org.quorate.model.process;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.quorate.model.process.Uninterruptible;
+import org.quorate.model.io.DurableFile;
+import org.quorate.model.io.ErrorText;
 
 /** Makes a file's content, or a directory's entries, survive a power loss. */
 public final class Fsync {
