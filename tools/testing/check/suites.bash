@@ -94,7 +94,7 @@ with_other_qemu() {
   local qemu sources
   qemu=$(bin/fetch-qemu)
   "$qemu" --version | sed -n 1p
-  sources=$(tagged_sources other-qemu; ls modules/guest/src/test/java/org/quorate/guest/{lifecycle/RunningGuest,launch/PublishedConfigs,replication/source/MirroredReplica}Test.java modules/ha/src/test/java/org/quorate/ha/hold/vm/VmHoldTest.java)
+  sources=$(tagged_sources other-qemu; ls modules/guest/src/test/java/org/quorate/guest/{lifecycle/RunningGuest,launch/PublishedConfigs,replication/source/MirroredReplica,replication/source/MigratedBitmaps}Test.java modules/ha/src/test/java/org/quorate/ha/hold/vm/VmHoldTest.java)
   test_classes "$sources" -Dsuite='guests | other-qemu' -Dqemu="$qemu"
 }
 suite_guests() {

@@ -22,6 +22,7 @@ import picocli.CommandLine.Command;
       MigrateCommand.class,
       EvacuateCommand.class,
       SizeCommand.class,
+      BackupCommand.class,
       StorageCommand.class
     },
     footerHeading = "%nExamples:%n",
@@ -37,6 +38,7 @@ import picocli.CommandLine.Command;
       "  ./bench evacuate                       emptying a node of 20 guests, about 4 minutes",
       "  ./bench api                            REST API requests, about 2 minutes",
       "  ./bench storage                        disk operations compared with plain QEMU, 1 minute",
+      "  ./bench backup                         incremental backups compared with restic and borg",
       "  ./bench size                           16 nodes with 5,000 guests, about 10 minutes",
       "  ./bench idle                           an idle node with 100 guests, about 4 minutes",
       "  ./bench firewall                       rules and traffic of 1,000 guests, about 2 minutes",

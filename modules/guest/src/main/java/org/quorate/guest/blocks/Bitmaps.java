@@ -64,6 +64,13 @@ public final class Bitmaps {
     }
   }
 
+  /** Removes those that a crash has made useless. QEMU refuses to resize a node that has one. */
+  public void removeInconsistent(String node) throws IOException, InterruptedException {
+    for (String name : of(node, false)) {
+      remove(node, name);
+    }
+  }
+
   public void removeIfPresent(String node, String name) throws IOException, InterruptedException {
     if (of(node, true).contains(name) || of(node, false).contains(name)) {
       remove(node, name);

@@ -6,6 +6,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.quorate.guest.blocks.Bitmaps;
+import org.quorate.guest.blocks.BlockLayer;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.PendingChanges;
 import org.quorate.guest.config.VmConfig;
@@ -198,6 +200,8 @@ public final class Disks extends DiskOperations<VmConfig> {
     boolean running = vms.isRunning(vmid);
     Volume grown = storages.grow(id, size, running);
     if (running) {
+      BlockLayer blocks = processes.blocks(vmid);
+      new Bitmaps(blocks).removeInconsistent(blocks.own(key));
       try (QmpClient qmp = processes.qmp(vmid)) {
         new DeviceUpdater(qmp).size(key, grown.size().bytes());
       }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import java.time.LocalDateTime;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,12 +48,14 @@ import org.quorate.guest.blocks.Bitmaps;
 import org.quorate.guest.blocks.BlockLayer;
 import org.quorate.guest.blocks.FailingTargets;
 import org.quorate.guest.config.Drive;
+import org.quorate.guest.disk.DiskOperations;
 import org.quorate.guest.replication.SyncBase;
 import org.quorate.guest.replication.SyncPoint;
 import org.quorate.model.ByteSize;
 import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
+import org.quorate.storage.DiskFormat;
 import org.quorate.testing.Suite;
 
 /** A VM's backup in a datastore equals its disks, and reads only what may have changed. */
@@ -301,7 +305,7 @@ class IncrementalBackupTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"crash", "rollback", "swap", "restore", "pruned"})
+  @ValueSource(strings = {"crash", "rollback", "swap", "restore", "move", "pruned"})
   void anUntrustedBitmapIsNotUsed(String event) throws Exception {
     create("format=qcow2", "format=qcow2");
     node.guests.snapshots().take(VM, "old", "", Progress.SILENT);
@@ -321,6 +325,16 @@ class IncrementalBackupTest {
                   .config(VM)
                   .with("scsi0", node.option(VM, "scsi1"))
                   .with("scsi1", node.option(VM, "scsi0")));
+      case "move" -> {
+        start();
+        node.guests
+            .disks()
+            .move(
+                new DiskOperations.Move(
+                    VM, "scsi0", new StorageId("store"), Optional.of(DiskFormat.RAW), true, 0),
+                Optional.empty(),
+                Progress.SILENT);
+      }
       case "restore" -> node.restore(first, VM);
       default -> {
         node.backUp(VM, "ds", Progress.SILENT);
@@ -433,7 +447,7 @@ class IncrementalBackupTest {
 
     assertThat(blocks().nodes()).isEqualTo(nodes);
     assertThat(store.list()).hasSize(1);
-    assertThat(store.root().resolve(".running")).isEmptyDirectory();
+    assertThat(store.writers()).isEmpty();
     assertThat(backUp()).contains(changed(2));
   }
 
@@ -449,12 +463,56 @@ class IncrementalBackupTest {
             () ->
                 assertThatThrownBy(() -> Files.write(filler, new byte[8 << 20]))
                     .isInstanceOf(IOException.class));
-    assertThatThrownBy(() -> node.backUp(VM, "ds", log))
-        .hasMessageContaining("cannot write to datastore 'ds'");
+    assertThatThrownBy(() -> node.backUp(VM, "ds", log)).hasMessageContaining("is full");
 
     assertThat(store.list()).hasSize(1);
     node.guestWrites(VM, "scsi0", "-P 3 24M 4k");
     Files.delete(filler);
     assertThat(backUp()).contains(changed(3));
+  }
+
+  @Test
+  void hibernationAndSnapshotsKeepTheBitmapUntilARollback() throws Exception {
+    backedUpRunning("format=qcow2");
+    node.guestWrites(VM, "scsi0", "-P 2 12M 4k");
+    node.guests.snapshots().take(VM, "awake", "", true, Progress.SILENT);
+    node.guestWrites(VM, "scsi0", "-P 2 16M 4k");
+    node.guests.driver().hibernate(VM, Optional.empty(), Progress.SILENT);
+    start();
+    node.guestWrites(VM, "scsi0", "-P 2 20M 4k");
+    assertThat(backUp()).contains(changed(3));
+    node.guests.snapshots().rollback(VM, "awake", Progress.SILENT);
+    assertThat(backUp()).contains(NO_BITMAP);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"virtio0", "scsi0"})
+  void busyGuestsWithAnIoThreadLoseNoWrite(String key) throws Exception {
+    create();
+    set(Map.of(key, "store:0.03125,format=qcow2,iothread=1", "boot", "order=" + key));
+    // A boot sector that keeps writing a counter to scattered sectors of the first 8 MiB (int 13h).
+    HexFormat hex = HexFormat.of();
+    ByteBuffer sector =
+        ByteBuffer.allocate(512)
+            .put(
+                hex.parseHex(
+                    "31c08ed8ff06007ea1007e69c003100c0180e43fa3387cbe307cb80043b280cd13ebe1"))
+            .put(0x30, hex.parseHex("10000100007e"))
+            .putShort(510, (short) 0x55aa);
+    node.io(VM, key, "write -s " + Files.write(dir.resolve("boot"), sector.array()) + " 0 512");
+    start();
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .until(
+            () ->
+                blocks().execute("query-blockstats", Map.of()).findValues("wr_operations").stream()
+                    .anyMatch(writes -> writes.asLong() > 10));
+    BackupLog log = new BackupLog();
+    for (int round = 0; round < 10; round++) {
+      node.backUp(VM, "ds", log);
+    }
+    stop();
+    assertThat(log.warnings).isEmpty();
+    assertThat(backUp()).contains(key + ": incremental: 2 of 8");
   }
 }

@@ -14,6 +14,9 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.datastore.Datastore;
+import org.quorate.guest.BackupLog;
+import org.quorate.guest.StartOptions;
 import org.quorate.guest.volume.PointInTimeDisks.Disk;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
@@ -121,6 +124,43 @@ class KernelBackupsTest {
       node.io(vm, "scsi0", "read -P 7 1M 4k");
       node.io(vm, "scsi0", "read -P 0 1028k 1M");
     } finally {
+      node.guests.driver().destroy(vm, false, true, Progress.SILENT);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"san", "thin", "zfs"})
+  void changesAreTrackedOnEveryDeviceAndOnZfsAcrossAStop(String storage) throws Exception {
+    Path root = Files.createDirectory(dir.resolve("ds"));
+    Datastore.create(root);
+    Files.writeString(
+        dir.resolve("pve/storage.cfg"),
+        "\ndatastore: ds\n\tpath " + root + "\n",
+        StandardOpenOption.APPEND);
+    VmId vm = new VmId(900_172);
+    node.guests
+        .creation()
+        .create(vm, Map.of("memory", "16", "scsi0", storage + ":0.015625"), Progress.SILENT);
+    try {
+      node.guests.driver().start(vm, StartOptions.DEFAULT, Progress.SILENT);
+      node.guestWrites(vm, "scsi0", "-P 6 0 16M");
+      node.backUp(vm, "ds", Progress.SILENT);
+      node.guestWrites(vm, "scsi0", "-P 7 1M 64k");
+      BackupLog running = new BackupLog();
+      node.backUp(vm, "ds", running);
+      assertThat(running.lines).anyMatch(line -> line.contains("incremental: 1 of 4"));
+
+      node.guestWrites(vm, "scsi0", "-P 8 9M 64k");
+      node.guests.driver().stop(vm, true, Progress.SILENT);
+      BackupLog stopped = new BackupLog();
+      node.restore(node.backUp(vm, "ds", stopped), vm);
+      assertThat(stopped.lines)
+          .anyMatch(line -> line.contains(storage.equals("zfs") ? "incremental" : "whole disk"));
+      node.wiring.runtime.storages.activate(node.volume(vm, "scsi0"));
+      node.io(vm, "scsi0", "read -P 7 1M 64k");
+      node.io(vm, "scsi0", "read -P 8 9M 64k");
+    } finally {
+      node.guests.driver().stop(vm, true, Progress.SILENT);
       node.guests.driver().destroy(vm, false, true, Progress.SILENT);
     }
   }

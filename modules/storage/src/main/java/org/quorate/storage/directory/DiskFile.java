@@ -13,6 +13,7 @@ import org.quorate.storage.DiskSize;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.image.Image;
+import org.quorate.storage.image.StoredBitmaps;
 
 /**
  * Writes the file that was created for a disk.
@@ -61,6 +62,7 @@ record DiskFile(VolumeId id, Path path) {
 
   /** Grows the image. This takes the image lock, so it cannot change under a running QEMU. */
   void grow(Image image, DiskSize size) throws IOException {
+    StoredBitmaps.removeInconsistent(image);
     qemuImg("enlarge", "resize", "-q", "-f", image.format().word(), image.fileName(), bytes(size));
   }
 

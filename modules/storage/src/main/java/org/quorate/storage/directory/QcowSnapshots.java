@@ -3,18 +3,16 @@ package org.quorate.storage.directory;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.model.process.Program;
 import org.quorate.model.process.Uninterruptible;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.VolumeSnapshots;
 import org.quorate.storage.image.ImageStorage;
+import org.quorate.storage.image.StoredBitmaps;
 
 /** Snapshots inside a qcow2 file. */
 public final class QcowSnapshots implements VolumeSnapshots {
-  private static final Pattern BITMAP =
-      Pattern.compile("\"name\": \"((?:replica|rest|backup)-[0-9a-f-]+)\",\\s*\"granularity\"");
 
   private final ImageStorage storage;
   private final VolumeId disk;
@@ -54,17 +52,8 @@ public final class QcowSnapshots implements VolumeSnapshots {
   @Override
   public void rollback(String name) throws IOException {
     String file = storage.image(disk).topFileName();
-    forgetChanges(file);
+    new StoredBitmaps(file).removeOwn();
     run(file, "-a", name);
-  }
-
-  /** QEMU can roll back only after the dirty bitmaps of replication and backups are removed. */
-  private void forgetChanges(String file) throws IOException {
-    String info = succeed(List.of("qemu-img", "info", "-f", "qcow2", "--output=json", file));
-    Matcher bitmap = BITMAP.matcher(info);
-    while (bitmap.find()) {
-      var done = succeed(List.of("qemu-img", "bitmap", "--remove", file, bitmap.group(1)));
-    }
   }
 
   private String run(String file, String... action) throws IOException {

@@ -28,6 +28,7 @@ import org.quorate.storage.block.ProgramRunner;
 import org.quorate.storage.directory.QcowSnapshots;
 import org.quorate.storage.image.Image;
 import org.quorate.storage.image.ImageStorage;
+import org.quorate.storage.image.StoredBitmaps;
 
 /**
  * The disks of an {@code nfs} storage that is not mounted, which QEMU opens directly. They are the
@@ -277,7 +278,11 @@ public final class NfsStorage implements ImageStorage {
     if (size.compareTo(now.size()) <= 0) {
       return now;
     }
-    return inUse ? new Volume(volume, now.format(), size) : sized("resize", volume, size);
+    if (inUse) {
+      return new Volume(volume, now.format(), size);
+    }
+    StoredBitmaps.removeInconsistent(new Image(address(volume), now.format()));
+    return sized("resize", volume, size);
   }
 
   @Override

@@ -13,13 +13,13 @@ import java.util.regex.Pattern;
  * @param childSeconds of the programs that it has run to their end
  * @param residentMib includes the pages that it shares with other processes
  */
-record Usage(double cpuSeconds, double childSeconds, double residentMib, double peakMib) {
+public record Usage(double cpuSeconds, double childSeconds, double residentMib, double peakMib) {
   private static final double TICKS_PER_SECOND = 100;
 
   /**
    * @param process {@code /proc/PID}
    */
-  static Usage of(Path process) throws IOException {
+  public static Usage of(Path process) throws IOException {
     String stat = Files.readString(process.resolve("stat"));
     String status = Files.readString(process.resolve("status"));
     // utime, stime, cutime and cstime are fields 14 to 17 of proc(5); the name is field 2.

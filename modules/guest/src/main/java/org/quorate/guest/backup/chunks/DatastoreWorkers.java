@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.datastore.format.Index;
 import org.quorate.model.StorageId;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.io.ExplainedIOException;
 import org.quorate.model.process.Uninterruptible;
 
 /**
@@ -104,6 +105,9 @@ final class DatastoreWorkers {
     long endNanos = System.nanoTime() + timeout.toNanos();
     while (failure == null && pending > most && endNanos - System.nanoTime() > 0) {
       TimeUnit.NANOSECONDS.timedWait(this, endNanos - System.nanoTime());
+    }
+    if (failure instanceof ExplainedIOException explained) {
+      throw explained;
     }
     if (failure != null) {
       throw new IOException(

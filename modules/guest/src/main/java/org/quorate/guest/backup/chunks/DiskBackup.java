@@ -27,7 +27,7 @@ final class DiskBackup {
   /** The chunks that a worker looks up at a time. */
   private static final int LOOKUPS = 256;
 
-  /** The disk in the previous backup, and the chunks that are believed to be unchanged. */
+  /** The previous index, which is updated in place, and the chunks believed to be unchanged. */
   record Base(Index index, BitSet clean) {}
 
   private final ChunkedBackup.Disk disk;
@@ -59,7 +59,9 @@ final class DiskBackup {
     this.bytesPerSecond = bytesPerSecond;
     this.progress = progress;
     this.count = ChunkBitmaps.count(disk.bytes());
-    this.index = new Index.Fixed(disk.bytes(), Index.CHUNK_BYTES);
+    this.index =
+        base.map(from -> Index.Fixed.updating(from.index()))
+            .orElseGet(() -> new Index.Fixed(disk.bytes(), Index.CHUNK_BYTES));
     unread.set(0, count);
   }
 
@@ -108,7 +110,7 @@ final class DiskBackup {
     return (long) (count - unread.cardinality()) * Index.CHUNK_BYTES - padding;
   }
 
-  /** Puts the clean chunks that the datastore still has into the index, and returns them. */
+  /** The clean chunks that the datastore still has. */
   private BitSet reuse(Base from) throws IOException, InterruptedException {
     BitSet reused = new BitSet();
     for (int first = 0; first < count; first += LOOKUPS) {
@@ -120,7 +122,6 @@ final class DiskBackup {
               Digest digest = from.index().digest(chunk);
               if (present.contains(digest) || writer.reuse(digest)) {
                 present.add(digest);
-                index.set(chunk, digest);
                 synchronized (reused) {
                   reused.set(chunk);
                 }
