@@ -143,8 +143,8 @@ public final class Backups {
         Target target =
             new Target(
                 new DatastoreOutput(chunks, generation, store.rules(vmid)),
-                new FleecingFiles.BesideDisks(
-                    settings, storages, request.files().temporaryDirectory()));
+                FleecingFiles.BesideDisks.of(
+                    settings, storages, request.files().temporaryDirectory(), progress));
         save(vmid, backup.config, request, target, progress);
       } finally {
         backup.end();

@@ -18,6 +18,8 @@ import org.quorate.guest.blocks.FleecingSpace;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.guest.volume.PointInTimeDisks;
+import org.quorate.model.Progress;
+import org.quorate.model.Quoted;
 import org.quorate.storage.Content;
 import org.quorate.storage.Volume;
 import org.quorate.storage.directory.DirectoryFiles;
@@ -58,9 +60,23 @@ sealed interface FleecingFiles {
    */
   record BesideDisks(GuestSettings settings, Storages storages, Optional<String> directory)
       implements FleecingFiles {
+    /** An unusable directory must not prevent the backup. */
+    static BesideDisks of(
+        GuestSettings settings, Storages storages, Optional<String> tmpdir, Progress progress) {
+      Optional<String> usable =
+          tmpdir.filter(path -> path.startsWith("/") && Files.isDirectory(Path.of(path)));
+      if (tmpdir.isPresent() && usable.isEmpty()) {
+        progress.warn(
+            "option 'tmpdir' has no effect: '"
+                + Quoted.of(tmpdir.get())
+                + "' is not the absolute path of a directory");
+      }
+      return new BesideDisks(settings, storages, usable);
+    }
+
     private Path path(String key, Volume disk) throws IOException {
       if (directory.isPresent() && !Drive.isFirmwareKey(key)) {
-        return Path.of(directory.get()).toAbsolutePath().resolve(".fleecing-" + UUID.randomUUID());
+        return Path.of(directory.get()).resolve(".fleecing-" + UUID.randomUUID());
       }
       Path path = PointInTimeDisks.beside(settings, storages, disk.id());
       Files.createDirectories(path.resolveSibling(""));

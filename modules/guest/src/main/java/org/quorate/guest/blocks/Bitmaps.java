@@ -111,7 +111,7 @@ public final class Bitmaps {
       if (originals.isEmpty()) { // QEMU 7.2 crashes when a transaction merges nothing
         add(node, name, persistent);
       } else {
-        blocks.execute("transaction", merging(node, name, originals, persistent, GRANULARITY));
+        blocks.execute("transaction", merging(node, name, originals, persistent));
       }
       return persistent;
     } catch (QmpException refused) {
@@ -125,15 +125,14 @@ public final class Bitmaps {
   /** The arguments of a transaction that adds a copy of a bitmap of any node of the same size. */
   public static Map<String, Object> copying(
       String node, String name, String from, String original, boolean persistent) {
-    return merging(
-        node, name, List.of(Map.of("node", from, "name", original)), persistent, GRANULARITY);
+    return merging(node, name, List.of(Map.of("node", from, "name", original)), persistent);
   }
 
   /** As {@link #copying}; each original is a bitmap's name, or a map with its node and name. */
   static Map<String, Object> merging(
-      String node, String name, List<?> originals, boolean persistent, int granularity) {
+      String node, String name, List<?> originals, boolean persistent) {
     Map<String, Object> add =
-        Map.of("node", node, "name", name, "persistent", persistent, "granularity", granularity);
+        Map.of("node", node, "name", name, "persistent", persistent, "granularity", GRANULARITY);
     Map<String, Object> merge = Map.of("node", node, "target", name, "bitmaps", originals);
     return Map.of(
         "actions",

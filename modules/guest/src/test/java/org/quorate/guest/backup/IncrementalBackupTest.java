@@ -482,6 +482,7 @@ class IncrementalBackupTest {
     node.guestWrites(VM, "scsi0", "-P 2 20M 4k");
     assertThat(backUp()).contains(changed(3));
     node.guests.snapshots().rollback(VM, "awake", Progress.SILENT);
+    start();
     assertThat(backUp()).contains(NO_BITMAP);
   }
 
