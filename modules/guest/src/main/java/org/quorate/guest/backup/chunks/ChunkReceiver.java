@@ -8,6 +8,8 @@ import java.time.Duration;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.function.ObjIntConsumer;
 import org.quorate.datastore.BackupWriter;
 import org.quorate.datastore.format.Digest;
@@ -21,6 +23,8 @@ final class ChunkReceiver implements StreamedCopy.Sink {
    * wait longer for the datastore therefore ends the job, and another job continues later.
    */
   private static final Duration MAX_WAIT = Duration.ofSeconds(2);
+
+  private static final Duration POLL = Duration.ofMillis(500);
 
   /** Twice what the job's parallel requests can touch. */
   private static final int MAX_INCOMPLETE = 32;
@@ -39,6 +43,9 @@ final class ChunkReceiver implements StreamedCopy.Sink {
 
   /** Set when the job is ended because the datastore is slow. */
   private boolean congested;
+
+  /** Counted down after the last chunk, or when the job is ended. */
+  private final CountDownLatch ended = new CountDownLatch(1);
 
   private record Chunk(int number, int length, ByteBuffer content, BitSet received, BitSet zeros) {}
 
@@ -105,6 +112,9 @@ final class ChunkReceiver implements StreamedCopy.Sink {
     } catch (InterruptedException stopped) {
       throw new IOException("the copy was cancelled", stopped);
     }
+    if (congested || missing.isEmpty()) {
+      ended.countDown();
+    }
     if (congested) {
       throw new IOException("the datastore is slow");
     }
@@ -121,6 +131,17 @@ final class ChunkReceiver implements StreamedCopy.Sink {
       return writer.put(chunk.content().slice(0, chunk.length()));
     } finally {
       workers.recycle(chunk.content());
+    }
+  }
+
+  /**
+   * Delays the next query of a job that has chunks to send: queries take CPU time from the copy.
+   */
+  void awaitNextPoll() {
+    try {
+      var orTimeout = ended.await(POLL.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (InterruptedException stopped) {
+      Thread.currentThread().interrupt();
     }
   }
 

@@ -23,8 +23,8 @@ import org.quorate.model.process.Uninterruptible;
  * a hung file system blocks only them: the task can still be stopped, and release the guest.
  */
 final class DatastoreWorkers {
-  /** Two more than the cores, because each waits for its flush; each takes up to 16 MiB. */
-  static final int THREADS = Math.min(8, Runtime.getRuntime().availableProcessors() + 2);
+  /** More than the cores, because each waits for its flush; each takes up to 16 MiB. */
+  static final int THREADS = Math.min(8, Runtime.getRuntime().availableProcessors() + 4);
 
   /** Longer than the failover of a file server. */
   private static final Duration STALL_TIMEOUT = Duration.ofMinutes(5);

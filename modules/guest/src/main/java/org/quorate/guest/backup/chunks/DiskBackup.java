@@ -162,7 +162,10 @@ final class DiskBackup {
             missing,
             bytesPerSecond,
             receiver,
-            ofJob -> percent.accept((int) (((total - left) * 100 + left * ofJob) / total)));
+            ofJob -> {
+              percent.accept((int) (((total - left) * 100 + left * ofJob) / total));
+              receiver.awaitNextPoll();
+            });
         if (!missing.isEmpty()) {
           throw new IOException("QEMU has not sent chunk " + missing.nextSetBit(0));
         }
