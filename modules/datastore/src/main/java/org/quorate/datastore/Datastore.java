@@ -16,6 +16,7 @@ import org.quorate.datastore.format.Manifest;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.Quoted;
+import org.quorate.model.io.ErrorText;
 import org.quorate.model.io.ExplainedIOException;
 import org.quorate.model.process.Fsync;
 
@@ -246,7 +247,8 @@ public final class Datastore {
   }
 
   /**
-   * Prevents a backup's removal by any host until {@link #unpin}; no effect on a foreign datastore.
+   * Prevents a backup's removal by any host until {@link #unpin}. It has no effect on a foreign
+   * datastore or a read-only mount.
    */
   public void pin(BackupId id, String name) throws IOException {
     if (!isForeign()) {
@@ -292,10 +294,14 @@ public final class Datastore {
     save(recordFile(root, "job-" + name), JsonRecords.encode(value));
   }
 
-  /** A job has not failed because its result finds no room. */
-  void saveResult(String name, Record result, Consumer<String> log) throws IOException {
-    if (!FreeSpace.withReserve(root, () -> saveJobRecord(name, result))) {
-      log.accept("the result was not stored, because the datastore is full");
+  /** A job has not failed because its result cannot be stored. */
+  void saveResult(String name, Record result, Consumer<String> log) {
+    try {
+      if (!FreeSpace.withReserve(root, () -> saveJobRecord(name, result))) {
+        log.accept("cannot store the result: the datastore is full");
+      }
+    } catch (IOException failed) {
+      log.accept("cannot store the result: " + ErrorText.describe(failed));
     }
   }
 

@@ -67,6 +67,11 @@ final class Directories {
     }
   }
 
+  /** From strerror(3): the JDK reports no error number. */
+  static boolean isReadOnly(IOException failure) {
+    return ErrorText.describe(failure).contains("Read-only file system");
+  }
+
   /** Not through a symbolic link. */
   static boolean isDirectory(Path path) throws IOException {
     return attributes(path).filter(BasicFileAttributes::isDirectory).isPresent();

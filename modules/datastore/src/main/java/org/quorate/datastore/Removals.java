@@ -94,6 +94,9 @@ final class Removals {
       }
     } catch (IOException failed) {
       store.require(id);
+      if (Directories.isReadOnly(failed)) {
+        return;
+      }
       throw FreeSpace.explained(store.root(), failed);
     }
     for (String destination : Directories.currentNames(removed)) {
@@ -110,7 +113,7 @@ final class Removals {
   }
 
   void unpin(BackupId id, String name) throws IOException {
-    if (store.contains(id) && Files.deleteIfExists(pinFile(id, name))) {
+    if (store.contains(id) && pins(id).contains(name) && Files.deleteIfExists(pinFile(id, name))) {
       Directories.attempt(() -> Fsync.sync(store.directory(id))); // it may be removed by now
     }
   }

@@ -15,6 +15,7 @@ import static org.quorate.datastore.Samples.id;
 import static org.quorate.datastore.Samples.newStore;
 
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -245,5 +246,22 @@ class DatastoreTest {
     ClientCache.requireCloseToOpen("/nas2", mounts);
     assertThatThrownBy(() -> ClientCache.requireCloseToOpen("/nas/store", mounts))
         .hasMessageContaining("nocto");
+  }
+
+  @Test
+  void aReadOnlyMountCanBeRestoredFrom() throws IOException {
+    backUp(store, 0, 1);
+    Datastore readOnly =
+        InterceptedFiles.view(
+            store,
+            (call, path) -> {
+              if (call == Call.CREATE || call == Call.DELETE) {
+                throw new FileSystemException(path.toString(), null, "Read-only file system");
+              }
+            });
+    readOnly.pin(id(0), "restore");
+    assertRestores(readOnly, id(0));
+    readOnly.unpin(id(0), "restore");
+    assertThat(Verification.all(readOnly, _ -> {}).ok()).isTrue();
   }
 }

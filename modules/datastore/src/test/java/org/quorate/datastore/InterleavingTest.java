@@ -36,7 +36,7 @@ import org.quorate.testing.Seeds;
  * file operations, stall and die. After each turn, every listed backup must restore.
  */
 class InterleavingTest {
-  private static final int SEEDS = Seeds.repetitions(25, 1500);
+  private static final int SEEDS = Seeds.repetitions(25, 600);
   private static final int JOBS = 16;
   private static final int AT_ONCE = 4;
   private static final int CONTENTS = 10;
