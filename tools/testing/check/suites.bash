@@ -198,6 +198,7 @@ model_sequences() { # storage types
   local type
   for type in "$@"; do
     stage "a random sequence on $type" bin/test-storage-model "$type" "${seed:-1}" 1
+    stage "a random sequence with datastores on $type" bin/test-storage-model --datastore "$type" "${seed:-1}" 1
     case $type in
       lvmthin) model_kill_points "$type" 30 ;;
       zfs) model_kill_points "$type" 5 snapshot-running ;; # each point takes minutes under emulation

@@ -77,7 +77,13 @@ final class DatastoreFiles implements Space {
     TRUNCATE,
     FLIP;
 
-    void apply(Path file) throws IOException {
+    void apply(Path chunk) throws IOException {
+      for (Path file : copies(chunk)) {
+        change(file);
+      }
+    }
+
+    private void change(Path file) throws IOException {
       byte[] bytes = Files.readAllBytes(file);
       bytes[bytes.length - 1] ^= 1;
       FileTime modified = Files.getLastModifiedTime(file);
@@ -162,7 +168,7 @@ final class DatastoreFiles implements Space {
         ByteBuffer index = ByteBuffer.wrap(bytes(file)).order(ByteOrder.LITTLE_ENDIAN);
         List<Optional<ByteBuffer>> parts = new ArrayList<>();
         for (Path chunk : chunks(index, name.endsWith(".didx") ? Long.BYTES : 0)) {
-          parts.add(blobs.computeIfAbsent(chunk, this::blob));
+          parts.add(blobs.computeIfAbsent(chunk, this::chunk));
           backup.chunks().add(chunk);
           if (parts.getLast().isEmpty()) {
             backup.damaged().add(chunk);
@@ -237,6 +243,23 @@ final class DatastoreFiles implements Space {
 
   private byte[] bytes(Path file) throws IOException {
     return fileSystem.isPresent() ? Host.readDirect(file) : Files.readAllBytes(file);
+  }
+
+  private Optional<ByteBuffer> chunk(Path chunk) {
+    return blob(chunk)
+        .or(() -> copies(chunk).stream().flatMap(file -> blob(file).stream()).findFirst());
+  }
+
+  /** Its own file, and those in the trash of unfinished collections. */
+  private static List<Path> copies(Path chunk) {
+    try {
+      return Host.list(chunk.getParent()).stream()
+          .filter(
+              file -> file.toString().startsWith(chunk.toString()) && file.toFile().length() > 0)
+          .toList();
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    }
   }
 
   /** Empty if the file is missing, or its magic number or CRC is wrong. */
