@@ -767,6 +767,15 @@ export type FileNoticeRow = {
   'reason-coded'?: CodedMessage;
 };
 
+export type FileRow = {
+  filepath: string;
+  text: string;
+  type: string;
+  leaf: 0 | 1;
+  size?: number;
+  mtime?: number;
+};
+
 export type FindingGuest = {
   type: string;
   vmid: number;
@@ -2069,6 +2078,16 @@ export type ResourcePool = {
   members?: (ReportedGuest | ReportedNode | ReportedStorage | ReportedPool)[];
 };
 
+export type RestoreStatus = {
+  vmid: number;
+  state: string;
+  archive?: string;
+  percent: number;
+  error?: string;
+  'error-coded'?: CodedMessage;
+  'last-progress': number;
+};
+
 export type RestoredFile = {
   path: string;
   action: string;
@@ -2817,6 +2836,7 @@ export type Answers = {
   'GET /nodes/{node}/qemu/{vmid}/migrate': VmMigrationTargets;
   'GET /nodes/{node}/qemu/{vmid}/pending': PendingOption[];
   'GET /nodes/{node}/qemu/{vmid}/quorate/command': string[] | CheckedQemuCommand;
+  'GET /nodes/{node}/qemu/{vmid}/quorate/live-restore': RestoreStatus;
   'GET /nodes/{node}/qemu/{vmid}/quorate/migration-forecast': MigrationEstimate;
   'GET /nodes/{node}/qemu/{vmid}/quorate/obstacles': UnmetRequirements;
   'GET /nodes/{node}/qemu/{vmid}/quorate/rrddata': MetricRow[];
@@ -2857,6 +2877,7 @@ export type Answers = {
   'GET /nodes/{node}/storage': StorageStatusRow[];
   'GET /nodes/{node}/storage/{storage}/content': StorageVolume[];
   'GET /nodes/{node}/storage/{storage}/content/{volume}': StorageVolume;
+  'GET /nodes/{node}/storage/{storage}/file-restore/list': FileRow[];
   'GET /nodes/{node}/storage/{storage}/import-metadata': ImportMetadata;
   'GET /nodes/{node}/storage/{storage}/prunebackups': PruneMark[];
   'GET /nodes/{node}/storage/{storage}/quorate/datastore': DatastoreStatus;

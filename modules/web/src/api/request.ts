@@ -9,6 +9,9 @@ const PATIENCE_MS = 30_000;
 /** Power commands respond when they are done, and a BMC may need three minutes to boot. */
 const FENCING_PATIENCE_MS = 300_000;
 
+/** The first listing of a VM's backup starts a VM of its own, which is slow without KVM. */
+const FILE_RESTORE_PATIENCE_MS = 600_000;
+
 /** The Date header has whole seconds and arrives with a delay. */
 const CLOCK_DOUBT_MS = 2000;
 
@@ -137,7 +140,8 @@ export async function requestWhole<T>(
   const form = new URLSearchParams(secret ? others : parameters);
   const query = !hasBody && form.size ? `?${form}` : '';
 
-  const patience = verb === 'POST' && path.startsWith('/cluster/ha/quorate/fenc') ? FENCING_PATIENCE_MS : PATIENCE_MS;
+  const usual = path.endsWith('/file-restore/list') ? FILE_RESTORE_PATIENCE_MS : PATIENCE_MS;
+  const patience = verb === 'POST' && path.startsWith('/cluster/ha/quorate/fenc') ? FENCING_PATIENCE_MS : usual;
   const deadline = () => (abandoned ? AbortSignal.any([AbortSignal.timeout(patience), abandoned]) : AbortSignal.timeout(patience));
   const send = async (signal: AbortSignal) => {
     const response = await fetch(`/api2/json${path}${query}`, {

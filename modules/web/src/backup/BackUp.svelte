@@ -13,6 +13,8 @@
   import { startOn } from './runs';
   import { beforeSubmit } from '../ui/choices.svelte';
   import EnableContent from '../storage/EnableContent.svelte';
+  import { DATASTORE } from '../storage/volumes';
+  import BootTestField from './BootTestField.svelte';
 
   const { guests, close }: { guests: Guest[]; close: () => void } = $props();
 
@@ -24,6 +26,9 @@
   let kept = $state(false);
   let storages = $state.raw<Storage[]>([]);
   let trouble = $state('');
+  let tested = $state(false);
+
+  const datastore = $derived(storages.find(each => each.storage === storage)?.type === DATASTORE);
 
   // svelte-ignore state_referenced_locally
   const [chosen, lost] = [guests.filter(guest => guest.status !== 'unknown'), guests.filter(guest => guest.status === 'unknown')];
@@ -36,7 +41,7 @@
   const load = () =>
     Promise.all([...places.keys()].map(node => targetsOn(node, 'backup'))).then(
       ([first = [], ...others]) => {
-        storages = first.filter(each => others.every(other => other.some(one => one.storage === each.storage)));
+        storages = first.filter(each => !each['read-only'] && others.every(other => other.some(one => one.storage === each.storage)));
         storage = (storages.find(each => each.shared) ?? storages[0])?.storage ?? '';
         trouble = storage
           ? ''
@@ -55,8 +60,7 @@
     const options = filled({
       storage,
       mode,
-      compress,
-      'archive-format': format,
+      ...(datastore ? { 'boot-test': tested ? '1' : '' } : { compress, 'archive-format': format }),
       'notes-template': notes.replaceAll('\\', '\\\\'),
       protected: kept ? '1' : '',
       remove: '0',
@@ -89,15 +93,19 @@
   />
   {#if trouble && chosen.length}<EnableContent node={chosen[0].node} content="backup" enabled={load} />{/if}
   <Field name="mode" label={t('Mode')} bind:value={mode} options={modes()} hint={modeHint(mode)} />
-  <div class="pair even">
-    <Field name="compress" label={t('Compression')} bind:value={compress} options={compressions()} />
-    {#if chosen.some(guest => guest.type === 'qemu')}<Field
-        name="archive-format"
-        label={t('Archive format of VMs')}
-        bind:value={format}
-        options={[{ value: '', label: t('Default') }, ...formats()]}
-      />{/if}
-  </div>
+  {#if !datastore}
+    <div class="pair even">
+      <Field name="compress" label={t('Compression')} bind:value={compress} options={compressions()} />
+      {#if chosen.some(guest => guest.type === 'qemu')}<Field
+          name="archive-format"
+          label={t('Archive format of VMs')}
+          bind:value={format}
+          options={[{ value: '', label: t('Default') }, ...formats()]}
+        />{/if}
+    </div>
+  {:else if chosen.some(guest => guest.type === 'qemu')}
+    <BootTestField bind:checked={tested} />
+  {/if}
   <Field name="notes-template" label={t('Notes')} bind:value={notes} placeholder={t('before the update')} />
   <Check
     name="protected"

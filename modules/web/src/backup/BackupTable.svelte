@@ -2,20 +2,32 @@
   // Backups, the newest first: those of a storage, or those of one guest on all storages.
   import type { Answer } from '../api/live.svelte';
   import { guestsIn, label, type Resource } from '../guests/guests';
-  import { fileName, type Stored } from '../storage/volumes';
+  import { fileName, inDatastore, type Stored } from '../storage/volumes';
   import type { Column } from '../ui/columns';
   import Table from '../ui/Table.svelte';
   import { moment, size } from '../ui/units';
   import { t } from '../ui/words';
-  import { backupActions } from './backups';
+  import { backupActions, isBootable } from './backups';
+  import { bootTestOf, verificationOf } from './checks';
+  import Result from './Result.svelte';
 
   const { backups, resources, ofGuest = false }: { backups: Stored[]; resources: Answer<Resource[]>; ofGuest?: boolean } = $props();
 
   const guests = $derived(new Map(guestsIn(resources.data).map(guest => [guest.vmid, guest])));
   const guestOf = (backup: Stored) => guests.get(backup.vmid ?? 0);
-  const owner = (backup: Stored) => (backup.vmid ? label(guestOf(backup) ?? { name: '', vmid: backup.vmid }) : fileName(backup));
+  const owner = (backup: Stored) =>
+    backup.vmid
+      ? label(guestOf(backup) ?? { name: '', vmid: backup.vmid })
+      : backup.format === 'cluster-config'
+        ? t('Cluster configuration')
+        : fileName(backup);
   const where = ({ storage, node, shared }: Stored) => (shared ? storage : t('{state} on {nodes}', { state: storage, nodes: node }));
 
+  const ofDatastores: Column<Stored>[] = [
+    { id: 'encrypted', label: t('Encrypted'), text: backup => (backup.encrypted ? t('yes') : t('no')) },
+    { id: 'verification', label: t('Verification'), text: backup => (inDatastore(backup) ? verificationOf(backup).word : '') },
+    { id: 'boot', label: t('Boot test'), text: backup => (isBootable(backup) ? bootTestOf(backup).word : '') },
+  ];
   const columns = $derived<Column<Stored>[]>([
     { id: 'date', label: t('Date'), text: backup => moment(backup.ctime ?? 0), order: backup => backup.ctime ?? 0 },
     ofGuest
@@ -24,7 +36,8 @@
     { id: 'notes', label: t('Notes'), text: backup => backup.notes ?? '' },
     { id: 'file', label: t('File name'), text: fileName, optional: true },
     { id: 'protected', label: t('Protected'), text: backup => (backup.protected ? t('yes') : '') },
-    { id: 'format', label: t('Format'), text: backup => backup.format },
+    ...(backups.some(inDatastore) ? ofDatastores : []),
+    { id: 'format', label: t('Format'), text: backup => backup.format, optional: backups.some(inDatastore) },
     { id: 'size', label: t('Size'), text: backup => size(backup.size), order: backup => backup.size, right: true },
   ]);
   const rows = $derived(backups.toSorted((a, b) => (b.ctime ?? 0) - (a.ctime ?? 0)));
@@ -35,6 +48,8 @@
     )}{/if}{/snippet}
 {#snippet storage(backup: Stored)}<a href="#/storage/{encodeURIComponent(backup.storage)}/backups?node={backup.node}">{where(backup)}</a
   >{/snippet}
+{#snippet verification(backup: Stored)}{#if inDatastore(backup)}<Result outcome={verificationOf(backup)} />{/if}{/snippet}
+{#snippet boot(backup: Stored)}{#if isBootable(backup)}<Result outcome={bootTestOf(backup)} />{/if}{/snippet}
 {#snippet notes(backup: Stored)}{#if backup.notes}<span class="written">{backup.notes}</span>{/if}{/snippet}
 
 <Table
@@ -43,6 +58,15 @@
   {rows}
   key={backup => `${backup.node} ${backup.volid}`}
   {columns}
-  cells={{ guest, storage, notes }}
+  cells={{ guest, storage, notes, verification, boot }}
   actions={backup => backupActions(backup, resources.data ?? [], guestOf(backup))}
 />
+
+<style>
+  @media (min-width: 720px) {
+    .written {
+      display: block;
+      min-inline-size: 5em;
+    }
+  }
+</style>

@@ -4,14 +4,16 @@
   import { filled, flag, isOn, type Values } from '../api/edit';
   import { live, lookAgain } from '../api/live.svelte';
   import { ApiError } from '../api/request';
-  import { call } from '../api/session.svelte';
+  import { call, isRoot } from '../api/session.svelte';
   import { guestsIn, nodesIn, type Resource } from '../guests/guests';
   import Folded from '../ui/Folded.svelte';
   import { placesIn } from '../storage/storages';
+  import { DATASTORE } from '../storage/volumes';
   import Check from '../ui/Check.svelte';
   import Dialog from '../ui/Dialog.svelte';
   import Field, { type Option } from '../ui/Field.svelte';
   import { t } from '../ui/words';
+  import BootTestField from './BootTestField.svelte';
   import GuestChoice from './GuestChoice.svelte';
   import {
     compressions,
@@ -46,6 +48,8 @@
     'compress',
     'archive-format',
     'bwlimit',
+    'boot-test',
+    'cluster-config',
     'notification-mode',
     'mailto',
     'mailnotification',
@@ -92,6 +96,13 @@
     form['notification-mode'] === 'legacy-sendmail' || (form['notification-mode'] !== 'notification-system' && before.mailto !== ''),
   );
   const target = $derived(storages.find(place => place.name === form.storage));
+  const datastore = $derived(target?.type === DATASTORE);
+
+  /** The options that the chosen storage has no use for are removed, unless the job had that storage before. */
+  function applicable(): Values {
+    const unused = datastore ? ['compress', 'archive-format'] : ['boot-test', 'cluster-config'];
+    return job && form.storage === before.storage ? values() : { ...values(), ...Object.fromEntries(unused.map(option => [option, ''])) };
+  }
 
   async function save() {
     if (selection.mode === 'selected' && selection.selected.length === 0) {
@@ -103,9 +114,9 @@
     if (!form.schedule.trim()) {
       throw new ApiError(0, '', { schedule: t('This field is required.') });
     }
-    const changes = job && jobEdits(job, before, values());
+    const changes = job && jobEdits(job, before, applicable());
     if (!job) {
-      await call('POST', '/cluster/backup', filled(values()));
+      await call('POST', '/cluster/backup', filled(applicable()));
     } else if (changes && Object.keys(changes).length) {
       await call('PUT', `/cluster/backup/${encodeURIComponent(job.id)}`, changes);
     }
@@ -139,6 +150,9 @@
         { value: 'all', label: t('All guests, including future ones') },
         { value: 'selected', label: t('Selected guests') },
         { value: 'pool', label: t('The guests of a pool') },
+        ...((datastore && isOn(form['cluster-config'])) || selection.mode === 'none'
+          ? [{ value: 'none', label: t('Only the cluster configuration') }]
+          : []),
       ]}
     />
     <Field
@@ -150,7 +164,7 @@
   </div>
   {#if selection.mode === 'selected'}
     <GuestChoice name="vmid" label={t('Included guests')} {guests} bind:values={selection.selected} />
-  {:else}
+  {:else if selection.mode !== 'none'}
     {#if selection.mode === 'pool'}<Field
         name="pool"
         label={t('Pool')}
@@ -164,8 +178,26 @@
   {/if}
   <div class="pair even">
     <Field name="mode" label={t('Mode')} bind:value={form.mode} options={offer('mode', modes())} hint={form.mode && modeHint(form.mode)} />
-    <Field name="compress" label={t('Compression')} bind:value={form.compress} options={offer('compress', compressions())} />
+    {#if !datastore}
+      <Field name="compress" label={t('Compression')} bind:value={form.compress} options={offer('compress', compressions())} />
+    {:else if isRoot()}
+      <Field
+        name="cluster-config"
+        label={t('Cluster configuration')}
+        bind:value={form['cluster-config']}
+        options={offer(
+          'cluster-config',
+          [
+            { value: '1', label: t('Always back it up') },
+            { value: '0', label: t('Never back it up') },
+          ],
+          t('If the datastore is encrypted'),
+        )}
+        hint={t('It is needed to rebuild a lost cluster, and contains its secrets.')}
+      />
+    {/if}
   </div>
+  {#if datastore}<BootTestField bind:checked={() => isOn(form['boot-test']), on => (form['boot-test'] = on ? '1' : '')} />{/if}
   <Field name="comment" label={t('Comment')} bind:value={form.comment} />
   <Check name="enabled" label={t('Enabled')} bind:checked={enabled} />
   <Folded
@@ -208,12 +240,14 @@
       hint={t('Variables: {names}', { names: '{{guestname}}, {{vmid}}, {{node}}, {{cluster}}' })}
     />
     <div class="pair even">
-      <Field
-        name="archive-format"
-        label={t('Archive format of VMs')}
-        bind:value={form['archive-format']}
-        options={offer('archive-format', formats())}
-      />
+      {#if !datastore}
+        <Field
+          name="archive-format"
+          label={t('Archive format of VMs')}
+          bind:value={form['archive-format']}
+          options={offer('archive-format', formats())}
+        />
+      {/if}
       <Field name="bwlimit" label={t('Bandwidth limit, KiB/s')} type="number" bind:value={form.bwlimit} placeholder={t('unlimited')} />
     </div>
     <Check

@@ -16,8 +16,9 @@
   import Confirm from '../ui/Confirm.svelte';
   import Dialog from '../ui/Dialog.svelte';
   import Field from '../ui/Field.svelte';
+  import Icon from '../ui/Icon.svelte';
   import { t } from '../ui/words';
-  import { typeOf } from './backups';
+  import { isBootable, typeOf } from './backups';
 
   /** `name` describes the backup; `over` is the guest to replace. */
   const given: { backup: Stored; name: string; resources: Resource[]; over?: Guest; close: () => void } = $props();
@@ -44,6 +45,7 @@
   let unprivileged = $state(false);
   let bwlimit = $state('');
   let start = $state(false);
+  let running = $state(false);
   let idField = $state<NewIdField>();
   let target = $state<TargetField>();
   let poolField = $state<PoolField>();
@@ -54,7 +56,7 @@
   async function rename() {
     try {
       await call('PUT', `/nodes/${node}/qemu/${vmid}/config`, { name });
-      await ended(start ? await call<string>('POST', `/nodes/${node}/qemu/${vmid}/status/start`) : null);
+      await ended(start && !running ? await call<string>('POST', `/nodes/${node}/qemu/${vmid}/status/start`) : null);
     } catch (error) {
       tell({ title: t('VM {vmid} was restored, but could not be renamed or started', { vmid }), text: (error as Error).message });
     }
@@ -74,7 +76,8 @@
       force: on(Boolean(over)),
       unique: on(unique),
       bwlimit: bwlimit.trim(),
-      start: on(start && !renamed),
+      start: on(start && !renamed && !running),
+      'live-restore': on(running),
       ...pool,
     });
     const task = container
@@ -98,6 +101,9 @@
 </script>
 
 {#snippet fields()}
+  {#if backup.verification?.state === 'failed'}<p class="failure">
+      <Icon shape="warn" tone="bad" /><span>{t('This backup is damaged, so its restore will probably fail.')}</span>
+    </p>{/if}
   <div class:pair={!over}>
     {#if offers(container ? 'VM.Config.Network' : 'VM.Config.Options')}
       <Field
@@ -135,11 +141,15 @@
       hint={t('Only root@pam may restore it as a privileged one.')}
       bind:checked={unprivileged}
     />{/if}
-  {#if offers('VM.PowerMgmt') && saved('template') !== '1'}<Check
-      name="start"
-      label={t('Start after the restore')}
-      bind:checked={start}
-    />{/if}
+  {#if offers('VM.PowerMgmt') && saved('template') !== '1'}
+    {#if isBootable(backup)}<Check
+        name="live-restore"
+        label={t('Live restore')}
+        hint={t('The VM starts at once, and runs while its disks are restored.')}
+        bind:checked={running}
+      />{/if}
+    {#if !running}<Check name="start" label={t('Start after the restore')} bind:checked={start} />{/if}
+  {/if}
 {/snippet}
 
 {#if over}

@@ -1,13 +1,15 @@
 <script lang="ts">
   // Runs a backup job now, on each node that has some of its guests.
+  import type { Values } from '../api/edit';
   import { live } from '../api/live.svelte';
   import { isRoot } from '../api/session.svelte';
-  import { guestsIn, onlineIn, type Resource } from '../guests/guests';
+  import { guestsIn, onlineIn, storagesIn, type Resource } from '../guests/guests';
+  import { DATASTORE } from '../storage/volumes';
   import Awaited from '../ui/Awaited.svelte';
   import Confirm from '../ui/Confirm.svelte';
   import { grouped } from '../ui/grouped';
   import { n, t } from '../ui/words';
-  import { modeHint, nameOf, runValues, text, type Job } from './jobs';
+  import { modeHint, nameOf, runValues, selectionOf, text, type Job } from './jobs';
   import type { Results } from './results';
   import { startOn } from './runs';
 
@@ -36,13 +38,28 @@
     ),
   );
 
+  /** The cluster's configuration is saved by one node, and only for root@pam. */
+  const configuration = (first: boolean): Values =>
+    !(first && asJob) && storagesIn(resources).some(row => row.storage === job.storage && row.plugintype === DATASTORE)
+      ? { 'cluster-config': '0' }
+      : {};
+
   async function run() {
+    if (selectionOf(job).mode === 'none') {
+      const node =
+        text(job, 'node') ||
+        (storagesIn(resources).find(row => row.storage === job.storage && row.status === 'available') ?? onlineIn(resources)[0]).node;
+      return startOn([[node, { ...runValues(job, []), 'job-id': job.id }]], started);
+    }
     const reached = byNode.filter(([node]) => isOnline(node));
     if (reached.length === 0) {
       throw new Error(results.data ? t('No guest of this job is on an online node.') : t('The job’s guests are not known yet.'));
     }
     await startOn(
-      reached.map(([node, own]) => [node, { ...runValues(job, own), ...(asJob ? { 'job-id': job.id } : {}) }]),
+      reached.map(([node, own], index) => [
+        node,
+        { ...runValues(job, own), ...configuration(index === 0), ...(asJob ? { 'job-id': job.id } : {}) },
+      ]),
       started,
     );
   }

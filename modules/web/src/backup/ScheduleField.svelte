@@ -7,14 +7,27 @@
   import { moment } from '../ui/units';
   import { capital, t } from '../ui/words';
 
-  /** `usual` applies while the field is empty. */
-  let { value = $bindable(), known, usual = '' }: { value: string; known: string[]; usual?: string } = $props();
+  interface Properties {
+    value: string;
+    known: string[];
+    /** It applies while the field is empty. */
+    usual?: string;
+    name?: string;
+    label?: string;
+    /** The word that switches the job off, if there is one. */
+    off?: string;
+  }
+
+  let { value = $bindable(), known, usual = '', name = 'schedule', label = t('Schedule'), off }: Properties = $props();
 
   const TYPING_MS = 300;
 
   let preview = $state.raw<{ hint?: string; warning?: string }>({});
 
   async function analyzed(schedule: string) {
+    if (schedule === off) {
+      return { hint: t('It runs only when you start it.') };
+    }
     try {
       const runs = await call<ScheduledTime[]>('GET', '/cluster/jobs/schedule-analyze', { schedule, iterations: '3' });
       return runs.length
@@ -40,10 +53,10 @@
 </script>
 
 <Field
-  name="schedule"
-  label={t('Schedule')}
+  {name}
+  {label}
   bind:value
-  {known}
+  known={off ? [...known, off] : known}
   placeholder={usual}
   hint={preview.hint ?? t('For example: {schedules}', { schedules: known.slice(0, 3).join('; ') })}
   warning={preview.warning}

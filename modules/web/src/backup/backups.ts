@@ -1,17 +1,23 @@
 // What can be done with a backup.
 import { lookAgain } from '../api/live.svelte';
-import { call, may, mayOn } from '../api/session.svelte';
+import { call, isRoot, may, mayOn } from '../api/session.svelte';
 import { confirm, openLazily } from '../frame/dialogs.svelte';
 import { attempt } from '../frame/messages.svelte';
 import { label, type Guest, type Resource } from '../guests/guests';
 import { removeVolume } from '../storage/removal';
-import { fileName, storagePath, volumeActions, type Stored } from '../storage/volumes';
+import { fileName, inDatastore, storagePath, volumeActions, type Stored } from '../storage/volumes';
 import type { Choice } from '../ui/choice';
 import { moment } from '../ui/units';
 import { t } from '../ui/words';
 
 /** A renamed archive has no subtype. */
-export const typeOf = (backup: Stored) => backup.subtype ?? (/^vzdump-(?:lxc|openvz)/.test(fileName(backup)) ? 'lxc' : 'qemu');
+export const typeOf = (backup: Stored) => backup.subtype ?? (/^(?:vzdump-(?:lxc|openvz)|ct\/)/.test(fileName(backup)) ? 'lxc' : 'qemu');
+
+/** A backup of the cluster's configuration, or of a host in a datastore of Proxmox Backup Server. */
+const isOfHost = (backup: Stored) => fileName(backup).startsWith('host/');
+
+/** Whether a VM can run straight from it, as in a live restore or a boot test. */
+export const isBootable = (backup: Stored) => fileName(backup).startsWith('vm/');
 
 /** "web-01 (100) of 3 Jan, 02:00:00" */
 export const describe = (backup: Stored, guest?: Guest) =>
@@ -42,6 +48,30 @@ const verify = (backup: Stored) =>
     location.hash = `#/task/${task}`;
   });
 
+const testBoot = (backup: Stored) =>
+  attempt(t('Could not test {volume}', { volume: backup.volid }), async () => {
+    const task = await call<string>('POST', `${storagePath(backup)}/boot-test`, { volume: backup.volid });
+    lookAgain(/tasks/);
+    location.hash = `#/task/${task}`;
+  });
+
+function inspections(backup: Stored, name: string): Choice[] {
+  const choices: Choice[] = [];
+  if (!isOfHost(backup)) {
+    if (inDatastore(backup)) {
+      choices.push({ label: t('Restore files…'), run: () => openLazily(() => import('./FileRestore.svelte'), { backup, name }) });
+    }
+    choices.push({ label: t('Show configuration'), run: () => openLazily(() => import('./SavedConfig.svelte'), { backup, name }) });
+  }
+  if (backup.vmid || inDatastore(backup)) {
+    choices.push({ label: t('Verify'), hint: t('reads the archive and compares its checksums'), run: () => verify(backup) });
+  }
+  if (isBootable(backup)) {
+    choices.push({ label: t('Run a boot test'), hint: t('starts a temporary copy without a network'), run: () => testBoot(backup) });
+  }
+  return choices;
+}
+
 /** Why a backup cannot replace its guest now; empty if it can. */
 function obstacle(backup: Stored, guest: Guest): string {
   if (!backup.shared && backup.node !== guest.node) {
@@ -61,7 +91,7 @@ export function backupActions(backup: Stored, resources: Resource[], guest?: Gue
   );
   const restore = (over?: Guest) => openLazily(() => import('./Restore.svelte'), { backup, name, resources, over });
   const choices: Choice[] = [];
-  if (may('VM.Allocate')) {
+  if (may('VM.Allocate') && !isOfHost(backup)) {
     choices.push({ label: t('Restore as a new guest…'), run: () => restore() });
   }
   if (guest && guest.type === typeOf(backup) && offered.restore) {
@@ -73,21 +103,22 @@ export function backupActions(backup: Stored, resources: Resource[], guest?: Gue
       run: () => restore(guest),
     });
   }
-  if (offered.remove) {
+  if (isOfHost(backup) ? isRoot() : offered.remove) {
     choices.push(
-      { label: t('Show configuration'), run: () => openLazily(() => import('./SavedConfig.svelte'), { backup, name }) },
-      ...(backup.vmid ? [{ label: t('Verify'), hint: t('reads the archive and compares its checksums'), run: () => verify(backup) }] : []),
+      ...inspections(backup, name),
       { label: t('Edit notes…'), run: () => openLazily(() => import('./BackupNotes.svelte'), { backup, name }) },
       { label: t('Protected'), checked: Boolean(backup.protected), run: () => (backup.protected ? unprotect : protect)(backup, name) },
       {
         label: t('Remove…'),
         danger: true,
-        disabled: Boolean(backup.protected),
-        hint: backup.protected ? t('it is protected') : undefined,
+        disabled: Boolean(backup.protected || backup.pinned?.length),
+        hint: backup.protected ? t('it is protected') : backup.pinned?.length ? t('a restore is using it') : undefined,
         run: () =>
           removeVolume(backup, {
             title: t('Remove the backup {name}', { name }),
-            text: t('The archive is deleted, which cannot be undone.'),
+            text: inDatastore(backup)
+              ? t('The backup is deleted, which cannot be undone. The garbage collection frees its space.')
+              : t('The archive is deleted, which cannot be undone.'),
           }),
       },
     );

@@ -24,7 +24,8 @@ export const retentionOf = (job: Job) => text(job, 'prune-backups') || (text(job
 export const nameOf = (job: Job) => (job.comment ? `${job.comment} (${job.id})` : job.id);
 
 export interface Selection {
-  mode: 'all' | 'selected' | 'pool';
+  /** With `none`, the job saves only the cluster's configuration. */
+  mode: 'all' | 'selected' | 'pool' | 'none';
   pool: string;
   selected: string[];
   excluded: string[];
@@ -32,7 +33,8 @@ export interface Selection {
 
 export function selectionOf(job?: Job): Selection {
   const excluded = ids(job, 'exclude');
-  const mode = ids(job, 'vmid').length ? 'selected' : text(job, 'pool') ? 'pool' : 'all';
+  const rest = isOn(job?.['cluster-config']) && !isOn(job?.all) && excluded.length === 0 ? 'none' : 'all';
+  const mode = ids(job, 'vmid').length ? 'selected' : text(job, 'pool') ? 'pool' : rest;
   return {
     mode,
     pool: text(job, 'pool'),
@@ -47,13 +49,16 @@ export const selectionValues = ({ mode, pool, selected, excluded }: Selection): 
   all: mode === 'all' ? '1' : '',
   pool: mode === 'pool' ? pool : '',
   vmid: mode === 'selected' ? joined(selected) : '',
-  exclude: mode === 'selected' ? '' : joined(excluded),
+  exclude: mode === 'selected' || mode === 'none' ? '' : joined(excluded),
 });
 
 const NAMES_SHOWN = 3;
 
 export function selectionText(job: Job, guests: Guest[]): string {
   const { mode, pool, selected, excluded } = selectionOf(job);
+  if (mode === 'none') {
+    return t('Only the cluster configuration');
+  }
   const named = (vmids: string[]) =>
     vmids.length > NAMES_SHOWN
       ? n(vmids.length, '{n} guest', '{n} guests')

@@ -18,7 +18,7 @@ export const storageOption = ({ name, fullest }: Place): Option => ({
 const selects = ({ mode, pool, selected, excluded }: Selection, guest: Guest) =>
   mode === 'selected'
     ? selected.includes(String(guest.vmid))
-    : !excluded.includes(String(guest.vmid)) && (mode === 'all' || guest.pool === pool);
+    : !excluded.includes(String(guest.vmid)) && (mode === 'all' || (mode === 'pool' && guest.pool === pool));
 
 /** Why a job would fail, or protect less than it seems to. @param node the only one where it runs; empty = all */
 export function storageWarnings(place: Place, selection: Selection, node: string, resources: Resource[]): string[] {

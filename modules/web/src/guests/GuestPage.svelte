@@ -8,13 +8,15 @@
   import Lazy from '../ui/Lazy.svelte';
   import Tabs from '../ui/Tabs.svelte';
   import { t } from '../ui/words';
-  import { guestsIn, isOffline, label, pathOf, type Resource } from './guests';
+  import { guestsIn, isOffline, isRestoring, label, pathOf, type Resource } from './guests';
   import Head from './Head.svelte';
   import { holdWhileLeaving, isMigrating } from './migration';
   import Offline from './Offline.svelte';
   import { tabsOf } from './tabs';
 
   const { resources, id, tab }: { resources: Answer<Resource[]>; id: string; tab: string } = $props();
+
+  const liveRestore = () => import('../backup/LiveRestore.svelte');
 
   const guest = $derived(guestsIn(resources.data).find(each => String(each.vmid) === id));
   const offline = $derived(guest !== undefined && isOffline(guest, resources.data));
@@ -37,7 +39,10 @@
   <Head {guest} {offline} />
   <Tabs base="guest/{id}" label={label(guest)} current={shown.id} tabs={tabs.map(each => ({ id: each.id, label: each.label() }))} />
   {#each running as task (task.upid)}<Running {task} name={guest.name} />{/each}
-  {#if offline}<Offline {guest} />{/if}
+  {#if offline}<Offline {guest} />{:else if isRestoring(guest)}<Lazy
+      load={liveRestore}
+      properties={{ guest, resources: resources.data ?? [] }}
+    />{/if}
   {#if shown.id === ''}<Findings vmid={id} />{/if}
   {#if !offline || shown.offline}<Lazy load={shown.load} properties={{ guest, resources }} />{/if}
 {:else}

@@ -5,7 +5,7 @@ import { confirm, openLazily } from '../frame/dialogs.svelte';
 import { attempt } from '../frame/messages.svelte';
 import type { Choice } from '../ui/choice';
 import { t } from '../ui/words';
-import { isUnknown, label, lockName, pathOf, sidOf, type Guest } from './guests';
+import { isRestoring, isUnknown, label, lockName, pathOf, sidOf, type Guest } from './guests';
 import { begin, mayUse } from './operations';
 import { power } from './power';
 
@@ -113,6 +113,7 @@ export function further(guest: Guest): Choice[] {
         run: () => convert(guest),
       },
     guest.lock !== undefined &&
+      !isRestoring(guest) &&
       isRoot() && {
         label: t('Unlock…'),
         hint: t('only if the operation that holds the lock was interrupted'),

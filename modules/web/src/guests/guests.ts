@@ -130,6 +130,7 @@ export const haState = ({ hastate }: Guest) =>
     : '';
 
 const LOCKS: Record<string, () => string> = {
+  'live-restore': () => t('live restore'),
   backup: () => t('backup'),
   clone: () => t('clone'),
   create: () => t('creation'),
@@ -143,6 +144,9 @@ const LOCKS: Record<string, () => string> = {
   suspended: () => t('hibernated'),
   suspending: () => t('hibernation'),
 };
+
+/** Only the end of the live restore removes this lock. */
+export const isRestoring = (guest: Guest) => guest.lock === 'live-restore';
 
 /** What holds a guest's lock, in words. */
 export const lockName = (lock: string) => LOCKS[lock]?.() ?? lock;

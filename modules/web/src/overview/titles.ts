@@ -22,6 +22,7 @@ const TITLES: Record<string, () => string> = {
   failover: () => t('Failover'),
   guests: () => t('Guests'),
   backups: () => t('Backups'),
+  datastores: () => t('Datastores'),
   replication: () => t('Replication'),
   firewall: () => t('Firewall'),
   configuration: () => t('Configuration'),

@@ -6,7 +6,7 @@
   import { call } from '../api/session.svelte';
   import RetentionFields from '../backup/RetentionFields.svelte';
   import { retentionText } from '../backup/retention';
-  import { nodesIn, onlineIn, type Resource } from '../guests/guests';
+  import { nodesIn, onlineIn, storagesIn, type Resource } from '../guests/guests';
   import { partsOf, written } from '../guests/property';
   import Check from '../ui/Check.svelte';
   import Checks from '../ui/Checks.svelte';
@@ -18,6 +18,7 @@
   import { contentName, kindOf, kinds, type Property } from './kinds';
   import Folded from '../ui/Folded.svelte';
   import OptionField from './OptionField.svelte';
+  import { DATASTORE } from './volumes';
 
   const given: { resources: Resource[]; definition?: Definition; close: () => void } = $props();
   // svelte-ignore state_referenced_locally
@@ -36,6 +37,11 @@
   let limit = $state(limits.get('default') ?? '');
 
   const scanner = $derived(onlineIn(resources).find(({ node }) => nodes.length === 0 || nodes.includes(node))?.node ?? '');
+  const peers = $derived(
+    storagesIn(resources)
+      .filter(row => row.plugintype === kind.type && row.storage !== definition?.storage)
+      .map(row => row.storage),
+  );
   const holdsBackups = $derived(content.includes('backup'));
 
   function choose(type: string) {
@@ -94,8 +100,8 @@
 </script>
 
 {#snippet fields(properties: Property[])}
-  {#each properties as property (`${kind.type} ${property.key}`)}
-    <OptionField {property} editing={Boolean(definition)} node={scanner} all={options} bind:value={options[property.key]} />
+  {#each properties.filter(({ needs }) => !needs || options[needs]) as property (`${kind.type} ${property.key}`)}
+    <OptionField {property} editing={Boolean(definition)} node={scanner} all={options} {peers} bind:value={options[property.key]} />
   {/each}
 {/snippet}
 
@@ -117,12 +123,14 @@
     </div>
   {/if}
   {@render fields(kind.properties.filter(property => !property.advanced))}
-  <Checks
-    name="content"
-    label={t('Content')}
-    options={kind.content.map(value => ({ value, label: contentName(value) }))}
-    bind:values={content}
-  />
+  {#if kind.type !== DATASTORE}
+    <Checks
+      name="content"
+      label={t('Content')}
+      options={kind.content.map(value => ({ value, label: contentName(value) }))}
+      bind:values={content}
+    />
+  {/if}
   <Checks
     name="nodes"
     label={t('Nodes')}

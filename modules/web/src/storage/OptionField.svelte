@@ -3,26 +3,29 @@
   import type { Answers } from '../api/answers';
   import { filled, flag, type Values } from '../api/edit';
   import { call } from '../api/session.svelte';
+  import ScheduleField from '../backup/ScheduleField.svelte';
   import Check from '../ui/Check.svelte';
   import Field from '../ui/Field.svelte';
   import Icon from '../ui/Icon.svelte';
   import { capital, t } from '../ui/words';
   import type { Property, Scan } from './kinds';
 
-  /** `node` runs the scan; `all` has the values of all options. */
+  /** `node` runs the scan; `all` has the values of all options; `peers` are the other storages of the type. */
   let {
     property,
     editing,
     node,
     all,
+    peers,
     value = $bindable(),
-  }: { property: Property; editing: boolean; node: string; all: Values; value: string } = $props();
+  }: { property: Property; editing: boolean; node: string; all: Values; peers: string[]; value: string } = $props();
 
-  const { key, label, hint, type, choices, scan } = $derived(property);
+  const { key, label, hint, type, schedules, peer, scan } = $derived(property);
+  const choices = $derived(peer ? peers : property.choices);
   const secret = $derived(type === 'password' || type === 'key');
   const options = $derived(
     choices && [
-      { value: '', label: t('Default') },
+      { value: '', label: peer ? t('none') : t('Default') },
       ...[...new Set([...choices, value])].filter(Boolean).map(each => ({ value: each, label: each })),
     ],
   );
@@ -62,6 +65,8 @@
         <dd>{value}</dd>
       </div>
     </dl>{/if}
+{:else if schedules}
+  <ScheduleField name={key} {label} known={schedules} usual={schedules[0]} off="never" bind:value />
 {:else if type === 'flag'}
   <Check name={key} {label} {hint} bind:checked={() => value === '1', on => (value = flag(on))} />
 {:else}

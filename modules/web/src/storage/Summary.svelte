@@ -1,6 +1,9 @@
 <script lang="ts">
   // A storage's state on each node, its definition, and its usage over time.
+  import type { DatastoreStatus } from '../api/answers';
   import { isOn } from '../api/edit';
+  import { live } from '../api/live.svelte';
+  import { mayOn } from '../api/session.svelte';
   import { retentionText } from '../backup/retention';
   import Charts from '../charts/Charts.svelte';
   import type { Column } from '../ui/columns';
@@ -10,15 +13,25 @@
   import Table from '../ui/Table.svelte';
   import { sizeOf } from '../ui/units';
   import { t } from '../ui/words';
+  import Encryption from './datastore/Encryption.svelte';
+  import Figures from './datastore/Figures.svelte';
+  import Maintenance from './datastore/Maintenance.svelte';
   import { contentOf, location, wordsOf, type Entry, type NodeState } from './definitions';
   import { contentName, kindOf } from './kinds';
   import { share } from './storages';
-  import { storagePath } from './volumes';
+  import { DATASTORE, storagePath } from './volumes';
 
   /** `on` is the node whose figures are charted. */
   const { entry, on }: { entry: Entry; on?: NodeState } = $props();
 
   const { definition } = $derived(entry);
+  const datastore = $derived(
+    definition.type === DATASTORE &&
+      ['Datastore.Audit', 'Datastore.Allocate'].some(privilege => mayOn(`/storage/${entry.name}`, privilege)),
+  );
+  const place = $derived(datastore && on?.active ? { storage: entry.name, node: on.node, shared: isOn(definition.shared) } : undefined);
+  const maintained = live<DatastoreStatus>(() => (place ? `${storagePath(place)}/quorate/datastore` : ''), 5);
+
   const used = ({ row }: NodeState) => (row?.maxdisk ? sizeOf(row.disk, row.maxdisk) : '');
   const said = ({ word, reason }: NodeState) => (reason ? t('{what}: {why}', { what: word, why: reason }) : word);
 
@@ -46,6 +59,7 @@
 
 <div class="columns c-main">
   <div class="stack">
+    {#if place}<Maintenance {place} status={maintained} />{/if}
     <Section title={t('Nodes')}>
       <Table
         name="storage-nodes"
@@ -58,12 +72,16 @@
     </Section>
     {#if on?.active && on.row}<Charts id={on.row.id} path={storagePath(on.row)} total={on.row.maxdisk} busy={false} />{/if}
   </div>
-  <Section title={t('Configuration')}>
-    <dl class="props">
-      {#each facts as [label, value] (label)}<div>
-          <dt>{label}</dt>
-          <dd>{value}</dd>
-        </div>{/each}
-    </dl>
-  </Section>
+  <div class="stack">
+    {#if place}<Figures status={maintained} />{/if}
+    {#if datastore}<Encryption storage={entry.name} />{/if}
+    <Section title={t('Configuration')}>
+      <dl class="props">
+        {#each facts as [label, value] (label)}<div>
+            <dt>{label}</dt>
+            <dd>{value}</dd>
+          </div>{/each}
+      </dl>
+    </Section>
+  </div>
 </div>

@@ -1,5 +1,6 @@
 // The storage types with their options, and the content types.
 import { t } from '../ui/words';
+import { DATASTORE } from './volumes';
 
 /** A scan of the API that suggests values for an option. */
 export interface Scan {
@@ -17,6 +18,12 @@ export interface Property {
   placeholder?: string;
   type?: 'flag' | 'password' | 'key';
   choices?: string[];
+  /** It is a schedule, with these suggestions; the first is the default. */
+  schedules?: string[];
+  /** It names another storage of the same type. */
+  peer?: boolean;
+  /** It is shown only while this other option is set. */
+  needs?: string;
   /** A flag that is on unless it is set. */
   on?: boolean;
   required?: boolean;
@@ -131,6 +138,34 @@ export function kinds(): Kind[] {
     ]),
     files('dir', t('Directory'), local),
     files('btrfs', 'Btrfs', [...local, { key: 'nocow', label: t('Disable copy-on-write'), type: 'flag', advanced: true }]),
+    {
+      type: DATASTORE,
+      label: t('Backup datastore'),
+      content: ['backup'],
+      usual: ['backup'],
+      properties: [
+        {
+          key: 'path',
+          label: t('Directory'),
+          placeholder: '/mnt/backups',
+          hint: t('An empty directory, or an existing datastore. Set up encryption on the storage’s page, before the first backup.'),
+          ...IDENTITY,
+        },
+        shared,
+        { key: 'gc-schedule', label: t('Garbage collection'), schedules: ['06:00', 'sun 06:00'] },
+        { key: 'verify-schedule', label: t('Verification'), schedules: ['sat 08:00', 'monthly'] },
+        {
+          key: 'sync-to',
+          label: t('Sync target'),
+          peer: true,
+          hint: t('New backups are copied to this datastore, which has its own retention.'),
+        },
+        { key: 'sync-schedule', label: t('Sync schedule'), schedules: ['hourly', '05:00'], needs: 'sync-to' },
+        ...local.filter(({ key }) => key === 'is_mountpoint'),
+        { key: 'namespace', label: t('Namespace'), hint: t('Only for a datastore of Proxmox Backup Server.'), fixed: true, advanced: true },
+        { key: 'max-protected-backups', label: t('Maximum protected backups per guest'), advanced: true },
+      ],
+    },
     disks('lvm', 'LVM', [
       group,
       shared,

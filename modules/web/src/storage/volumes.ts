@@ -13,8 +13,16 @@ export type Stored = Volume & Location;
 export const storagePath = ({ node, storage }: Pick<Location, 'node' | 'storage'>) =>
   `/nodes/${node}/storage/${encodeURIComponent(storage)}`;
 
+/** The storage type for deduplicated backups. */
+export const DATASTORE = 'datastore';
+
+/** "vm/100/2026-12-19T18:00:00Z", if it is a backup in a datastore. */
+const backupName = ({ volid }: Volume) => /^[^:]*:backup\/((?:vm|ct|host)\/.+)/.exec(volid)?.[1];
+
+export const inDatastore = (volume: Volume) => backupName(volume) !== undefined;
+
 /** Without the storage and the directory. */
-export const fileName = ({ volid }: Volume) => volid.replace(/^[^:]*:(?:.*\/)?/, '');
+export const fileName = (volume: Volume) => backupName(volume) ?? volume.volid.replace(/^[^:]*:(?:.*\/)?/, '');
 
 /** The file name extensions of the content types that can be uploaded and downloaded. */
 export const EXTENSIONS: Record<string, string[]> = {

@@ -13,7 +13,7 @@ after(closeBrowser);
 const HARMLESS: [call: RegExp, label?: string][] = [
   [/^POST .*\/(?:status|services\/[\w-]+|ceph)\/(?:start|resume)$/],
   [/^POST .*\/(?:vncproxy|termproxy|join-token)$/],
-  [/^POST .*\/(?:test|verify-backup|schedule_now|apt\/update|osd\/\d+\/in)$/],
+  [/^POST .*\/(?:test|verify-backup|boot-test|quorate\/(?:gc|verify)|schedule_now|apt\/update|osd\/\d+\/in)$/],
   [/^POST \/cluster\/quorate\/update\/pause$/],
   [/^POST \/cluster\/ha\/resources$/],
   [/^POST \/cluster\/ha\/quorate\/node-maintenance\//, 'Exit maintenance mode'],

@@ -4,6 +4,7 @@ import type { Page } from 'playwright-core';
 import { withBackups } from '../mock/backup';
 import { Cluster } from '../mock/cluster';
 import { withContainers } from '../mock/containers';
+import { withDatastores } from '../mock/datastore';
 
 /** A page's first tab and its others. */
 const tabs = (base: string, others: string) => [`#/${base}`, ...others.split(' ').map(tab => `#/${base}/${tab}`)];
@@ -21,6 +22,7 @@ export const ADDRESSES = [
   ...tabs('storage/vmstore', 'iso disks permissions'),
   ...tabs('storage/local', 'backups templates import snippets'),
   '#/storage/backup',
+  ...tabs('storage/vault', 'backups'),
   ...tabs('ceph', 'monitors cephfs flags'),
   ...tabs('access', 'users groups tokens two-factor permissions roles realms pools'),
   ...tabs('options', 'mappings metrics links'),
@@ -32,7 +34,7 @@ export const ADDRESSES = [
 ];
 
 export function furnished(cluster = new Cluster()): Cluster {
-  withBackups([100, 101], withContainers(cluster));
+  withBackups([100, 101], withDatastores(withContainers(cluster)));
   cluster.storages[1].content += ',import,snippets';
   cluster.change('102', { cores: '8' });
   cluster.volumes.filter(volume => volume.content === 'backup' && volume.vmid === 101).forEach(backup => Object.assign(backup, { protected: 1 }));

@@ -6,6 +6,7 @@ import { ceph } from './ceph';
 import { backup } from './backup';
 import { containers } from './containers';
 import { datacenter } from './datacenter';
+import { datastore } from './datastore';
 import { failover } from './failover';
 import { firewall } from './firewall';
 import { guests } from './guests';
@@ -24,6 +25,7 @@ const AREAS = [
   acme,
   firewall,
   backup,
+  datastore,
   containers,
   guests,
   taskAnswers,

@@ -71,7 +71,7 @@ const restore: Answer = (cluster, [node, type], wanted) => {
   if (!wanted.archive && !wanted.restore) {
     return NEXT;
   }
-  const source = cluster.guest(/-(\d+)-/.exec(wanted.archive ?? wanted.ostemplate)?.[1] ?? '');
+  const source = cluster.guest(/[-/](\d+)[-/]/.exec(wanted.archive ?? wanted.ostemplate)?.[1] ?? '');
   const copy: Guest = { ...source, id: `${type}/${wanted.vmid}`, vmid: Number(wanted.vmid), node, status: 'stopped' };
   return cluster.start(type === 'lxc' ? 'vzrestore' : 'qmrestore', wanted.vmid, () => wanted.force || cluster.guests.push(copy));
 };
@@ -95,7 +95,7 @@ export const backup: Answers = {
     return [{ timestamp: now() + HOUR }];
   },
   'POST /nodes/\\w+/vzdump': (cluster, _, { vmid = '', storage }) => cluster.start('vzdump', vmid.includes(',') ? '' : vmid, () => cluster.volumes.push(...vmid.split(',').filter(Boolean).map(id => archive(storage, cluster.guest(id), now())))),
-  'GET /nodes/\\w+/vzdump/extractconfig': (_, __, { volume }) => (volume.includes('-lxc-') ? 'hostname: saved\nrootfs: vmstore:200/vm-200-disk-0.raw,size=8G\n' : 'name: saved\nmemory: 8192\n'),
+  'GET /nodes/\\w+/vzdump/extractconfig': (_, __, { volume }) => (/-lxc-|\/ct\//.test(volume) ? 'hostname: saved\nrootfs: vmstore:200/vm-200-disk-0.raw,size=8G\n' : 'name: saved\nmemory: 8192\n'),
   'POST /nodes/\\w+/storage/[\\w-]+/quorate/verify-backup': cluster => cluster.start('verifybackup', ''),
   'GET /nodes/\\w+/storage/([\\w-]+)/prunebackups': (cluster, [storage], wanted) => marks(cluster, storage, wanted),
   'DELETE /nodes/\\w+/storage/([\\w-]+)/prunebackups': (cluster, [storage], wanted) => {

@@ -221,7 +221,7 @@ public final class ApiDaemon implements AutoCloseable {
     replication.schedule();
     ha.scheduleRearming(node.scheduler(), node.members()::isFirst);
     backup.schedule(this::dispatch);
-    datastores.schedule();
+    datastores.schedule(guests.liveRestores());
     health.module().schedule(node.scheduler(), publisher::awaitFirst);
     Consumer<ClusterEvent> updates = update.schedule();
     machines.schedule(

@@ -1,15 +1,19 @@
 package org.quorate.api.daemon;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.quorate.api.MethodSet;
 import org.quorate.api.datastore.MaintenanceMethods;
+import org.quorate.guest.liverestore.LiveRestores;
 import org.quorate.health.checks.ClusterFacts;
 import org.quorate.health.datastore.DatastoreMaintenance;
 import org.quorate.health.datastore.DatastoreStates;
 import org.quorate.health.datastore.MaintenanceRounds;
+import org.quorate.health.datastore.StalledRestores;
 import org.quorate.operations.schedule.UnchangedInputs;
 import org.quorate.operations.tasks.TaskRow;
 import org.quorate.storage.node.Storages;
@@ -40,7 +44,7 @@ final class DatastoreWiring {
   }
 
   /** Without a datastore, nothing is read until the settings change. */
-  void schedule() {
+  void schedule(LiveRestores restores) {
     MaintenanceRounds rounds =
         new MaintenanceRounds(
             node.name(),
@@ -55,12 +59,30 @@ final class DatastoreWiring {
             "datastore-maintenance",
             EVERY,
             EVERY,
-            () -> idle.run(node.cluster().settingsVersion(), rounds::run));
+            () ->
+                idle.run(
+                    node.cluster().settingsVersion(),
+                    () -> {
+                      boolean restoring = publishStalled(restores);
+                      return rounds.run() && !restoring;
+                    }));
   }
 
   private Optional<TaskRow> lastChange() {
     return node.tasks().recent(RECENT_TASKS).stream()
         .filter(task -> task.endTime().isPresent() && CHANGING.contains(task.upid().type()))
         .max(Comparator.comparing(task -> task.endTime().orElseThrow()));
+  }
+
+  /** Returns whether any live restore is unfinished. */
+  private boolean publishStalled(LiveRestores restores) throws IOException {
+    List<StalledRestores.Restore> unfinished =
+        restores.unfinished().stream().map(StalledRestores.Restore::of).toList();
+    Optional<byte[]> changed =
+        StalledRestores.update(node.cluster(), node.name(), unfinished, node.clock().instant());
+    if (changed.isPresent()) {
+      node.clusterFs().statusSet(StalledRestores.KEY, changed.get());
+    }
+    return !unfinished.isEmpty();
   }
 }

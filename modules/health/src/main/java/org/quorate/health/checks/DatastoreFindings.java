@@ -115,7 +115,7 @@ final class DatastoreFindings {
             state.instance().label()),
         Message.of(
             "remedy.datastores.writer",
-            "Start that host, which then cleans up. If it is gone for good, run 'pvesm gc {storage} --abort-writer {name}'.",
+            "Start that host, which then cleans up. If it is permanently gone, run 'pvesm gc {storage} --abort-writer {name}'.",
             state.instance().id(),
             Quoted.of(writer.name())));
   }

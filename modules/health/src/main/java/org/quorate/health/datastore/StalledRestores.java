@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.clusterfs.client.status.CompressedJson;
+import org.quorate.guest.liverestore.RestoreStatus;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 
@@ -24,7 +25,15 @@ public record StalledRestores(List<Restore> restores) {
   /**
    * @param lastProgress in seconds since 1970
    */
-  public record Restore(int vmid, int percent, Optional<Message> error, long lastProgress) {}
+  public record Restore(int vmid, int percent, Optional<Message> error, long lastProgress) {
+    public static Restore of(RestoreStatus status) {
+      return new Restore(
+          status.vmid().value(),
+          status.percent(),
+          status.error().map(why -> why.shortened(DatastoreSurvey.MAX_REASON_CHARS)),
+          status.lastProgress());
+    }
+  }
 
   public StalledRestores {
     restores = List.copyOf(restores);

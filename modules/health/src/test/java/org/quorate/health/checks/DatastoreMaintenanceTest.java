@@ -31,6 +31,7 @@ import org.quorate.datastore.Datastore;
 import org.quorate.datastore.format.DatastoreKey;
 import org.quorate.datastore.format.Index;
 import org.quorate.guest.backup.chunks.ChunkedBackup;
+import org.quorate.health.Words;
 import org.quorate.health.datastore.DatastoreMaintenance;
 import org.quorate.health.datastore.DatastoreStates;
 import org.quorate.health.datastore.DatastoreStatus;
@@ -433,5 +434,14 @@ class DatastoreMaintenanceTest {
         StalledRestores.KEY,
         StalledRestores.update(cluster, node, List.of(), cluster.now).orElseThrow());
     assertThat(findings()).isEmpty();
+    var failed =
+        List.of(
+            new StalledRestores.Restore(
+                100, 40, Optional.of(Words.period(DAY)), cluster.now.getEpochSecond()));
+    cluster.publish(
+        2,
+        StalledRestores.KEY,
+        StalledRestores.update(cluster, node, failed, cluster.now).orElseThrow());
+    assertThat(findings()).containsExactly("critical live-restore");
   }
 }
