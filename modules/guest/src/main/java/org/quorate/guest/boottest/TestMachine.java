@@ -81,7 +81,9 @@ final class TestMachine implements AutoCloseable {
   }
 
   private void run(List<String> argv, String socket) throws IOException, InterruptedException {
-    StreamProcess process = new StreamProcess(ScratchSpace.expendable(inForeground(argv)));
+    List<String> command = new ArrayList<>(List.of("nice", "-n", "5"));
+    command.addAll(inForeground(argv));
+    StreamProcess process = new StreamProcess(ScratchSpace.expendable(command));
     processes.add(process);
     long began = System.nanoTime();
     boolean bound;

@@ -78,10 +78,9 @@ public final class ScratchSpace {
     }
   }
 
-  /** The command that runs a program with a low priority, and as the OOM killer's first choice. */
+  /** The command that runs a program as the OOM killer's first choice. */
   public static List<String> expendable(List<String> argv) {
-    return Stream.concat(Stream.of("choom", "-n", "1000", "--", "nice", "-n", "5"), argv.stream())
-        .toList();
+    return Stream.concat(Stream.of("choom", "-n", "1000", "--"), argv.stream()).toList();
   }
 
   /** Removes a file or tree if it exists, and follows no link. */
