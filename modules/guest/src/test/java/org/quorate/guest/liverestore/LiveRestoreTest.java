@@ -280,12 +280,12 @@ class LiveRestoreTest {
           node.datastore.backup(
               writer.commit(new BackupId("vm", "100", Instant.parse("2026-12-19T18:00:00Z"))));
     }
-    System.out.println("STEPS begin " + Instant.now());
+
     node.begin(backup);
     node.start();
-    System.out.println("STEPS started " + Instant.now());
+
     node.follow();
-    System.out.println("STEPS done " + Instant.now());
+
     assertThat(Files.size(node.wiring.runtime.storages.path(node.volume("virtio0"))))
         .isLessThan(MIB);
   }
@@ -323,7 +323,6 @@ class LiveRestoreTest {
     assertThat(steps)
         .anyMatch(step -> step.contains("commit"))
         .anyMatch(step -> step.contains("free"));
-    System.out.println("STEPS " + steps.size());
   }
 
   private void continueAfter(Victim victim) throws Exception {
