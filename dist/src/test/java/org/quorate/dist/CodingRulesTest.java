@@ -60,6 +60,8 @@ class CodingRulesTest {
   private static final Map<String, String> WRITE_IN_PLACE =
       Map.ofEntries(
           Map.entry("AotTraining", "a temporary directory, at build time"),
+          Map.entry("Backups", "a stream: the temporary copy of firmware state"),
+          Map.entry("BitmapImage", "a temporary file for QEMU"),
           Map.entry("BlockLayer", "an empty marker in /run"),
           Map.entry("BootQueue", "an empty marker in /run"),
           Map.entry("BootStart", "a marker in /run"),

@@ -1,9 +1,10 @@
 package org.quorate.guest.backup;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.quorate.guest.backup.chunks.ChunkedBackup;
 import org.quorate.guest.blocks.BlockLayer;
@@ -33,7 +34,9 @@ record DatastoreOutput(ChunkedBackup backup, String generation, RulesFile firewa
 
   @Override
   public void write(String config, List<Source> sources) throws IOException, InterruptedException {
-    backup.addBlob("qemu-server.conf.blob", config.getBytes(StandardCharsets.UTF_8));
+    Map<String, Volume> volumes = new LinkedHashMap<>();
+    sources.forEach(disk -> volumes.put(disk.key(), disk.volume()));
+    backup.addBlob("qemu-server.conf.blob", VmaConfig.file(config, volumes));
     Optional<FileText> rules = firewall.read();
     if (rules.isPresent()) {
       backup.addBlob("fw.conf.blob", rules.get().bytes());

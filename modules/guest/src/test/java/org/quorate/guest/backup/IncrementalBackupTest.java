@@ -516,4 +516,13 @@ class IncrementalBackupTest {
     assertThat(log.warnings).isEmpty();
     assertThat(backUp()).contains(key + ": incremental: 2 of 8");
   }
+
+  @Test
+  void notesThatLookLikeAHintAreRestored() throws Exception {
+    create("format=qcow2");
+    set(Map.of("description", "qmdump#map:none"));
+    node.restore(node.backUp(VM, "ds", Progress.SILENT), VM);
+    assertThat(node.guests.config(VM).description()).contains("qmdump#map:none");
+    node.io(VM, "scsi0", "read -P 100 0 9M");
+  }
 }

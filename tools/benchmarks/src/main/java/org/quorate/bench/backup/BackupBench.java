@@ -241,7 +241,9 @@ public final class BackupBench {
   }
 
   private void row(String name, Cost cost) {
-    say("  %-8s %7.2f s %7.2f s of CPU time", name, cost.seconds(), cost.cpuSeconds());
+    say(
+        "  %-8s %7.2f s %7.2f s of CPU time (quorate-api: %.2f s)",
+        name, cost.seconds(), cost.cpuSeconds(), cost.apiSeconds());
   }
 
   private void verdict(String name, double value, double most) {

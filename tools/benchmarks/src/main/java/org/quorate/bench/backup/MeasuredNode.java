@@ -28,10 +28,17 @@ final class MeasuredNode implements AutoCloseable {
 
   /**
    * @param cpuSeconds of the command, quorate-api, its programs and the guests' QEMUs
+   * @param apiSeconds the part of quorate-api itself
    * @param beforeMib the resident memory of quorate-api before the command
    * @param peakMib its peak during the command
    */
-  record Cost(double seconds, double cpuSeconds, double beforeMib, double peakMib, String output) {}
+  record Cost(
+      double seconds,
+      double cpuSeconds,
+      double apiSeconds,
+      double beforeMib,
+      double peakMib,
+      String output) {}
 
   private final Path product;
   private final Path directory = BareCluster.newDirectory();
@@ -106,15 +113,18 @@ final class MeasuredNode implements AutoCloseable {
   Cost measure(String... argv) throws IOException {
     run("sync", "--file-system", directory.toString());
     Files.writeString(apiProcess().resolve("clear_refs"), "5"); // resets the peak, see proc(5)
-    double resident = Usage.of(apiProcess()).residentMib();
+    Usage before = Usage.of(apiProcess());
     double cpu = cpuSeconds();
     long began = System.nanoTime();
     String output = run(argv);
+    double seconds = (System.nanoTime() - began) / 1e9;
+    Usage after = Usage.of(apiProcess());
     return new Cost(
-        (System.nanoTime() - began) / 1e9,
+        seconds,
         cpuSeconds() - cpu,
-        resident,
-        Usage.of(apiProcess()).peakMib(),
+        after.cpuSeconds() - before.cpuSeconds(),
+        before.residentMib(),
+        after.peakMib(),
         output);
   }
 
