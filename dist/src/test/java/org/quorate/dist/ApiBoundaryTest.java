@@ -97,6 +97,7 @@ class ApiBoundaryTest {
           // Adapters between modules that must not depend on each other.
           "bulk.HaBulkControl",
           "ha.IdleGuests",
+          "history.ConfigBackups",
           "daemon.FilteredGuests",
           "daemon.FirewallPeers",
           "daemon.LocalGuestStates",
