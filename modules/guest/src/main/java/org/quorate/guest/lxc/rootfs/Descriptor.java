@@ -115,7 +115,9 @@ final class Descriptor implements AutoCloseable {
   private static final int ENTRY_LENGTH = 16;
   private static final int ENTRY_NAME = 19;
 
-  private final int fd;
+  /** -1 once it is closed. */
+  private int fd;
+
   private final String name;
 
   private Descriptor(long fd, String name) {
@@ -324,7 +326,10 @@ final class Descriptor implements AutoCloseable {
 
   @Override
   public void close() {
-    call(CLOSE, fd, 0, 0, 0, 0);
+    if (fd >= 0) {
+      call(CLOSE, fd, 0, 0, 0, 0);
+      fd = -1;
+    }
   }
 
   private static long open(int directory, String path, long flags, long mode, long resolve)

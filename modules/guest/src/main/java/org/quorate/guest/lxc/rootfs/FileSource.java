@@ -11,13 +11,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The content of the file that a {@link TreeWalk} is visiting. It is opened on first use. */
-public final class FileSource implements AutoCloseable {
+public final class FileSource {
   private final Descriptor file;
   private final Descriptor.Status status;
   private final MemorySegment buffer;
+  private final WalkWatch watch;
   private @Nullable Descriptor opened;
 
-  FileSource(Descriptor file, Descriptor.Status status, MemorySegment buffer) {
+  FileSource(Descriptor file, Descriptor.Status status, MemorySegment buffer, WalkWatch watch) {
+    this.watch = watch;
     this.file = file;
     this.status = status;
     this.buffer = buffer;
@@ -33,7 +35,7 @@ public final class FileSource implements AutoCloseable {
   }
 
   public boolean hasChangedSince() throws IOException {
-    return !file.status().equals(status);
+    return !watch.using(file::status).equals(status);
   }
 
   public List<DataRange> ranges() throws IOException {
@@ -49,11 +51,11 @@ public final class FileSource implements AutoCloseable {
     List<DataRange> ranges = new ArrayList<>();
     long size = status.size();
     for (long at = 0; at < size && ranges.size() <= DataRange.MAX_COUNT; ) {
-      long data = opened().seek(at, true);
+      long data = seek(at, true);
       if (data >= size) {
         break;
       }
-      long hole = Math.clamp(opened().seek(data, false), data + 1, size);
+      long hole = Math.clamp(seek(data, false), data + 1, size);
       long start = data - data % DataRange.BLOCK;
       if (!ranges.isEmpty() && start - at < smallestHole) {
         start = ranges.removeLast().offset();
@@ -67,9 +69,9 @@ public final class FileSource implements AutoCloseable {
   /** Reads exactly this range; what a concurrent truncation has removed reads as zeros. */
   public void read(long offset, byte[] into, int from, int length) throws IOException {
     for (int done = 0; done < length; ) {
-      int count =
-          opened()
-              .read(offset + done, buffer.asSlice(0, Math.min(buffer.byteSize(), length - done)));
+      long at = offset + done;
+      MemorySegment part = buffer.asSlice(0, Math.min(buffer.byteSize(), length - done));
+      int count = watch.using(() -> opened().read(at, part));
       if (count == 0) {
         if (!hasChangedSince()) {
           throw new IOException("it is shorter than its size. Check the volume with 'pct fsck'");
@@ -82,6 +84,10 @@ public final class FileSource implements AutoCloseable {
     }
   }
 
+  private long seek(long offset, boolean data) throws IOException {
+    return watch.using(() -> opened().seek(offset, data));
+  }
+
   private Descriptor opened() throws IOException {
     if (!status.isFile()) {
       throw new IllegalStateException("only a regular file is opened");
@@ -92,8 +98,8 @@ public final class FileSource implements AutoCloseable {
     return opened;
   }
 
-  @Override
-  public void close() {
+  /** Closes the descriptor that it has opened. */
+  void close() {
     if (opened != null) {
       opened.close();
     }

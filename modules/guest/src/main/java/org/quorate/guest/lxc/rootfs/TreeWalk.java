@@ -12,11 +12,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.quorate.guest.lxc.config.IdMap;
 import org.quorate.guest.lxc.rootfs.Descriptor.Status;
 import org.quorate.guest.lxc.rootfs.TreeFile.Kind;
 import org.quorate.model.Progress;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.process.Uninterruptible;
 
 /**
  * Visits a container's files in the order of {@link TreeFile#compare}, in bounded memory. Each name
@@ -57,6 +59,9 @@ public final class TreeWalk {
       SortedNames names,
       int room) {}
 
+  private record Visited(Descriptor file, FileSource source) {}
+
+  private final WalkWatch watch = new WalkWatch();
   private final IdMap ids;
   private final Visitor visitor;
   private final Progress progress;
@@ -67,6 +72,9 @@ public final class TreeWalk {
 
   /** The directories that are being read, innermost first. */
   private final Deque<Level> levels = new ArrayDeque<>();
+
+  /** Set while the visitor runs, and after it has failed. */
+  private @Nullable Visited visited;
 
   /** Counts the warnings, including those that are not logged. */
   private long warnings;
@@ -80,17 +88,25 @@ public final class TreeWalk {
     buffer = arena.allocate(BUFFER_BYTES);
   }
 
-  public static void run(Scope scope, Visitor visitor, Progress progress)
+  /**
+   * Walks the tree.
+   *
+   * @param goOn is run repeatedly on another thread, and throws to end the walk
+   */
+  public static void run(
+      Scope scope, Visitor visitor, Uninterruptible.Action goOn, Progress progress)
       throws IOException, InterruptedException {
     try (Arena arena = Arena.ofConfined();
         HardLinks links = new HardLinks(scope.scratch())) {
-      new TreeWalk(scope, visitor, progress, links, arena).walk(scope);
+      new TreeWalk(scope, visitor, progress, links, arena).walk(scope, goOn);
     }
   }
 
-  private void walk(Scope scope) throws IOException, InterruptedException {
+  private void walk(Scope scope, Uninterruptible.Action goOn)
+      throws IOException, InterruptedException {
     findMounts(scope);
     try {
+      watch.start(goOn, this::closeDescriptors);
       visit(Descriptor.ofHost(scope.root()), "/");
       while (!levels.isEmpty()) {
         if (Thread.interrupted()) {
@@ -105,11 +121,20 @@ public final class TreeWalk {
         }
       }
     } finally {
-      levels.forEach(level -> level.directory().close());
+      closeDescriptors();
+      watch.close();
     }
     if (warnings > MAX_WARNINGS) {
       progress.warn("further skipped paths: " + (warnings - MAX_WARNINGS));
     }
+  }
+
+  private void closeDescriptors() {
+    if (visited != null) {
+      visited.source().close();
+      visited.file().close();
+    }
+    levels.forEach(level -> level.directory().close());
   }
 
   private void findMounts(Scope scope) throws IOException {
@@ -150,9 +175,12 @@ public final class TreeWalk {
       if (!mounts.contains(status.mountId())) {
         skip(path, "it is a mount that is not a volume of the container");
       } else if (kind.isPresent()) {
-        try (FileSource source = new FileSource(file, status, buffer)) {
-          visitor.visit(describe(file, status, kind.get(), path), source);
-        }
+        TreeFile described = describe(file, status, kind.get(), path);
+        FileSource source = new FileSource(file, status, buffer, watch);
+        visited = new Visited(file, source);
+        watch.unattended(() -> visitor.visit(described, source));
+        visited = null;
+        source.close();
         if (status.isDirectory()) {
           enter(file, status, path);
           entered = true;

@@ -36,6 +36,10 @@ final class PassMeter {
             : Optional.of(new SendRateLimiter(bytesPerSecond, checked));
   }
 
+  Uninterruptible.Action goOn() {
+    return goOn;
+  }
+
   void file() throws IOException, InterruptedException {
     files++;
     check();

@@ -91,7 +91,7 @@ public final class TreeBackup {
       TreeWalk.Scope scope, Optional<EarlierTree> earlier, PassMeter meter, Progress skipped)
       throws IOException, InterruptedException {
     CatalogWriter catalog = new CatalogWriter(writer);
-    TreeWalk.run(scope, new TreePass(catalog, earlier, meter), skipped);
+    TreeWalk.run(scope, new TreePass(catalog, earlier, meter), meter.goOn(), skipped);
     meter.report();
     return catalog.finish();
   }

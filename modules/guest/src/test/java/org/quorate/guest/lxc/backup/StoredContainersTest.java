@@ -10,14 +10,19 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.quorate.datastore.Datastore;
+import org.quorate.guest.ArchiveFormat;
 import org.quorate.guest.BackupOptions;
+import org.quorate.guest.FileBackupOptions;
+import org.quorate.guest.StartOptions;
 import org.quorate.guest.backup.job.BackupRequest;
+import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
 import org.quorate.testing.Suite;
 
@@ -157,6 +162,36 @@ setfacl -m u:100055:r,g:104242:rw acl; setfacl -dm g:100004:rx .
     assertThatThrownBy(() -> node.restore(backup, CT, true, Map.of()))
         .hasMessageContaining("is missing");
     assertThat(node.notes(CT)).isEqualTo("second second");
+    node.assertClean();
+  }
+
+  @Test
+  void aContainerThatStopsBetweenThePassesGetsNoEmptyBackup() throws Exception {
+    node.container("store", "32M", "");
+    for (StorageId storage : List.of(DS, new StorageId("store"))) {
+      if (!node.containers.driver().running(CT)) {
+        node.start();
+      }
+      BackupOptions.PointInTime afterRestart =
+          step -> {
+            node.containers.driver().stop(CT, true, Progress.SILENT);
+            node.wiring.store.write(CT, node.config(CT).without("lock"));
+            node.containers.driver().start(CT, StartOptions.DEFAULT, Progress.SILENT);
+            step.run();
+          };
+      BackupOptions how =
+          new BackupOptions(
+              storage,
+              "",
+              0,
+              FileBackupOptions.DEFAULT,
+              Optional.empty(),
+              afterRestart,
+              ArchiveFormat.TAR,
+              Optional.empty());
+      assertThatThrownBy(() -> node.containers.backups().take(CT, how, CopyNode.NOW, node))
+          .hasMessageContaining("was unmounted while this task used it");
+    }
     node.assertClean();
   }
 }

@@ -1,13 +1,20 @@
 package org.quorate.guest.lxc.rootfs;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.guest.lxc.config.IdMap;
+import org.quorate.model.process.Program;
+import org.quorate.model.process.Uninterruptible;
 
 class TreeWalkTest {
   @TempDir Path directory;
@@ -40,6 +47,7 @@ class TreeWalkTest {
             assertThat(bytes).containsExactly('t', 0, 0, 0);
           }
         },
+        () -> {},
         guest);
     assertThat(seen)
         .containsExactly("/ DIRECTORY", "/a DIRECTORY", "/b SYMLINK", "/d FIFO", "/e FILE");
@@ -51,11 +59,50 @@ class TreeWalkTest {
     TestRoot.run("mkdir", "-p", guest.root + ("/" + "n".repeat(199)).repeat(22));
     try {
       List<TreeFile> seen = new ArrayList<>();
-      TreeWalk.run(scope(guest), (file, _) -> seen.add(file), guest);
+      TreeWalk.run(scope(guest), (file, _) -> seen.add(file), () -> {}, guest);
       assertThat(seen.getLast().path()).hasSize(4000);
       assertThat(guest.warnings).singleElement().asString().contains("more than 4093 bytes");
     } finally {
       TestRoot.run("rm", "-r", guest.root);
     }
+  }
+
+  @Test
+  @Timeout(120)
+  void aBlockedVisitorDoesNotKeepTheVolumeInUse() throws Exception {
+    TestRoot guest = new TestRoot(directory);
+    guest.write("/a/file", "text");
+    AtomicBoolean stopped = new AtomicBoolean();
+    TreeWalk.Visitor blocked =
+        (file, source) -> {
+          if (file.size() > 0) {
+            source.read(0, new byte[1], 0, 1);
+            assertThat(openFiles(guest)).hasLineCount(4);
+            stopped.set(true);
+            while (!openFiles(guest).isEmpty()) {
+              Thread.sleep(20);
+            }
+            assertThatThrownBy(source::ranges).hasMessage("stopped");
+          }
+        };
+    Uninterruptible.Action goOn =
+        () -> {
+          if (stopped.get()) {
+            throw new IOException("stopped");
+          }
+        };
+    assertThatThrownBy(() -> TreeWalk.run(scope(guest), blocked, goOn, guest))
+        .hasMessage("stopped");
+  }
+
+  private static String openFiles(TestRoot guest) throws IOException, InterruptedException {
+    return Program.run(
+            List.of(
+                "find",
+                "/proc/" + ProcessHandle.current().pid() + "/fd",
+                "-lname",
+                guest.root + "*"),
+            Duration.ofMinutes(1))
+        .output();
   }
 }
