@@ -156,6 +156,7 @@ class DatastoreRestoreTest {
     VmId other = new VmId(900_472);
     guests.creation().create(other, Map.of("memory", "16"), log);
     Files.createDirectories(dir.resolve("pve/nodes/node2/qemu-server"));
+    Files.writeString(dir.resolve("pve/nodes/a-stray-file"), "");
     StorageId target = new StorageId("other");
     VolumeId disk = node.volume("virtio0");
     VolumeId overlay = requireNonNull(node.live().require(VM).overlays().get("virtio0"));

@@ -42,8 +42,13 @@ public final class UnfinishedVolumes {
       return;
     }
     for (Path node : Mount.list(nodes)) {
+      Path directory = node.resolve(GuestType.VM.directory());
+      String name = owner + ".conf";
+      // Only a listing tolerates a stray file in place of a node's directory.
       Optional<FileText> file =
-          Mount.file(node.resolve(GuestType.VM.directory() + "/" + owner + ".conf"));
+          Mount.listNames(directory).contains(name)
+              ? Mount.file(directory.resolve(name))
+              : Optional.empty();
       for (VolumeId unfinished : in(file.map(FileText::text).orElse(""))) {
         if (same.matches(unfinished)) {
           throw new Refused(
