@@ -64,6 +64,7 @@ public final class DiskImport {
   public String take(
       VmId vmid, Path file, StorageId target, Optional<DiskFormat> format, Progress progress)
       throws IOException, InterruptedException {
+    storages.requireComplete(file);
     try (FileRange open = FileRange.open(file)) {
       return take(vmid, ForeignImage.of(open), target, format, progress);
     }

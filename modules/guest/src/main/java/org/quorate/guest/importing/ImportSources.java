@@ -203,6 +203,7 @@ public final class ImportSources {
 
   private FileRange open(String source) throws IOException {
     if (source.startsWith("/")) {
+      storages.requireComplete(Path.of(source));
       return FileRange.open(Path.of(source));
     }
     VolumeId volume = VolumeId.parse(source);

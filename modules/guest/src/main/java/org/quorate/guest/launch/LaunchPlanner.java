@@ -109,6 +109,9 @@ public final class LaunchPlanner {
       Image image = images.get(drive.key());
       if (image != null && image.isLocal()) {
         requireNoBase(drive, Path.of(image.address()));
+        if (drive.device().isPresent()) {
+          storages.requireComplete(Path.of(image.address()));
+        }
       }
     }
     return QemuCommand.build(vmid, values, images, inCluster(values), runFiles, arriving);

@@ -161,6 +161,7 @@ class DatastoreRestoreTest {
     VolumeId disk = node.volume("virtio0");
     VolumeId overlay = requireNonNull(node.live().require(VM).overlays().get("virtio0"));
     skipLock(Map.of("cores", "2", "ide2", "none,media=cdrom"), "lock");
+    Path path = node.wiring.runtime.storages.path(disk);
     String before = guests.config(VM).text();
     List<ThrowingCallable> uses =
         List.of(
@@ -217,6 +218,14 @@ class DatastoreRestoreTest {
                         log),
             () -> node.wiring.runtime.storages.activate(disk), // pvesm export
             () -> node.wiring.runtime.storages.activate(overlay),
+            () -> guests.imports().take(other, path, target, Optional.empty(), log),
+            () ->
+                guests
+                    .changes()
+                    .set(
+                        other,
+                        ConfigChange.set(Map.of("scsi0", "other:0,import-from=" + path)),
+                        log),
             () -> {
               guests.configs().write(other, guests.config(other).with("scsi0", disk.toString()));
               guests.driver().start(other, StartOptions.DEFAULT, log);

@@ -384,6 +384,14 @@ public final class Storages {
         other -> new Aliases(config(), new Node()).same(volume, other));
   }
 
+  /** As {@link #requireComplete(VolumeId)}, for a path that may be a volume's. */
+  public void requireComplete(Path file) throws IOException {
+    UnfinishedVolumes.requireComplete(
+        etcPve.resolve("nodes"),
+        file,
+        volume -> new Aliases(config(), new Node()).same(volume, file));
+  }
+
   /** As {@link #open}, also for one of the {@link UnfinishedVolumes}: only for its live restore. */
   public Image openUnfinished(VolumeId volume) throws IOException {
     volume.requireDrive();

@@ -7,6 +7,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.quorate.model.GuestType;
 import org.quorate.model.Message;
 import org.quorate.model.Refused;
@@ -26,6 +28,9 @@ public final class UnfinishedVolumes {
    */
   public static final String OPTION = "restoring";
 
+  /** In a volume's path, also as device-mapper spells it. */
+  private static final Pattern OWNER = Pattern.compile("vm--?([1-9][0-9]{2,8})-");
+
   private UnfinishedVolumes() {}
 
   /** Decides whether a volume is the one in question, under any of its names. */
@@ -37,10 +42,21 @@ public final class UnfinishedVolumes {
   /** Reads only the configuration of the volume's owner. */
   public static void requireComplete(Path nodes, VolumeId volume, Identity same)
       throws IOException {
-    VmId owner = volume.owner().orElse(null);
-    if (owner == null) {
-      return;
+    if (volume.owner().isPresent()) {
+      require(nodes, volume.owner().get(), volume.toString(), same);
     }
+  }
+
+  /** For a file or device that has a volume's name. */
+  public static void requireComplete(Path nodes, Path file, Identity same) throws IOException {
+    Matcher owner = OWNER.matcher(file.toString());
+    while (owner.find()) {
+      require(nodes, VmId.parse(owner.group(1)), file.toString(), same);
+    }
+  }
+
+  private static void require(Path nodes, VmId owner, String volume, Identity same)
+      throws IOException {
     for (Path node : Mount.list(nodes)) {
       Path directory = node.resolve(GuestType.VM.directory());
       String name = owner + ".conf";
