@@ -76,7 +76,7 @@ public final class MaintenanceMethods implements MethodSet {
             administrator.and(
                 Permission.on("/storage/{target}", ALLOCATE),
                 Permission.partial(
-                    "unencrypted backups of the cluster configuration are copied only for root@pam")),
+                    "unencrypted backups of the cluster configuration to the target only for root@pam")),
             call ->
                 maintenance
                     .sync(

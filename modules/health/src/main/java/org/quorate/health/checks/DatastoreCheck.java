@@ -51,6 +51,9 @@ public record DatastoreCheck(ClusterFacts cluster) {
     }
     for (DatastoreState state : all) {
       List<Finding> own = new ArrayList<>(DatastoreFindings.of(state));
+      if (state.hasSuspendedJobs()) {
+        own.add(DatastoreFindings.readOnly(state));
+      }
       Stream.concat(
               unreadable(state).stream(),
               state.jobs().stream().flatMap(job -> job(state, job).stream()))

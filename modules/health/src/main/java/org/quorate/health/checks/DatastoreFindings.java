@@ -179,4 +179,16 @@ final class DatastoreFindings {
         .about(Finding.VMID, restore.vmid())
         .about(Finding.NODE, node);
   }
+
+  static Finding readOnly(DatastoreState state) {
+    return Finding.warning(
+        id(state, "read-only"),
+        Message.of(
+            "finding.datastores.read-only",
+            "{datastore} is read-only, so its scheduled jobs do not run",
+            state.instance().label()),
+        Message.of(
+            "remedy.datastores.read-only",
+            "Check its mount and the kernel log on each node. If it is meant to be read-only, set its schedules to 'never'."));
+  }
 }

@@ -58,4 +58,14 @@ public record DatastoreState(
                     && (job != MaintenanceJob.SYNC || instance.syncTarget().isPresent()))
         .toList();
   }
+
+  /** Whether it is read-only, although a scheduled job has run before or a sync is set up. */
+  public boolean hasSuspendedJobs() {
+    return record.readOnly()
+        && Stream.of(MaintenanceJob.values())
+            .anyMatch(
+                job ->
+                    job.schedule(instance.storage()).isPresent()
+                        && (job == MaintenanceJob.SYNC || record.job(job).last().isPresent()));
+  }
 }

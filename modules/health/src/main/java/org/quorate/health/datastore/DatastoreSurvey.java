@@ -151,7 +151,7 @@ public record DatastoreSurvey(
     return Optional.of(
         new Examined(
             id,
-            status.isPresent(),
+            status.filter(last -> last.state() == Verification.State.OK).isPresent(),
             damage,
             mismatch,
             BootTest.read(store, id).filter(test -> test.state() != BootTest.State.NOT_TESTED)));

@@ -11,6 +11,7 @@ import org.quorate.datastore.BackupId;
 import org.quorate.datastore.Datastore;
 import org.quorate.datastore.Sync;
 import org.quorate.datastore.format.DamagedData;
+import org.quorate.datastore.format.DatastoreKey;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.Progress;
@@ -45,6 +46,9 @@ public record DatastoreSync(StorageId source, StorageId target, boolean again, b
     Set<BackupId> chosen = new HashSet<>();
     int withheld = 0;
     for (BackupId id : from.list()) {
+      if (isSavedByAnotherNode(id, from, to)) {
+        continue;
+      }
       if (mayCopy(id, from)) {
         chosen.add(id);
       } else if (!to.contains(id)) {
@@ -55,6 +59,15 @@ public record DatastoreSync(StorageId source, StorageId target, boolean again, b
       log.warn(
           "unencrypted or damaged backups of the cluster configuration that are not copied: %d. Run 'pvesm sync %s %s' as root@pam"
               .formatted(withheld, source, target));
+    }
+    if (from.key().isPresent()
+        && to.key().isPresent()
+        && !from.key()
+            .map(DatastoreKey::fingerprint)
+            .equals(to.key().map(DatastoreKey::fingerprint))) {
+      log.warn(
+          "the key of '%s' cannot restore the copies, which keep the key of '%s': give both the same key"
+              .formatted(target, source));
     }
     Sync.Result result = Sync.run(from, to, chosen::contains, again, log::line);
     prune(storages, chosen.stream().map(DatastoreSurvey::group).collect(Collectors.toSet()), log);
@@ -97,6 +110,21 @@ public record DatastoreSync(StorageId source, StorageId target, boolean again, b
                           .isPresent()));
       marks.values().removeIf(mark -> !mark.equals("remove"));
       pruning.prune(marks, log);
+    }
+  }
+
+  /**
+   * With local datastores, several nodes save the configuration in the same second. One copy
+   * suffices.
+   */
+  private static boolean isSavedByAnotherNode(BackupId id, Datastore from, Datastore to)
+      throws IOException {
+    try {
+      return id.type().equals(BackupId.HOST)
+          && to.contains(id)
+          && !to.backup(id).manifest().equals(from.backup(id).manifest());
+    } catch (DamagedData | InvalidInput damagedOrRemoved) {
+      return false;
     }
   }
 }

@@ -155,7 +155,7 @@ class ChecksTest {
   void aHealthyClusterPassesEveryCheck() throws Exception {
     certificates(cluster.now, 1, 2, 3);
     assertThat(cluster.check().checks())
-        .hasSize(25)
+        .hasSize(26)
         .allSatisfy(entry -> assertThat(entry.outcome().status()).as("%s", entry).isEqualTo(OK));
     assertThat(outcome("quorum").text())
         .isEqualTo("quorate with 3 of 3 nodes; tolerates 1 node failure");

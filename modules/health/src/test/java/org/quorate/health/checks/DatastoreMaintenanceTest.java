@@ -444,4 +444,29 @@ class DatastoreMaintenanceTest {
         StalledRestores.update(cluster, node, failed, cluster.now).orElseThrow());
     assertThat(findings()).containsExactly("critical live-restore");
   }
+
+  @Test
+  void aDatastoreThatBecomesReadOnlyIsReported() throws Exception {
+    define(ONLY_GC, NO_JOBS);
+    after(DAY);
+    finish();
+    Files.delete(dir.resolve("main/.quorate-datastore"));
+    after(Duration.ofHours(1));
+    assertThat(findings()).containsExactly("warning read-only");
+    define(NO_JOBS, NO_JOBS);
+    assertThat(findings()).isEmpty();
+  }
+
+  @Test
+  void anotherNodesConfigurationOfTheSameSecondIsNoConflict() throws Exception {
+    define(NO_JOBS, NO_JOBS);
+    try (BackupWriter writer = store(COPY).begin()) {
+      writer.addBlob("a.blob", new byte[1]);
+      writer.commit(backUp(MAIN, "host", "test"));
+    }
+    node(1)
+        .maintenance()
+        .sync(node(1).tasks(), UserId.ROOT, new DatastoreSync(MAIN, COPY, false, true));
+    assertThat(finish()).containsExactly("OK");
+  }
 }
