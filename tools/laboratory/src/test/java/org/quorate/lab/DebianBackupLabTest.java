@@ -21,7 +21,8 @@ import org.quorate.testing.Suite;
 class DebianBackupLabTest {
   private static final Duration LIMIT = Duration.ofMinutes(12);
 
-  @RegisterExtension static final TestLab LAB = new TestLab("debian-backup", 3, LIMIT);
+  @RegisterExtension
+  static final TestLab LAB = new TestLab("debian-backup", 3, LIMIT).formedFromScratch();
 
   private static final Pattern INCREMENTAL =
       Pattern.compile("scsi0: incremental: ([0-9]+) of ([0-9]+) chunks");
@@ -67,6 +68,7 @@ class DebianBackupLabTest {
         """
         printf 'auto ens18\\niface ens18 inet static\\naddress 10.70.3.50/24\\n' >/etc/network/interfaces.d/lan
         ifup ens18
+        touch /etc/cloud/cloud-init.disabled /etc/ssh/sshd_not_to_be_run
         """);
     vm.install("records.py", AGENT);
   }

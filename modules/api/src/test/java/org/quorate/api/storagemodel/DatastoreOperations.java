@@ -93,7 +93,7 @@ final class DatastoreOperations {
     Store store = store(c);
     DatastoreFiles files = c.cluster().datastores().get(store);
     boolean garbage = !files.unusedChunks().isEmpty();
-    if (!garbage && c.command().chance("pointless", 90)) {
+    if (!garbage && c.command().chance("pointless", 95)) {
       return Optional.empty();
     }
     return pvesm(c, "gc " + store, store, Verb.POST, "/quorate/gc", options())
@@ -137,7 +137,7 @@ final class DatastoreOperations {
     List<Store.Backup> backups = backups(c.model(), Store.VAULT);
     Set<Store.Backup> damaged = damaged(c);
     boolean news = !damaged.isEmpty() && c.model().damagedChunks.containsValue(false);
-    if (backups.isEmpty() || (!news && c.command().chance("pointless", 85))) {
+    if (backups.isEmpty() || (!news && c.command().chance("pointless", 92))) {
       return Optional.empty();
     }
     Plan call =

@@ -52,8 +52,11 @@ final class Generator {
         faults.addAll(Collections.nCopies(fault == Fault.NONE ? 1 : random.nextInt(4), fault));
       }
     }
+    if (datastores) {
+      faults.addAll(List.of(Fault.KILLED_DAEMON, Fault.KILLED_DAEMON, Fault.CONCURRENT_WRITE));
+    }
     qcow2Percent = List.of(0, 50, 100, 100).get(random.nextInt(4));
-    faultPercent = List.of(0, 20, 40, 60).get(random.nextInt(4));
+    faultPercent = List.of(0, 20, 40, 60).get(random.nextInt(4)) + (datastores ? 15 : 0);
   }
 
   /** Only a guest that keeps running between its backups has incremental ones. */

@@ -50,7 +50,7 @@ enum Invariant {
   BITMAP_RIGHT,
   /** A verification marks exactly the backups that use a damaged chunk. */
   DAMAGE_REPORTED,
-  /** A collection leaves no unused chunk, unless an unfinished backup may need it. */
+  /** A collection leaves no unused chunk, not even those of an interrupted backup. */
   NO_GARBAGE,
   /**
    * Where the HA managers run: a managed guest starts only where the master wants it, under an
