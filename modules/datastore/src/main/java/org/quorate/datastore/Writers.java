@@ -53,16 +53,11 @@ final class Writers {
                 pid,
                 process(pid),
                 hashed(UUID.randomUUID().toString()));
-    OPEN.add(name);
-    try {
+    OPEN.add(name); boolean registered = false; try {
       Directories.ensure(running);
       Directories.ensure(staged(name));
       Directories.ensure(scratch(name));
-      return name;
-    } catch (IOException failed) {
-      release(name);
-      throw failed;
-    }
+      registered = true; return name; } finally { if (!registered) { release(name); } }
   }
 
   Path staged(String name) {
