@@ -176,6 +176,14 @@ suite_datastore_model() {
   model_kill_points dir 10 'datastore-.*'
 }
 
+suite_datastore_kernel() {
+  local type
+  prepare lab
+  for type in lvm lvmthin zfs; do
+    stage "a random sequence with datastores on $type" bin/test-storage-model --datastore "$type" "${seed:-1}" 1
+  done
+}
+
 suite_storage_model() {
   prepare lab
   stage "random sequences on directories" bin/test-storage-model dir "${seed:-1001}" "$(usual_or_soak 200 50)"
@@ -198,7 +206,6 @@ model_sequences() { # storage types
   local type
   for type in "$@"; do
     stage "a random sequence on $type" bin/test-storage-model "$type" "${seed:-1}" 1
-    stage "a random sequence with datastores on $type" bin/test-storage-model --datastore "$type" "${seed:-1}" 1
     case $type in
       lvmthin) model_kill_points "$type" 30 ;;
       zfs) model_kill_points "$type" 5 snapshot-running ;; # each point takes minutes under emulation

@@ -53,11 +53,19 @@ final class Writers {
                 pid,
                 process(pid),
                 hashed(UUID.randomUUID().toString()));
-    OPEN.add(name); boolean registered = false; try {
+    OPEN.add(name);
+    boolean registered = false;
+    try {
       Directories.ensure(running);
       Directories.ensure(staged(name));
       Directories.ensure(scratch(name));
-      registered = true; return name; } finally { if (!registered) { release(name); } }
+      registered = true;
+      return name;
+    } finally {
+      if (!registered) {
+        release(name);
+      }
+    }
   }
 
   Path staged(String name) {
