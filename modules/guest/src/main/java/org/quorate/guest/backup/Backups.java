@@ -142,7 +142,8 @@ public final class Backups {
         String generation = LocalDisks.of(backup.config.text(), storage -> false).generation();
         Target target =
             new Target(
-                new DatastoreOutput(chunks, generation, store.rules(vmid)),
+                new DatastoreOutput(
+                    chunks, saved(vmid, backup.config), generation, store.rules(vmid)),
                 FleecingFiles.BesideDisks.of(
                     settings, storages, request.files().temporaryDirectory(), progress));
         save(vmid, backup.config, request, target, progress);

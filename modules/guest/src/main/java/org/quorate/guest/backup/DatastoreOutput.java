@@ -8,6 +8,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.quorate.guest.backup.chunks.ChunkedBackup;
 import org.quorate.guest.blocks.BlockLayer;
+import org.quorate.guest.config.Drive;
+import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.files.RulesFile;
 import org.quorate.model.config.FileText;
 import org.quorate.storage.Volume;
@@ -18,18 +20,23 @@ import org.quorate.storage.image.Image;
  *
  * @param generation of the guest, as in replication
  */
-record DatastoreOutput(ChunkedBackup backup, String generation, RulesFile firewall)
+record DatastoreOutput(
+    ChunkedBackup backup, VmConfig guestConfig, String generation, RulesFile firewall)
     implements BackupOutput {
   @Override
   public void trackAttached(String key, Volume volume, BlockLayer guest)
       throws IOException, InterruptedException {
-    backup.trackAttached(key, volume, generation, guest);
+    if (isExclusive(key)) {
+      backup.trackAttached(key, volume, generation, guest);
+    }
   }
 
   @Override
   public void trackIdle(String key, Volume volume, BlockLayer daemon, Image image)
       throws IOException, InterruptedException {
-    backup.trackIdle(key, volume, generation, daemon, image);
+    if (isExclusive(key)) {
+      backup.trackIdle(key, volume, generation, daemon, image);
+    }
   }
 
   @Override
@@ -48,5 +55,15 @@ record DatastoreOutput(ChunkedBackup backup, String generation, RulesFile firewa
               disk.key(), disk.blocks(), disk.node(), disk.blocks().size(disk.node())));
     }
     backup.write(disks);
+  }
+
+  /** Other hosts may write to a shared drive, and SCSI passthrough bypasses bitmaps. */
+  private boolean isExclusive(String key) {
+    return Drive.in(guestConfig.values()).stream()
+        .filter(drive -> drive.key().equals(key))
+        .noneMatch(
+            drive ->
+                drive.properties().flag("shared", false)
+                    || drive.properties().flag("scsiblock", false));
   }
 }

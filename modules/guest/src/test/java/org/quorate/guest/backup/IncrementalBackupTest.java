@@ -525,4 +525,11 @@ class IncrementalBackupTest {
     assertThat(node.guests.config(VM).description()).contains("qmdump#map:none");
     node.io(VM, "scsi0", "read -P 100 0 9M");
   }
+
+  @Test
+  void sharedDrivesAreAlwaysReadInFull() throws Exception {
+    create("shared=1", "format=raw");
+    backUp();
+    assertThat(backUp()).contains(WHOLE + "it is shared", "scsi1: incremental");
+  }
 }

@@ -161,8 +161,10 @@ public final class ChunkedBackup implements AutoCloseable {
     }
   }
 
-  private boolean canTrack(String key, Volume volume) {
-    return !Drive.isFirmwareKey(key) && volume.id().owner().orElse(vmid).equals(vmid);
+  private boolean canTrack(String key, Volume volume) throws IOException {
+    VolumeId id = volume.id();
+    return !Drive.isFirmwareKey(key)
+        && (id.isBase() || storages.usage().first(id, user -> user.guest().equals(vmid)).isEmpty());
   }
 
   private DiskChanges changes(String key, Volume volume, String generation) {
@@ -241,7 +243,7 @@ public final class ChunkedBackup implements AutoCloseable {
       return Plan.full(
           Drive.isFirmwareKey(disk.key())
               ? "firmware state has no dirty bitmap"
-              : "it belongs to another guest, which may write to it");
+              : "it is shared or passed through, so QEMU may not see every write");
     }
     if (previous == null) {
       return Plan.full(to().whyNone());

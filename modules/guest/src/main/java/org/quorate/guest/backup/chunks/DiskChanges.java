@@ -119,8 +119,6 @@ final class DiskChanges {
     if (image.isLocal() && StoppedDiskTracker.supports(Path.of(image.address()))) {
       state =
           Optional.of(StoppedDiskTracker.line(point(""), volume.id(), Path.of(image.address())));
-    } else if (immutable) {
-      state = Optional.of(identity + " " + volume.id());
     }
     state = state.map(BackupBitmap::id); // a manifest is not encrypted
     state.ifPresent(text -> to.writer().attribute(STATE + key, text));
