@@ -3,6 +3,8 @@ package org.quorate.api;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
@@ -17,6 +19,14 @@ import org.quorate.operations.tasks.Tasks;
 public final class Dispatcher {
   /** Proxmox VE's alias for the node that receives the request. */
   private static final String THIS_NODE = "localhost";
+
+  /**
+   * The GET methods that wait for a storage without a time limit. On virtual threads, a few of them
+   * would occupy all carriers while it hangs.
+   */
+  private static final Pattern STORAGE_READS =
+      Pattern.compile(
+          "/nodes/\\{node}/(vzdump/extractconfig|storage/\\{storage}/(content|file-restore|import-metadata|prunebackups))");
 
   private final NodeName me;
   private final MethodTable table;
@@ -101,7 +111,11 @@ public final class Dispatcher {
     }
     UserId user = caller.user();
     if (request.verb() == Verb.GET || user == null) {
-      return table.answer(found, caller, request.parameters(), tasks);
+      Supplier<@Nullable Object> read =
+          () -> table.answer(found, caller, request.parameters(), tasks);
+      return user != null && STORAGE_READS.matcher(found.method().path()).lookingAt()
+          ? ChangeAttributor.NOBODY.<@Nullable Object>call(user, read)
+          : read.get();
     }
     Object answer =
         onBehalf.<@Nullable Object>call(

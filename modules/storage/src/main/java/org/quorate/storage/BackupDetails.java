@@ -28,4 +28,8 @@ public record BackupDetails(
   boolean hasBooted() {
     return bootTest.filter(last -> last.state() == BootTest.State.PASSED).isPresent();
   }
+
+  boolean mayBoot() {
+    return bootTest.filter(last -> last.state() == BootTest.State.FAILED).isEmpty();
+  }
 }

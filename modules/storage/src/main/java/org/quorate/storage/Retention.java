@@ -135,7 +135,8 @@ public record Retention(Map<Rule, Integer> counts) {
   /**
    * Marks each backup {@code keep}, {@code remove}, {@code protected} or {@code renamed}. A renamed
    * backup is kept, because its name does not identify its guest. A damaged backup displaces no
-   * other. Pinned ones are kept, and so is the last that booted while a later one does not.
+   * other. Pinned ones are kept, and so is the last that booted while a later one does not; if none
+   * has booted, the last that may.
    *
    * @param now a backup dated later, due to a wrong clock, is kept and displaces no other
    */
@@ -162,6 +163,10 @@ public record Retention(Map<Rule, Integer> counts) {
                   !newest(own, details -> details.bootTest().isPresent())
                       .equals(Optional.of(booted)))
           .ifPresent(kept::add);
+      if (intact.stream().noneMatch(file -> file.details().hasBooted())
+          && intact.stream().anyMatch(file -> !file.details().mayBoot())) {
+        newest(intact, BackupDetails::mayBoot).ifPresent(kept::add);
+      }
       own.stream().filter(file -> !file.details().pins().isEmpty()).forEach(kept::add);
       own.forEach(file -> marks.put(file, kept.contains(file) ? "keep" : "remove"));
     }

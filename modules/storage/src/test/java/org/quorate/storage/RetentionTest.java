@@ -6,11 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.time.LocalDateTime;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TimeZone;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.quorate.datastore.BootTest;
+import org.quorate.model.Message;
 
 /** Tests backup retention. */
 class RetentionTest {
@@ -93,5 +96,33 @@ class RetentionTest {
     } finally {
       TimeZone.setDefault(before);
     }
+  }
+
+  @Test
+  void backupsThatDoNotBootLeaveTheLastOneThatMay() {
+    BackupDetails failed =
+        new BackupDetails(
+            "",
+            Optional.empty(),
+            Optional.of(new BootTest(BootTest.State.FAILED, 1, 1, Message.EMPTY)),
+            List.of());
+    List<StoredFile> backups =
+        Stream.of(1, 2, 3, 4)
+            .map(
+                day ->
+                    new StoredFile(
+                        VolumeId.parse("store:backup/vm/100/2026-10-0" + day + "T00:00:00Z"),
+                        Content.BACKUP,
+                        1,
+                        0,
+                        "",
+                        false,
+                        day > 2 ? failed : BackupDetails.NONE))
+            .toList();
+
+    assertThat(backups)
+        .map(
+            Retention.parse("keep-last=1").marks(backups, LocalDateTime.of(2026, 11, 1, 0, 0))::get)
+        .containsExactly("remove", "keep", "remove", "keep");
   }
 }

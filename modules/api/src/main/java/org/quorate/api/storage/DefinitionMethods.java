@@ -24,6 +24,7 @@ import org.quorate.model.StorageId;
 import org.quorate.model.config.Flag;
 import org.quorate.model.config.StorageTrait;
 import org.quorate.model.json.OptionValue;
+import org.quorate.model.tree.Tree;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.StorageType;
 import org.quorate.storage.config.StorageEditor;
@@ -73,8 +74,10 @@ final class DefinitionMethods implements MethodSet {
   private final StorageEditor editor;
 
   private final StorageStatus status;
+  private final Tree tree;
 
-  DefinitionMethods(Storages storages, StorageFile file, StorageStatus status) {
+  DefinitionMethods(Storages storages, StorageFile file, StorageStatus status, Tree tree) {
+    this.tree = tree;
     this.status = status;
     this.storages = storages;
     this.file = file;
@@ -106,7 +109,9 @@ final class DefinitionMethods implements MethodSet {
                         .required("storage", Type.STORAGE, "Storage ID"))
                 .build(),
             MAY_CHANGE.and(
-                Permission.rootOnly().ifGiven(KeyRing.OPTION), StorageRights.SYNC_TARGET),
+                Permission.rootOnly().ifGiven(KeyRing.OPTION),
+                StorageRights.SYNC_TARGET,
+                StorageRights.newDatastore(tree)),
             Answering.with(ChangedStorage.class, this::create)),
         new Method(
             Verb.GET,

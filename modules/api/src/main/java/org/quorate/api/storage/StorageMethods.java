@@ -139,7 +139,7 @@ public final class StorageMethods implements MethodSet {
               StorageDefinition storage = storages.definition(new StorageId(call.path("storage")));
               return Map.of("id", storage.id().value(), "type", storage.type());
             }));
-    methods.addAll(new DefinitionMethods(storages, file, status).methods());
+    methods.addAll(new DefinitionMethods(storages, file, status, tree).methods());
     methods.addAll(new DatastoreSetupMethods(storages, file).methods());
     methods.addAll(new ContentMethods(storages, tree, uses, earlyDisks, unrecorded).methods());
     methods.addAll(new TransferMethods(storages, file).methods());

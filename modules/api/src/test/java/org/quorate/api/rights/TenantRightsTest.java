@@ -575,4 +575,17 @@ class TenantRightsTest {
     call(BERT, "PUT /cluster/backup/a schedule=weekly storage=ds cluster-config=1");
     assertThat(call(BERT, "GET /storage/ds/quorate/key")).asString().contains("unexported");
   }
+
+  @Test
+  void onlyRootCanReplaceTheDatastoreThatGetsTheClustersSecrets() {
+    call(ROOT, "PUT /access/acl path=/storage users=bert@pve roles=PVEDatastoreAdmin");
+    String add = "POST /storage type=datastore path=" + dir + "/";
+    call(ROOT, add + "first storage=ds encryption-key=autogen");
+    call(ROOT, "POST /cluster/backup id=a schedule=daily storage=ds cluster-config=1");
+    call(BERT, "DELETE /storage/ds");
+
+    denied(BERT, add + "second storage=ds", "root");
+    call(BERT, add + "second storage=other");
+    call(ROOT, add + "third storage=ds");
+  }
 }

@@ -50,7 +50,7 @@ public final class BackupJobList {
     return new BackupJobList(jobs, crontab, storages, Map.of());
   }
 
-  private static BackupJobList of(Tree tree) throws IOException {
+  public static BackupJobList of(Tree tree) throws IOException {
     StorageConfig storages =
         tree.file(StorageConfig.PATH).map(StorageConfig::parse).orElseGet(StorageConfig::absent);
     Map<StorageId, Message> keyProblems = new HashMap<>();
@@ -195,5 +195,15 @@ public final class BackupJobList {
       throw new InvalidInput(problem.get());
     }
     return target;
+  }
+
+  /**
+   * Whether a job would write the cluster's secrets to a datastore of this name, even unencrypted.
+   * A job without a storage takes each node's default.
+   */
+  public boolean mayExposeConfiguration(String storage) {
+    return all().stream()
+        .filter(job -> job.flag(DatastoreOptions.CLUSTER_CONFIG, false))
+        .anyMatch(job -> job.get("storage").orElse(storage).equals(storage));
   }
 }
