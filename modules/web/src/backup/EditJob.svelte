@@ -65,6 +65,7 @@
     storage: (active.find(place => place.shared) ?? active[0])?.name ?? '',
     mode: 'snapshot',
     compress: 'zstd',
+    'cluster-config': isRoot() ? '1' : '',
   };
   const form = $state<Values>({
     ...Object.fromEntries(TEXTS.map(option => [option, text(job, option)])),
@@ -192,7 +193,7 @@
             { value: '0', label: t('Never back it up') },
           ],
           t('If the datastore is encrypted'),
-        )}
+        ).filter(option => job !== undefined || option.value !== '')}
         hint={t('It is needed to rebuild a lost cluster, and contains its secrets.')}
       />
     {/if}

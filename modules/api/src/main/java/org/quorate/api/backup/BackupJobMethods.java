@@ -25,7 +25,9 @@ import org.quorate.api.Verb;
 import org.quorate.guest.backup.job.BackupJobEditor;
 import org.quorate.guest.backup.job.BackupJobList;
 import org.quorate.guest.backup.job.BackupRequest;
+import org.quorate.guest.backup.job.DatastoreOptions;
 import org.quorate.model.CalendarEvent;
+import org.quorate.model.Message;
 import org.quorate.model.config.Flag;
 import org.quorate.model.config.Section;
 import org.quorate.model.json.OptionValue;
@@ -174,8 +176,22 @@ public final class BackupJobMethods implements MethodSet {
     return time.atZone(ZoneId.systemDefault()).toEpochSecond();
   }
 
-  private @Nullable Object create(Call call) {
-    editor.create(call.optional("id"), jobOptions(call));
+  private @Nullable Object create(Call call) throws IOException {
+    Map<String, String> options = jobOptions(call);
+    String storage = options.getOrDefault("storage", "");
+    if (call.isRoot() && BackupJobList.read(file).isUnencryptedDatastore(storage)) {
+      var selectsSomething =
+          BackupRequest.of(options); // the default must not hide a missing selection
+      options.putIfAbsent(DatastoreOptions.CLUSTER_CONFIG, "1");
+      if (call.flag(DatastoreOptions.CLUSTER_CONFIG, true)) {
+        call.warn(
+            Message.of(
+                "backup.job.plain-secrets",
+                "this job also backs up the cluster configuration, and stores its keys and passwords unencrypted on storage '{storage}': run 'pvesm key create {storage}' before the first backup, or set the job's option 'cluster-config' to 0",
+                storage));
+      }
+    }
+    editor.create(call.optional("id"), options);
     return null;
   }
 

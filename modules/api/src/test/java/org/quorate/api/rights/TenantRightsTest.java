@@ -588,4 +588,23 @@ class TenantRightsTest {
     call(BERT, add + "second storage=other");
     call(ROOT, add + "third storage=ds");
   }
+
+  @Test
+  void onlyRootsNewJobsIncludeTheConfigurationWithoutEncryption() {
+    call(ROOT, "PUT /access/acl path=/ users=bert@pve roles=Administrator");
+    call(ROOT, "POST /storage type=datastore storage=ds path=" + dir.resolve("ds"));
+    String create = "POST /cluster/backup schedule=daily ";
+    call(ROOT, create + "id=a all=1 storage=ds");
+    call(ROOT, create + "id=b all=1 storage=ds cluster-config=0");
+    call(ROOT, create + "id=c all=1 storage=local");
+    call(BERT, create + "id=d all=1 storage=ds");
+
+    assertThat(List.of("a", "b", "c", "d"))
+        .filteredOn(
+            id ->
+                String.valueOf(call(ROOT, "GET /cluster/backup/" + id))
+                    .contains("cluster-config=1"))
+        .containsExactly("a");
+    assertThatThrownBy(() -> call(ROOT, create + "storage=ds")).hasMessageContaining("no guests");
+  }
 }

@@ -15,6 +15,7 @@ import org.quorate.model.StorageId;
 import org.quorate.model.config.FileNotice;
 import org.quorate.model.config.Section;
 import org.quorate.model.config.SectionConfig;
+import org.quorate.model.config.StorageTrait;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.tree.SectionFile;
 import org.quorate.model.tree.Tree;
@@ -205,5 +206,12 @@ public final class BackupJobList {
     return all().stream()
         .filter(job -> job.flag(DatastoreOptions.CLUSTER_CONFIG, false))
         .anyMatch(job -> job.get("storage").orElse(storage).equals(storage));
+  }
+
+  public boolean isUnencryptedDatastore(String id) {
+    return storages.storages().stream()
+        .filter(storage -> storage.id().value().equals(id))
+        .anyMatch(
+            storage -> storage.has(StorageTrait.DEDUPLICATED) && !KeyRing.isEncrypted(storage));
   }
 }
