@@ -192,7 +192,7 @@ final class ChunkFiles {
   /** The chunks that are marked as damaged; the caller's own set, for any thread. */
   Set<Digest> damaged() throws IOException {
     Set<Digest> marked = ConcurrentHashMap.newKeySet();
-    Directories.revalidate(store.root());
+    Directories.revalidateName(store.root().resolve(DAMAGED));
     Directories.names(store.root().resolve(DAMAGED))
         .forEach(name -> Digest.parse(name).ifPresent(marked::add));
     return marked;

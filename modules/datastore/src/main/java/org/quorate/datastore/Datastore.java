@@ -191,8 +191,8 @@ public final class Datastore {
       return;
     }
     // Another node may have written it since this one cached its absence.
-    Directories.revalidate(base);
     Path type = base.resolve(id.type());
+    Directories.revalidateName(type);
     if (!Directories.names(type).contains(id.id()) || !list(id.type(), id.id()).contains(id)) {
       throw missing(id);
     }

@@ -92,11 +92,23 @@ final class Directories {
   }
 
   /**
-   * Opening a file or directory makes an NFS or CIFS client check its cache with the server
-   * (nfs(5), "Close-to-open cache consistency").
+   * Opening a file or directory makes an NFS client check its cache with the server (nfs(5),
+   * "Close-to-open cache consistency").
    */
   static void revalidate(Path path) throws IOException {
     FileChannel.open(path).close();
+  }
+
+  /**
+   * Makes a name visible that another host has just created. A CIFS client remembers its absence
+   * for a second, unless a listing shows it.
+   */
+  static void revalidateName(Path path) throws IOException {
+    Path parent = path.resolveSibling("");
+    revalidate(parent);
+    if (!exists(path)) {
+      var listed = names(parent.toRealPath());
+    }
   }
 
   /**
@@ -104,7 +116,7 @@ final class Directories {
    * cached listing, even if the server's time stamps are too coarse to show another's.
    */
   static List<String> currentNames(Path directory) throws IOException {
-    revalidate(directory.resolveSibling(""));
+    revalidateName(directory);
     refuseLink(directory);
     attempt(() -> Files.delete(ensure(directory.resolve(PROBE))));
     return names(directory).stream().filter(name -> !name.equals(PROBE)).toList();
