@@ -1,6 +1,7 @@
 package org.quorate.datastore;
 
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -72,6 +73,13 @@ final class Removals {
       }
       Fsync.syncName(store.directory(id));
       return true;
+    } catch (AccessDeniedException denied) {
+      throw new ExplainedIOException(
+          Message.of(
+              "datastore.removal-denied",
+              "cannot remove '{path}': permission denied. A CIFS server also refuses this while the backup is being read: try again, or check the directory's permissions",
+              store.directory(id)),
+          denied);
     } finally {
       Directories.attempt(() -> Directories.removeTree(destination));
     }
@@ -93,7 +101,10 @@ final class Removals {
         mark.run();
       }
     } catch (IOException failed) {
-      store.require(id);
+      // By a listing, because an NFS client caches the name of a backup that another has removed.
+      if (!store.list(id.type(), id.id()).contains(id)) {
+        throw Datastore.missing(id);
+      }
       if (Directories.isReadOnly(failed)) {
         return;
       }

@@ -68,7 +68,11 @@ class NetworkMountsTest {
     for (Share share : Share.values()) {
       for (String client : List.of("-first", "-second")) {
         String point = Files.createDirectory(mounts.resolve(share + client)).toString();
-        run("mount", "-t", share.type, "-o", share.options, share.source, point);
+        // Mounts of one minor version are one NFSv4 client, whose delegations the server would not
+        // recall.
+        String options =
+            client.equals("-first") ? share.options : share.options.replace("vers=4.2", "vers=4.1");
+        run("mount", "-t", share.type, "-o", options, share.source, point);
         UNDO.push(List.of("umount", point));
       }
     }
@@ -132,6 +136,7 @@ class NetworkMountsTest {
     assertThat(first.chunks().damaged()).isEmpty();
     assertThat(Verification.all(second, _ -> {}).damagedChunks()).isOne();
     backUp(first, 1, 1);
+    assertRestores(first, old);
     assertThat(Verification.all(second, _ -> {}).ok()).isTrue();
     assertRestores(second, old);
   }
@@ -158,12 +163,15 @@ class NetworkMountsTest {
   @EnumSource
   void aCachedAbsenceHidesNoBackupFromACollection(Share share) throws Exception {
     open(share);
-    try (BackupWriter writer = first.begin()) {
-      stage(writer, 1);
-      assertThat(second.list()).isEmpty();
-      writer.commit(id(0));
-    }
-    assertThat(UsedChunks.mark(second, new Progress(_ -> {})).backups()).isOne();
+    backUp(first, 0, 1);
+    Progress silent = new Progress(_ -> {});
+    assertThat(UsedChunks.mark(first, silent).backups()).isOne();
+    // A rename stands for the first commit, which could outlast the cache on a slow machine.
+    Path type = first.root().resolve(BackupId.VM);
+    Path hidden = Files.move(type, first.root().resolve("hidden"));
+    assertThat(second.root().resolve(BackupId.VM)).doesNotExist();
+    Directories.rename(hidden, type);
+    assertThat(UsedChunks.mark(second, silent).backups()).isOne();
   }
 
   @ParameterizedTest
@@ -187,5 +195,23 @@ class NetworkMountsTest {
       assertThat(collect(second).removedChunks()).isPositive();
     }
     assertRestores(second, backUp(first, 1, 1, 2));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aBackupWithAnOpenFileIsRemovedOrStaysComplete(Share share) throws Exception {
+    open(share);
+    BackupId old = backUp(first, 0, 1);
+    assertRestores(second, old);
+    try (FileChannel _ = FileChannel.open(first.directory(old).resolve(Samples.DISK))) {
+      if (share == Share.CIFS) {
+        assertThatThrownBy(() -> first.remove(old)).hasMessageContaining("try again");
+        assertRestores(first, old);
+      } else {
+        first.remove(old);
+      }
+    }
+    second.remove(old);
+    assertThat(first.list()).isEmpty();
   }
 }
