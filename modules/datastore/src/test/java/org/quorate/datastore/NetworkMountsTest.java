@@ -204,12 +204,12 @@ class NetworkMountsTest {
     BackupId old = backUp(first, 0, 1);
     assertRestores(second, old);
     try (FileChannel _ = FileChannel.open(first.directory(old).resolve(Samples.DISK))) {
-      if (share == Share.CIFS) {
-        assertThatThrownBy(() -> first.remove(old)).hasMessageContaining("try again");
-        assertRestores(first, old);
-      } else {
-        first.remove(old);
-      }
+      first.remove(old);
+      assertThat(first.list()).isEmpty();
+    } catch (IOException refused) { // depends on the SMB server
+      assertThat(share).isEqualTo(Share.CIFS);
+      assertThat(refused).hasMessageContaining("try again");
+      assertRestores(first, old);
     }
     second.remove(old);
     assertThat(first.list()).isEmpty();

@@ -23,7 +23,7 @@ public final class Bitmaps {
    * The names of a node's bitmaps.
    *
    * @param reliable true for the consistent ones, false for those left inconsistent by an unclean
-   *     close
+   *     close, and for a backup's that was disabled
    */
   public Set<String> of(String node, boolean reliable) throws IOException, InterruptedException {
     Set<String> names = new TreeSet<>();
@@ -31,7 +31,10 @@ public final class Bitmaps {
       if (one.path("node-name").asString("").equals(node)) {
         for (JsonNode bitmap : one.path("dirty-bitmaps")) {
           String name = bitmap.path("name").asString("");
-          if (!name.isEmpty() && bitmap.path("inconsistent").asBoolean(false) != reliable) {
+          boolean missesWrites =
+              bitmap.path("inconsistent").asBoolean(false)
+                  || (BackupBitmap.isName(name) && !bitmap.path("recording").asBoolean(true));
+          if (!name.isEmpty() && missesWrites != reliable) {
             names.add(name);
           }
         }

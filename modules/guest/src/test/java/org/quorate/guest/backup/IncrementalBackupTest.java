@@ -532,4 +532,16 @@ class IncrementalBackupTest {
     backUp();
     assertThat(backUp()).contains(WHOLE + "it is shared", "scsi1: incremental");
   }
+
+  @Test
+  void aDisabledBitmapIsNotUsed() throws Exception {
+    backedUpRunning("format=qcow2");
+    String own = blocks().own("scsi0");
+    for (String name : new Bitmaps(blocks()).of(own, true)) {
+      blocks().execute("block-dirty-bitmap-disable", Map.of("node", own, "name", name));
+    }
+    node.guestWrites(VM, "scsi0", "-P 2 12M 4k");
+    assertThat(backUp()).contains(NO_BITMAP);
+    assertThat(backUp()).contains(changed(0));
+  }
 }
