@@ -19,7 +19,7 @@ class ChangeScopesTest {
       Map.of(
           ChangeScope.CLUSTER,
               List.of(
-                  "\\w+ /(storage|pools|access/(acl|domains|groups|roles|users))(/.*)?(?<!unlock-tfa)",
+                  "\\w+ /(storage|pools|access/(acl|domains|groups|roles|users))(/.*)?(?<!unlock-tfa|/key|/key/export)",
                   "\\w+ /cluster/(acme/plugins|backup|jobs|mapping|qemu|replication|notifications/(endpoints|matchers))(/.*)?",
                   "\\w+ /cluster/ha/(groups|resources|rules|quorate/(default|fence|fence-options|order|probes|sites))(/[^/]+)?",
                   "DELETE /nodes/[^/]+/(disks|ceph/(fs|pool))/.*",

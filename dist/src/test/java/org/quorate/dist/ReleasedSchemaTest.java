@@ -14,6 +14,7 @@ import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -38,6 +39,17 @@ class ReleasedSchemaTest {
   private static final Pattern RIGHTS =
       Pattern.compile(
           "[A-Z]\\w+(\\.[A-Z]\\w+)+|(?<= )/[\\w/{}-]*|root@pam|^any user|^anyone|^other nodes");
+
+  /** All concern the parameter encryption-key, of which 0.3.0 refused every value. */
+  private static final List<String> FORMERLY_REFUSED =
+      Stream.of("post /storage: ", "put /storage/{storage}: ")
+          .flatMap(
+              method ->
+                  Stream.of(
+                      method
+                          + "needed [/storage, Datastore.Allocate], needs [/storage, Datastore.Allocate, root@pam]",
+                      method + "encryption-key has another maxLength"))
+          .toList();
 
   private static JsonNode current;
 
@@ -79,6 +91,7 @@ class ReleasedSchemaTest {
             .forEach(one -> found.add(verb.getKey() + " " + path.getKey() + ": " + one));
       }
     }
+    found.removeAll(FORMERLY_REFUSED);
     return found;
   }
 

@@ -4,6 +4,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -16,6 +17,10 @@ import org.quorate.model.InvalidInput;
 public final class Abbreviation {
   /** The maximum number of candidates in an error message. */
   private static final int SHOWN = 8;
+
+  /** Options since 0.4.0 that would make a released abbreviation ambiguous. */
+  private static final Set<String> YIELDING =
+      Set.of("boot-test", "cluster-config", "encryption-key", "verify-schedule");
 
   private Abbreviation() {}
 
@@ -36,6 +41,10 @@ public final class Abbreviation {
             : whole;
     if (!found.stream().allMatch(refused)) {
       found = found.stream().filter(refused.negate()).toList();
+    }
+    List<String> older = found.stream().filter(name -> !YIELDING.contains(name)).toList();
+    if (older.size() == 1) {
+      found = older;
     }
     if (found.size() > 1) {
       throw new InvalidInput(

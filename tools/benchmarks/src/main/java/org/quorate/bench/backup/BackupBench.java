@@ -2,7 +2,6 @@ package org.quorate.bench.backup;
 
 import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -193,14 +192,8 @@ public final class BackupBench {
   private void largeDisk(Cost small) throws IOException, InterruptedException {
     int size = LARGE_FACTOR * mebibytes;
     say("%nThe same changes on %d MiB; median of %d", size, rounds);
-    long neededMib = size * 3L / 2; // the data, its chunks, and a margin
-    boolean fits = (Files.getFileStore(node.directory("ds")).getUsableSpace() >> 20) > neededMib;
-    if (!fits) {
-      say(
-          "  Less than %d MiB are free: the additional chunks are distinct, but mostly zeros.",
-          neededMib);
-    }
-    FilledGuest guest = FilledGuest.start(node, LARGE, size, fits ? size : mebibytes);
+    say("  To save space, the additional chunks are distinct, but mostly zeros.");
+    FilledGuest guest = FilledGuest.start(node, LARGE, size, mebibytes);
     row("first", guest.backUp());
     List<Cost> costs = new ArrayList<>();
     for (int round = 1; round <= rounds; round++) {
