@@ -1,6 +1,5 @@
 package org.quorate.api;
 
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -19,27 +18,7 @@ public interface ChangeAttributor {
   default <T extends @Nullable Object> T call(UserId user, Supplier<T> work) {
     FutureTask<T> task = new FutureTask<>(work::get);
     Thread thread = Thread.ofPlatform().daemon().name("change").start(() -> surely(user, task));
-    boolean interrupted = false;
-    try {
-      while (true) {
-        try {
-          return task.get();
-        } catch (InterruptedException stop) {
-          interrupted = true;
-          thread.interrupt();
-        }
-      }
-    } catch (ExecutionException failed) {
-      switch (failed.getCause()) {
-        case RuntimeException cause -> throw cause;
-        case Error cause -> throw cause;
-        case null, default -> throw new IllegalStateException(failed);
-      }
-    } finally {
-      if (interrupted) {
-        Thread.currentThread().interrupt();
-      }
-    }
+    return OwnThread.await(thread, task);
   }
 
   /** Always completes the work's result for its waiter, even if the attribution fails. */

@@ -113,8 +113,9 @@ public final class Dispatcher {
     if (request.verb() == Verb.GET || user == null) {
       Supplier<@Nullable Object> read =
           () -> table.answer(found, caller, request.parameters(), tasks);
-      return user != null && STORAGE_READS.matcher(found.method().path()).lookingAt()
-          ? ChangeAttributor.NOBODY.<@Nullable Object>call(user, read)
+      return STORAGE_READS.matcher(found.method().path()).lookingAt()
+          ? OwnThread.<@Nullable Object>call(
+              Thread.ofPlatform().daemon().name("storage-read"), read)
           : read.get();
     }
     Object answer =

@@ -11,6 +11,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.ApiException;
 import org.quorate.api.Download;
+import org.quorate.api.OwnThread;
 import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
 import org.quorate.model.io.ErrorText;
@@ -45,6 +46,17 @@ final class DownloadReply extends OutputStream {
    * @throws ApiException if it failed before anything was sent
    */
   static void send(ServerResponse response, Download download) {
+    // A body that hangs on its datastore would occupy the carrier of a virtual thread.
+    var sent =
+        OwnThread.call(
+            Thread.ofPlatform().daemon().name("download"),
+            () -> {
+              stream(response, download);
+              return true;
+            });
+  }
+
+  private static void stream(ServerResponse response, Download download) {
     DownloadReply reply = new DownloadReply(response, download);
     try {
       download.body().writeTo(reply);
@@ -90,7 +102,7 @@ final class DownloadReply extends OutputStream {
   private void sendPiece() throws IOException {
     try {
       if (piece.position() > 0) {
-        connection().write(Arrays.copyOf(piece.array(), piece.position()));
+        writeInterruptibly(connection(), Arrays.copyOf(piece.array(), piece.position()));
       }
     } catch (UncheckedIOException | CloseConnectionException gone) {
       throw new IOException("the client has closed the connection", gone);
@@ -111,5 +123,20 @@ final class DownloadReply extends OutputStream {
       connection = response.outputStream();
     }
     return connection;
+  }
+
+  /** An interrupt ends a socket's write only on a virtual thread. */
+  private static void writeInterruptibly(OutputStream socket, byte[] bytes) {
+    var written =
+        OwnThread.call(
+            Thread.ofVirtual(),
+            () -> {
+              try {
+                socket.write(bytes);
+                return true;
+              } catch (IOException failed) {
+                throw new UncheckedIOException(failed);
+              }
+            });
   }
 }

@@ -103,6 +103,9 @@ class DownloadTest {
         "application/zip",
         kind.contains("sized") ? OptionalLong.of(size) : OptionalLong.empty(),
         out -> {
+          if (Thread.currentThread().isVirtual()) {
+            throw new IOException("a hung datastore would occupy a carrier");
+          }
           out.write(content(size));
           if (kind.contains("waits")) {
             RECEIVED.acquire();

@@ -90,10 +90,36 @@ public final class BootTests {
                 State.NOT_TESTED,
                 Duration.ZERO,
                 Message.of("boot-test.no-vm", "only the backups of VMs can be tested"));
-    if (!store.isForeign() && store.contains(id.get())) {
-      result.write(store, id.get());
+    if (!storages.datastores().isReadOnly(volume.storage()) && store.contains(id.get())) {
+      boolean cutShort =
+          result.state() == State.FAILED
+              && limit
+                  .filter(
+                      given -> given.compareTo(LIMIT) < 0 && result.seconds() >= given.toSeconds())
+                  .isPresent();
+      if (cutShort
+          && BootTest.read(store, id.get())
+              .filter(last -> last.state() == State.PASSED)
+              .isPresent()) {
+        log.line("the backup remains recorded as passed, because this time limit was short");
+      } else {
+        record(result, store, id.get(), log);
+      }
     }
     return result;
+  }
+
+  /** A full datastore must still be pruned, but not after a failure that retention cannot see. */
+  private static void record(BootTest result, Datastore store, BackupId id, Progress log)
+      throws IOException {
+    try {
+      result.write(store, id);
+    } catch (IOException failed) {
+      if (result.state() != State.PASSED && BootTest.appliesTo(id)) {
+        throw failed;
+      }
+      log.line("cannot record the result of the boot test: " + ErrorText.describe(failed));
+    }
   }
 
   private BootTest test(Datastore store, BackupId id, Optional<Duration> limit, Progress log)

@@ -34,6 +34,7 @@ import org.quorate.guest.backup.job.BackupRequest;
 import org.quorate.guest.backup.job.BackupRunner;
 import org.quorate.guest.scratch.BackupHost;
 import org.quorate.guest.vm.Guests;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
@@ -236,5 +237,16 @@ class BootTestsTest {
     public void warn(String text) {
       line(text);
     }
+  }
+
+  @Test
+  void aShortTimeLimitDoesNotReplaceAPass() throws Exception {
+    VolumeId volume = host.backUp(PLAIN, Map.of("virtio0", "blank.img"));
+    BootTest passed = new BootTest(State.PASSED, 1, 30, Message.EMPTY);
+    passed.write(host.store, volume.backupId().orElseThrow());
+
+    assertThat(tests(host).run(volume, Optional.of(Duration.ofSeconds(1)), Progress.SILENT).state())
+        .isEqualTo(State.FAILED);
+    assertThat(BootTest.read(host.store, volume.backupId().orElseThrow())).contains(passed);
   }
 }
