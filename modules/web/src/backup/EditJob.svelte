@@ -7,6 +7,7 @@
   import { call, isRoot } from '../api/session.svelte';
   import { guestsIn, nodesIn, type Resource } from '../guests/guests';
   import Folded from '../ui/Folded.svelte';
+  import { datastoreNodes, watchReadOnly } from '../storage/datastore/readOnly';
   import { placesIn } from '../storage/storages';
   import { DATASTORE } from '../storage/volumes';
   import Check from '../ui/Check.svelte';
@@ -57,12 +58,18 @@
 
   const guests = guestsIn(resources);
   const storages = placesIn(resources).filter(place => place.content.includes('backup'));
-  const active = storages.filter(place => place.fullest.status === 'available');
+  const isReadOnly = watchReadOnly(() => datastoreNodes(resources));
+  const writable = $derived(storages.filter(place => !isReadOnly(place.name)));
   const pools = live<ResourcePool[]>(() => '/pools', 60);
+
+  function usualStorage(): string {
+    const active = writable.filter(place => place.fullest.status === 'available');
+    return (active.find(place => place.shared) ?? active[0])?.name ?? '';
+  }
 
   const fresh = {
     schedule: SCHEDULES[0],
-    storage: (active.find(place => place.shared) ?? active[0])?.name ?? '',
+    storage: usualStorage(),
     mode: 'snapshot',
     compress: 'zstd',
     'cluster-config': isRoot() ? '1' : '',
@@ -85,12 +92,19 @@
   });
   const before = values();
 
+  // The nodes answer after the dialog has opened.
+  $effect(() => {
+    if (!job && isReadOnly(form.storage)) {
+      form.storage = usualStorage();
+    }
+  });
+
   const named = (names: string[]): Option[] => names.map(value => ({ value, label: value }));
   /** With the stored value, and the choice of leaving the option out. */
   const offer = (option: string, options: Option[], none = t('Default')): Option[] => [
     { value: '', label: none },
     ...options,
-    ...named([before[option]].filter(value => value && !options.some(each => each.value === value))),
+    ...named([before[option]].filter(value => job && value && !options.some(each => each.value === value))),
   ];
 
   const byMail = $derived(
@@ -138,8 +152,10 @@
       name="storage"
       label={t('Storage')}
       bind:value={form.storage}
-      options={offer('storage', storages.map(storageOption), text(job, 'dumpdir') || undefined)}
-      warning={target && storageWarnings(target, selection, form.node, resources).join(' ')}
+      options={offer('storage', writable.map(storageOption), text(job, 'dumpdir') || undefined)}
+      warning={isReadOnly(form.storage, form.node)
+        ? t('This datastore is read-only: choose another storage.')
+        : target && storageWarnings(target, selection, form.node, resources).join(' ')}
     />
   </div>
   <div class="pair even">

@@ -5,8 +5,9 @@
   import { openLazily } from '../frame/dialogs.svelte';
   import type { Guest, Resource } from '../guests/guests';
   import type { Volume } from '../guests/storages';
+  import { watchReadOnly } from '../storage/datastore/readOnly';
   import { entriesOf, contentOf, worstOf, type Definition } from '../storage/definitions';
-  import { storagePath, type Location } from '../storage/volumes';
+  import { inDatastore, storagePath, type Location } from '../storage/volumes';
   import Awaited from '../ui/Awaited.svelte';
   import Icon from '../ui/Icon.svelte';
   import Section from '../ui/Section.svelte';
@@ -39,7 +40,10 @@
     }),
   );
   const lists = liveEach<Volume[]>(() => places.map(place => `${storagePath(place)}/content?content=backup&vmid=${guest.vmid}`), 10);
-  const backups = $derived(lists.answers.flatMap((answer, index) => (answer.data ?? []).map(volume => ({ ...volume, ...places[index] }))));
+  const listed = $derived(lists.answers.flatMap((answer, index) => (answer.data ?? []).map(volume => ({ ...volume, ...places[index] }))));
+  const nodes = $derived([...new Set(listed.filter(inDatastore).map(backup => backup.node))]);
+  const isReadOnly = watchReadOnly(() => nodes);
+  const backups = $derived(listed.map(backup => ({ ...backup, readOnly: isReadOnly(backup.storage, backup.node) })));
   const pending = $derived(lists.answers.find(answer => !answer.data && !answer.error));
 
   /** Where further backups may be. */
@@ -59,7 +63,7 @@
   const own = $derived(jobs.data?.filter(job => isEnabled(job) && result?.jobs.includes(job.id)));
 
   const mayBackUp = $derived(mayOn(`/vms/${guest.vmid}`, 'VM.Backup'));
-  const prunable = $derived(places.filter((_, index) => lists.answers[index]?.data?.length));
+  const prunable = $derived(places.filter(({ storage, node }, index) => lists.answers[index]?.data?.length && !isReadOnly(storage, node)));
 </script>
 
 {#snippet end()}

@@ -104,24 +104,27 @@ export function backupActions(backup: Stored, resources: Resource[], guest?: Gue
     });
   }
   if (isOfHost(backup) ? isRoot() : offered.remove) {
-    choices.push(
-      ...inspections(backup, name),
-      { label: t('Edit notes…'), run: () => openLazily(() => import('./BackupNotes.svelte'), { backup, name }) },
-      { label: t('Protected'), checked: Boolean(backup.protected), run: () => (backup.protected ? unprotect : protect)(backup, name) },
-      {
-        label: t('Remove…'),
-        danger: true,
-        disabled: Boolean(backup.protected || backup.pinned?.length),
-        hint: backup.protected ? t('it is protected') : backup.pinned?.length ? t('a restore is using it') : undefined,
-        run: () =>
-          removeVolume(backup, {
-            title: t('Remove the backup {name}', { name }),
-            text: inDatastore(backup)
-              ? t('The backup is deleted, which cannot be undone. The garbage collection frees its space.')
-              : t('The archive is deleted, which cannot be undone.'),
-          }),
-      },
-    );
+    choices.push(...inspections(backup, name), ...(backup.readOnly ? [] : modifications(backup, name)));
   }
   return choices;
+}
+
+function modifications(backup: Stored, name: string): Choice[] {
+  return [
+    { label: t('Edit notes…'), run: () => openLazily(() => import('./BackupNotes.svelte'), { backup, name }) },
+    { label: t('Protected'), checked: Boolean(backup.protected), run: () => (backup.protected ? unprotect : protect)(backup, name) },
+    {
+      label: t('Remove…'),
+      danger: true,
+      disabled: Boolean(backup.protected || backup.pinned?.length),
+      hint: backup.protected ? t('it is protected') : backup.pinned?.length ? t('a restore is using it') : undefined,
+      run: () =>
+        removeVolume(backup, {
+          title: t('Remove the backup {name}', { name }),
+          text: inDatastore(backup)
+            ? t('The backup is deleted, which cannot be undone. The garbage collection frees its space.')
+            : t('The archive is deleted, which cannot be undone.'),
+        }),
+    },
+  ];
 }

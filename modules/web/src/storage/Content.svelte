@@ -8,8 +8,9 @@
   import type { Volume } from '../guests/storages';
   import Awaited from '../ui/Awaited.svelte';
   import { t } from '../ui/words';
+  import { watchReadOnly } from './datastore/readOnly';
   import type { Definition } from './definitions';
-  import { EXTENSIONS, fileName, storagePath, type Location } from './volumes';
+  import { DATASTORE, EXTENSIONS, fileName, storagePath, type Location } from './volumes';
   import VolumeTable from './VolumeTable.svelte';
 
   const {
@@ -33,7 +34,11 @@
     () => (content.length > 1 ? `${storagePath(place)}/content` : `${storagePath(place)}/content?content=${kind}`),
     10,
   );
-  const volumes = $derived(listed.data?.filter(volume => content.includes(volume.content)).map(volume => ({ ...volume, ...place })));
+  const isReadOnly = watchReadOnly(() => (definition.type === DATASTORE ? [place.node] : []));
+  const readOnly = $derived(isReadOnly(place.storage));
+  const volumes = $derived(
+    listed.data?.filter(volume => content.includes(volume.content)).map(volume => ({ ...volume, ...place, readOnly })),
+  );
   const guests = $derived(guestsIn(resources.data));
 
   let wanted = $state('');
@@ -68,7 +73,8 @@
     {#if mayFetch}<button class="button" onclick={fetch}>{t('Download from URL…')}</button>{/if}
   {/if}
   {#if kind === 'backup' && mayOn('/', 'Sys.Audit')}<a class="button is-main" href="#/backup">{t('Backup jobs')}</a>{/if}
-  {#if kind === 'backup' && volumes?.length && mayHere('Datastore.Allocate')}<button class="button" onclick={prune}>{t('Prune…')}</button
+  {#if kind === 'backup' && volumes?.length && !readOnly && mayHere('Datastore.Allocate')}<button class="button" onclick={prune}
+      >{t('Prune…')}</button
     >{/if}
   {#if volumes?.length}<input class="input" type="search" aria-label={t('Filter')} placeholder={t('Filter')} bind:value={wanted} />{/if}
 </div>

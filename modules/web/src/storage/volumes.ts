@@ -8,7 +8,7 @@ export interface Location {
   shared: boolean;
 }
 
-export type Stored = Volume & Location;
+export type Stored = Volume & Location & { readOnly?: boolean };
 
 export const storagePath = ({ node, storage }: Pick<Location, 'node' | 'storage'>) =>
   `/nodes/${node}/storage/${encodeURIComponent(storage)}`;

@@ -132,3 +132,22 @@ scenario('an unfinished live restore is resumed or aborted', '#/guest/111', asyn
   await dialog.getByRole('textbox').fill('111');
   await submit('Abort the restore', [`DELETE ${path}`]);
 }, restoring);
+
+function withReadOnlyDatastores() {
+  const given = asRoot();
+  given.cluster.storages.filter(each => each.type === 'datastore').forEach(each => Object.assign(each, { 'read-only': 1 }));
+  return given;
+}
+
+scenario('a read-only datastore is no target, and its backups cannot be changed', '#/storage/vault/backups', async ({ page, dialog, go, click }) => {
+  for (const list of ['#/storage/vault/backups', '#/guest/100/backup']) {
+    await go(list);
+    await openMenu(page, 'passed');
+    await page.getByRole('menuitem', { name: 'Restore files…' }).waitFor();
+    await page.getByRole('menu').filter({ hasText: /Remove…|Edit notes…|Protected/ }).waitFor({ state: 'detached' });
+    await page.keyboard.press('Escape');
+  }
+  await go('#/backup');
+  await click('Add a job');
+  await dialog.getByLabel('Storage', { exact: true }).filter({ hasNotText: /vault|offsite/ }).waitFor();
+}, withReadOnlyDatastores());

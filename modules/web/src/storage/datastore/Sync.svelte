@@ -11,13 +11,16 @@
   import { t } from '../../ui/words';
   import type { Definition } from '../definitions';
   import { DATASTORE, storagePath, type Location } from '../volumes';
+  import { watchReadOnly } from './readOnly';
 
   const { place, usual, close }: { place: Location; usual: string; close: () => void } = $props();
 
   const definitions = live<Definition[]>(() => '/storage', 30);
+  const isReadOnly = watchReadOnly(() => [place.node]);
   const others = $derived(
     definitions.data?.filter(
-      ({ type, storage }) => type === DATASTORE && storage !== place.storage && mayOn(`/storage/${storage}`, 'Datastore.Allocate'),
+      ({ type, storage }) =>
+        type === DATASTORE && storage !== place.storage && !isReadOnly(storage) && mayOn(`/storage/${storage}`, 'Datastore.Allocate'),
     ),
   );
 
