@@ -54,4 +54,9 @@ public record BackupId(String type, String id, Instant time) implements Comparab
   public String toString() {
     return type + "/" + id + "/" + time;
   }
+
+  /** The ID under which a cluster or standalone node of this name saves its configuration. */
+  public static String hostId(String name) {
+    return name.replaceAll("^\\W|[^\\w.-]", "_");
+  }
 }

@@ -35,8 +35,8 @@ public final class Sync {
   /** An annotation: the identities of the datastores through which a copy came. */
   private static final String ORIGIN = "origin";
 
-  /** Protection and the results of checks belong to one copy. */
-  private static final List<String> ANNOTATIONS = List.of("notes", "log");
+  /** Protection and the result of a verification belong to one copy. */
+  private static final List<String> ANNOTATIONS = List.of("notes", "log", BootTest.ANNOTATION);
 
   /**
    * @param time of the end, in seconds since 1970
@@ -255,6 +255,7 @@ public final class Sync {
         Directories.replace(file, text.get());
       }
     }
+    updateBootTest(id);
     if (damaged.isEmpty()) {
       return;
     }
@@ -267,6 +268,20 @@ public final class Sync {
           }
         }
       }
+    }
+  }
+
+  /** A test may end, or be repeated, after the backup was copied. */
+  private void updateBootTest(BackupId id) throws IOException {
+    Optional<BootTest> result =
+        BootTest.read(from, id).filter(test -> test.state() != BootTest.State.NOT_TESTED);
+    if (result.isPresent()
+        && BootTest.read(to, id)
+            .filter(
+                own ->
+                    own.state() != BootTest.State.NOT_TESTED && own.time() >= result.get().time())
+            .isEmpty()) {
+      result.get().write(to, id);
     }
   }
 }

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.datastore.InterceptedFiles.Call;
+import org.quorate.model.Message;
 
 /** Copies between two datastores. */
 class SyncTest {
@@ -122,5 +123,21 @@ class SyncTest {
     assertThat(sync(from, to).failed()).singleElement().asString().contains("different backup");
     assertThat(to.backup(id(0)).blob(CONFIG)).containsExactly(9);
     assertThatThrownBy(() -> sync(from, from)).hasMessageContaining("same datastore");
+  }
+
+  @Test
+  void theLatestBootTestThatHasAResultReachesTheCopy() throws IOException {
+    BootTest passed = new BootTest(BootTest.State.PASSED, 2, 1, Message.EMPTY);
+    passed.write(from, id(0));
+    new BootTest(BootTest.State.FAILED, 1, 1, Message.EMPTY).write(from, id(1));
+    sync(from, to);
+    assertThat(BootTest.read(to, id(0))).contains(passed);
+
+    BootTest own = new BootTest(BootTest.State.FAILED, 3, 1, Message.EMPTY);
+    own.write(to, id(0));
+    passed.write(from, id(1));
+    sync(from, to);
+    assertThat(BootTest.read(to, id(0))).contains(own);
+    assertThat(BootTest.read(to, id(1))).contains(passed);
   }
 }

@@ -25,7 +25,7 @@ public record BackupDetails(
     return verification.filter(last -> last.state() == Verification.State.DAMAGED).isPresent();
   }
 
-  boolean hasBooted() {
+  public boolean hasBooted() {
     return bootTest.filter(last -> last.state() == BootTest.State.PASSED).isPresent();
   }
 

@@ -125,4 +125,32 @@ class RetentionTest {
             Retention.parse("keep-last=1").marks(backups, LocalDateTime.of(2026, 11, 1, 0, 0))::get)
         .containsExactly("remove", "keep", "remove", "keep");
   }
+
+  @Test
+  void theLastBackupThatBootedOutlastsThoseThatCouldNotBeTested() {
+    List<StoredFile> backups =
+        List.of(
+            tested(1, BootTest.State.PASSED),
+            tested(2, BootTest.State.PASSED),
+            tested(3, BootTest.State.NOT_TESTED),
+            tested(4, BootTest.State.NOT_TESTED));
+    assertThat(backups)
+        .map(Retention.parse("keep-last=1").marks(backups, NEWEST)::get)
+        .containsExactly("remove", "keep", "remove", "keep");
+  }
+
+  private static StoredFile tested(int day, BootTest.State state) {
+    return new StoredFile(
+        VolumeId.parse("store:backup/vm/100/2026-10-0" + day + "T00:00:00Z"),
+        Content.BACKUP,
+        1,
+        0,
+        "",
+        false,
+        new BackupDetails(
+            "",
+            Optional.empty(),
+            Optional.of(new BootTest(state, 1, 1, Message.EMPTY)),
+            List.of()));
+  }
 }

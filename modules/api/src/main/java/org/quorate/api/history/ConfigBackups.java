@@ -33,7 +33,7 @@ public record ConfigBackups(ConfigCopies copies, Storages storages) {
     }
     try (BackupWriter writer = store.begin()) {
       writer.addIndex(INDEX, Chunker.store(config.stream(), writer));
-      String group = config.name().replaceAll("^\\W|[^\\w.-]", "_");
+      String group = BackupId.hostId(config.name());
       return VolumeId.of(
           storage,
           writer.commit(

@@ -254,10 +254,12 @@ public final class BackupRecords {
     for (Section job : jobs.all()) {
       boolean expected =
           JobSchedule.next(job, now).isPresent()
-              && guests.entrySet().stream()
-                  .anyMatch(
-                      guest ->
-                          guest.getValue().equals(node) && jobs.selects(job, guest.getKey(), node));
+              && (jobs.configurationTarget(job, node).isPresent()
+                  || guests.entrySet().stream()
+                      .anyMatch(
+                          guest ->
+                              guest.getValue().equals(node)
+                                  && jobs.selects(job, guest.getKey(), node)));
       JobRecord record = known.getOrDefault(job.id(), JobRecord.NONE);
       current.put(
           job.id(),

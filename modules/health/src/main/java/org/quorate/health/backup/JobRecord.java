@@ -7,7 +7,8 @@ import org.quorate.model.Message;
  * One node's part in a backup job. Times are seconds since 1970, or 0 for never.
  *
  * @param schedule the job's schedule at {@code expectedSince}
- * @param expectedSince since when the enabled job has had this schedule and a guest on the node
+ * @param expectedSince since when the enabled job has had this schedule and a guest or the cluster
+ *     configuration to back up on the node
  * @param last the last run
  */
 record JobRecord(String schedule, long expectedSince, Run last) {

@@ -34,7 +34,7 @@ import org.quorate.model.json.JsonData;
 public record DataProtectionChecks(
     ClusterFacts cluster, BackupRecords records, Callable<BackupCoverage> coverage) {
   /** A node's jobs run one after the other, and their results are recorded when each ends. */
-  private static final Duration BACKUP_GRACE = Duration.ofHours(12);
+  static final Duration BACKUP_GRACE = Duration.ofHours(12);
 
   /** A run that has not begun by then, on a node without another backup, was missed. */
   private static final Duration START_GRACE = Duration.ofMinutes(15);

@@ -2,14 +2,21 @@ package org.quorate.health.checks;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.stream.Stream;
+import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.datastore.BackupId;
+import org.quorate.guest.backup.job.BackupCoverage;
 import org.quorate.health.CheckOutcome;
 import org.quorate.health.Finding;
 import org.quorate.health.Words;
+import org.quorate.health.backup.BackupRecords;
+import org.quorate.health.backup.DueConfiguration;
 import org.quorate.health.datastore.DatastoreInstance;
 import org.quorate.health.datastore.DatastoreState;
 import org.quorate.health.datastore.DatastoreSurvey;
@@ -23,7 +30,8 @@ import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.key.KeyRing;
 
 /** The check {@code datastores}. It reads what the nodes have recorded, never a datastore. */
-public record DatastoreCheck(ClusterFacts cluster) {
+public record DatastoreCheck(
+    ClusterFacts cluster, BackupRecords records, Callable<BackupCoverage> coverage) {
   /** Covers a reboot of the node that runs the job. */
   private static final Duration START_GRACE = Duration.ofHours(1);
 
@@ -33,7 +41,7 @@ public record DatastoreCheck(ClusterFacts cluster) {
   /** A job that is due after an outage or a change of its schedule begins within this time. */
   private static final Duration CATCH_UP = Duration.ofMinutes(15);
 
-  public CheckOutcome run() throws IOException {
+  public CheckOutcome run() throws Exception {
     List<DatastoreState> all = cluster.datastores().enabled();
     List<Finding> findings = new ArrayList<>();
     for (NodeName node : cluster.members()) {
@@ -44,6 +52,7 @@ public record DatastoreCheck(ClusterFacts cluster) {
     if (all.isEmpty() && findings.isEmpty()) {
       return CheckOutcome.unused(Message.of("health.datastores.unused", "no datastore is enabled"));
     }
+    BackupCoverage jobs = coverage.call();
     KeyRing keys = new KeyRing(cluster.ha().tree().root());
     for (StorageDefinition storage :
         all.stream().map(state -> state.instance().storage()).distinct().toList()) {
@@ -55,7 +64,7 @@ public record DatastoreCheck(ClusterFacts cluster) {
         own.add(DatastoreFindings.readOnly(state));
       }
       Stream.concat(
-              unreadable(state).stream(),
+              Stream.concat(unreadable(state).stream(), configuration(state, jobs).stream()),
               state.jobs().stream().flatMap(job -> job(state, job).stream()))
           .map(finding -> finding.causedBy("storages/" + state.instance().id()))
           .map(
@@ -89,6 +98,38 @@ public record DatastoreCheck(ClusterFacts cluster) {
                     all.size()))
             .with(CheckOutcome.Coverage.PARTIAL)
         : CheckOutcome.of(summary, findings);
+  }
+
+  /** Compares the newest backup of the cluster configuration with the jobs' schedules. */
+  private Optional<Finding> configuration(DatastoreState state, BackupCoverage jobs)
+      throws IOException {
+    Optional<DatastoreSurvey> survey = state.record().survey();
+    if (survey.isEmpty()) {
+      return Optional.empty();
+    }
+    ClusterInfo info = cluster.info();
+    String name = BackupId.hostId(info.clustered() ? info.cluster() : info.node().value());
+    long newest = survey.get().configurations().getOrDefault(name, state.record().since());
+    List<DueConfiguration> runs = new ArrayList<>();
+    for (NodeName node : cluster.nodes()) {
+      if (state.instance().node().orElse(node).equals(node)) {
+        runs.addAll(DueConfiguration.on(node, state.instance().id(), newest, records, jobs));
+      }
+    }
+    Instant late = state.now().minus(DataProtectionChecks.BACKUP_GRACE);
+    return runs.stream()
+        .filter(run -> !run.error().isEmpty())
+        .findFirst()
+        .map(run -> DatastoreFindings.configurationFailed(state, run))
+        .or(
+            () ->
+                runs.stream()
+                    .filter(run -> run.time().isBefore(late))
+                    .findFirst()
+                    .map(
+                        run ->
+                            DatastoreFindings.configurationOverdue(state, run)
+                                .notifiedAfter(CATCH_UP)));
   }
 
   private static Optional<Finding> unreadable(DatastoreState state) {

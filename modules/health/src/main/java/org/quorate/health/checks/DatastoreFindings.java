@@ -10,6 +10,7 @@ import org.quorate.datastore.RunningWriter;
 import org.quorate.health.Finding;
 import org.quorate.health.HealthStatus;
 import org.quorate.health.Words;
+import org.quorate.health.backup.DueConfiguration;
 import org.quorate.health.datastore.DatastoreState;
 import org.quorate.health.datastore.DatastoreSurvey;
 import org.quorate.health.datastore.StalledRestores;
@@ -190,5 +191,35 @@ final class DatastoreFindings {
         Message.of(
             "remedy.datastores.read-only",
             "Check its mount and the kernel log on each node. If it is meant to be read-only, set its schedules to 'never'."));
+  }
+
+  /** The job itself has sent a notification. */
+  static Finding configurationFailed(DatastoreState state, DueConfiguration run) {
+    return Finding.warning(
+            id(state, "cluster-config"),
+            Message.of(
+                "finding.datastores.config-failed",
+                "backup job '{job}' failed without saving the cluster configuration to {datastore}: {reason}",
+                run.job(),
+                state.instance().label(),
+                run.error()),
+            Message.of(
+                "remedy.datastores.config-failed",
+                "Read the log of its vzdump task, correct the cause, and run the backup job again."))
+        .notNotified();
+  }
+
+  static Finding configurationOverdue(DatastoreState state, DueConfiguration run) {
+    return Finding.warning(
+        id(state, "cluster-config"),
+        Message.of(
+            "finding.datastores.config-overdue",
+            "{datastore} has no backup of the cluster configuration since job '{job}' was due at {time}",
+            state.instance().label(),
+            run.job(),
+            Words.time(run.time().toEpochMilli(), ZoneId.systemDefault())),
+        Message.of(
+            "remedy.datastores.config-overdue",
+            "Check 'pvesm status', and run the backup job now."));
   }
 }

@@ -30,7 +30,7 @@ public record DatastoreRecord(
   private static final Duration REPEAT_DELAY = Duration.ofMinutes(10);
 
   /** A time that is further ahead came from a wrong clock, and postpones nothing. */
-  private static final Duration MAX_SKEW = Duration.ofHours(1);
+  static final Duration MAX_SKEW = Duration.ofHours(1);
 
   public DatastoreRecord {
     jobs = Collections.unmodifiableMap(new TreeMap<>(jobs));

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,6 +27,8 @@ import org.quorate.model.io.ErrorText;
  *
  * @param problems at most one of each kind for each guest
  * @param writers the backups and syncs that have been unfinished for a long time
+ * @param configurations the time of each cluster's newest configuration backup, in seconds since
+ *     1970
  */
 public record DatastoreSurvey(
     boolean readOnly,
@@ -35,11 +38,15 @@ public record DatastoreSurvey(
     int failedBootTests,
     List<Problem> problems,
     List<RunningWriter> writers,
+    Map<String, Long> configurations,
     Optional<DatastoreUsage> usage) {
   /** For each kind, since {@code /etc/pve} is small. The counts are complete. */
   private static final int MAX_PROBLEMS = 20;
 
   static final int MAX_REASON_CHARS = 400;
+
+  /** Limits the record of a datastore that many clusters share. */
+  private static final int MAX_CLUSTERS = 200;
 
   /** The backup that found it is sound, so nothing else would end the finding. */
   private static final Duration MISMATCH_SHOWN = Duration.ofDays(7);
@@ -74,13 +81,22 @@ public record DatastoreSurvey(
   public DatastoreSurvey {
     problems = List.copyOf(problems);
     writers = List.copyOf(writers);
+    configurations = Collections.unmodifiableMap(new TreeMap<>(configurations));
   }
 
   static DatastoreSurvey of(Datastore store, boolean readOnly, Instant now) throws IOException {
     List<BackupId> listed = store.list();
     if (store.isForeign()) {
       return new DatastoreSurvey(
-          true, listed.size(), 0, listed.size(), 0, List.of(), List.of(), Optional.empty());
+          true,
+          listed.size(),
+          0,
+          listed.size(),
+          0,
+          List.of(),
+          List.of(),
+          Map.of(),
+          Optional.empty());
     }
     if (!readOnly) {
       store.clearDeadWriters();
@@ -110,6 +126,7 @@ public record DatastoreSurvey(
             .filter(writer -> now.getEpochSecond() - writer.started() > LONGEST_BACKUP.toSeconds())
             .limit(MAX_PROBLEMS)
             .toList(),
+        newestConfigurations(listed, now),
         GarbageCollection.last(store)
             .map(
                 last ->
@@ -119,6 +136,19 @@ public record DatastoreSurvey(
                         last.bytes(),
                         last.chunks(),
                         last.removedBytes())));
+  }
+
+  /** A backup that is dated in the future must not hide missed runs. */
+  private static Map<String, Long> newestConfigurations(List<BackupId> listed, Instant now) {
+    Map<String, Long> newest = new TreeMap<>();
+    for (BackupId id : listed) {
+      if (id.type().equals(BackupId.HOST)
+          && !id.time().isAfter(now.plus(DatastoreRecord.MAX_SKEW))
+          && (newest.size() < MAX_CLUSTERS || newest.containsKey(id.id()))) {
+        newest.merge(id.id(), id.time().getEpochSecond(), Math::max);
+      }
+    }
+    return newest;
   }
 
   /** {@code TYPE/ID}. */

@@ -1,11 +1,14 @@
 package org.quorate.health.datastore;
 
 import java.io.IOException;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 import org.quorate.datastore.BackupId;
 import org.quorate.datastore.Datastore;
@@ -56,9 +59,9 @@ public record DatastoreSync(StorageId source, StorageId target, boolean again, b
       }
     }
     if (withheld > 0) {
-      log.warn(
-          "unencrypted or damaged backups of the cluster configuration that are not copied: %d. Run 'pvesm sync %s %s' as root@pam"
-              .formatted(withheld, source, target));
+      log.line(
+          "unencrypted or damaged backups of the cluster configuration that are not copied: %d. Run 'pvesm sync %s %s' as root@pam, or encrypt future backups with 'pvesm key create %s'"
+              .formatted(withheld, source, target, source));
     }
     if (from.key().isPresent()
         && to.key().isPresent()
@@ -70,7 +73,7 @@ public record DatastoreSync(StorageId source, StorageId target, boolean again, b
               .formatted(target, source));
     }
     Sync.Result result = Sync.run(from, to, chosen::contains, again, log::line);
-    prune(storages, chosen.stream().map(DatastoreSurvey::group).collect(Collectors.toSet()), log);
+    prune(storages, chosen, log);
     if (!result.failed().isEmpty()) {
       throw new ExplainedIOException(
           Message.of(
@@ -92,7 +95,8 @@ public record DatastoreSync(StorageId source, StorageId target, boolean again, b
   }
 
   /** Other guests' backups in the target are left to the jobs that made them. */
-  private void prune(Storages storages, Set<String> groups, Progress log) throws IOException {
+  private void prune(Storages storages, Set<BackupId> originals, Progress log) throws IOException {
+    Set<String> groups = originals.stream().map(DatastoreSurvey::group).collect(Collectors.toSet());
     Optional<String> retention = storages.definition(target).option("prune-backups");
     if (retention.isPresent()) {
       BackupPruning pruning = new BackupPruning(storages, target);
@@ -108,6 +112,10 @@ public record DatastoreSync(StorageId source, StorageId target, boolean again, b
                           .map(DatastoreSurvey::group)
                           .filter(groups::contains)
                           .isPresent()));
+      // A newer backup's boot test may still be running in the source.
+      lastBooted(marks.keySet()).stream()
+          .filter(file -> file.id().backupId().filter(originals::contains).isPresent())
+          .forEach(marks::remove);
       marks.values().removeIf(mark -> !mark.equals("remove"));
       pruning.prune(marks, log);
     }
@@ -126,5 +134,17 @@ public record DatastoreSync(StorageId source, StorageId target, boolean again, b
     } catch (DamagedData | InvalidInput damagedOrRemoved) {
       return false;
     }
+  }
+
+  /** Each guest's newest intact backup that has passed a boot test. */
+  private static Collection<StoredFile> lastBooted(Set<StoredFile> backups) {
+    return backups.stream()
+        .filter(file -> file.details().hasBooted() && !file.details().isDamaged())
+        .collect(
+            Collectors.toMap(
+                file -> file.id().backupId().map(DatastoreSurvey::group),
+                file -> file,
+                BinaryOperator.maxBy(Comparator.comparingLong(StoredFile::createdSeconds))))
+        .values();
   }
 }

@@ -258,7 +258,11 @@ public final class HealthModule {
             () -> new EnrolmentFindings(cluster).addTo(ha.failover())),
         new HealthCheck("guests", REGULARLY, guests, LASTING, ha::guests),
         new HealthCheck("backups", REGULARLY, nodes, data::backups),
-        new HealthCheck("datastores", REGULARLY, nodes, new DatastoreCheck(cluster)::run),
+        new HealthCheck(
+            "datastores",
+            REGULARLY,
+            nodes,
+            new DatastoreCheck(cluster, backups, sources.backupJobs())::run),
         new HealthCheck("replication", REGULARLY, nodes, data::replication),
         HealthCheck.exact("firewall", RARELY, inputs::ofFirewall, new FirewallCheck(cluster)::run),
         new HealthCheck(

@@ -31,6 +31,8 @@ import org.quorate.datastore.Datastore;
 import org.quorate.datastore.format.DatastoreKey;
 import org.quorate.datastore.format.Index;
 import org.quorate.guest.backup.chunks.ChunkedBackup;
+import org.quorate.guest.backup.job.BackupRecipients;
+import org.quorate.guest.backup.job.BackupReport;
 import org.quorate.health.Words;
 import org.quorate.health.datastore.DatastoreMaintenance;
 import org.quorate.health.datastore.DatastoreStates;
@@ -389,7 +391,21 @@ class DatastoreMaintenanceTest {
     BackupId secrets = backUp(MAIN, "host", "test");
     reach(1, "main");
     assertThat(after(DAY)).containsExactly("node2 datastore-sync main");
-    assertThat(finish()).containsExactly("OK");
+    List<String> lines = new ArrayList<>();
+    Progress log =
+        new Progress() {
+          @Override
+          public void line(String text) {
+            lines.add(text);
+          }
+
+          @Override
+          public void warn(String text) {
+            throw new AssertionError(text);
+          }
+        };
+    assertThat(finish(log)).containsExactly("OK");
+    assertThat(lines).anyMatch(line -> line.contains("'pvesm sync main copy' as root@pam"));
     assertThat(store(COPY).list()).isEqualTo(kept);
     assertThat(store(MAIN).list()).hasSize(3);
     node(2)
@@ -468,5 +484,84 @@ class DatastoreMaintenanceTest {
         .maintenance()
         .sync(node(1).tasks(), UserId.ROOT, new DatastoreSync(MAIN, COPY, false, true));
     assertThat(finish()).containsExactly("OK");
+  }
+
+  @Test
+  void aSyncDuringABootTestKeepsTheLastCopyThatBooted() throws Exception {
+    define(NO_JOBS + "\tsync-to copy\n", NO_JOBS + "\tprune-backups keep-last=1\n");
+    BootTest passed = new BootTest(BootTest.State.PASSED, 1, 1, Message.EMPTY);
+    BackupId first = backUp(MAIN, "vm", "100");
+    passed.write(store(MAIN), first);
+    BackupId second = backUp(MAIN, "vm", "100");
+    after(DAY);
+    finish();
+    assertThat(store(COPY).list()).containsExactly(first, second);
+
+    passed.write(store(MAIN), second);
+    after(DAY);
+    finish();
+    assertThat(store(COPY).list()).containsExactly(second);
+  }
+
+  @Test
+  void aSyncTargetTakesPlainBackupsUntilItHasBeenWrittenWithAKey() throws Exception {
+    DatastoreKey key = DatastoreKey.generate();
+    cluster.write(KeyRing.keyFile(key.fingerprint()), KeyText.format(key).reveal());
+    cluster.write(KeyRing.exportFile(key.fingerprint()), "1");
+    String encrypted = NO_JOBS + "\tencryption-key " + key.fingerprint() + "\n";
+    define(encrypted + "\tsync-to copy\n", NO_JOBS);
+    BackupId backup = backUp(MAIN, "vm", "100");
+    after(DAY);
+    finish();
+    assertThat(node(1).storages().datastores().openForWriting(COPY).list()).containsExactly(backup);
+
+    define(encrypted + "\tsync-to copy\n", encrypted);
+    after(DAY);
+    finish();
+    define(encrypted, NO_JOBS);
+    assertThatThrownBy(() -> node(1).storages().datastores().openForWriting(COPY))
+        .hasMessageContaining("takes no unencrypted backups");
+  }
+
+  @Test
+  void configurationBackupsThatStopOrFailAreReportedUntilThereIsANewOne() throws Exception {
+    define(NO_JOBS, NO_JOBS);
+    String job = "vzdump: config\n\tschedule hourly\n\tstorage main\n\tcluster-config 1\n";
+    cluster.write("jobs.cfg", job);
+    cluster.module.saveBackups();
+    after(Duration.ofHours(2));
+    assertThat(findings()).isEmpty();
+    cluster.module.backupFinished(
+        new BackupReport(
+            BackupRecipients.of(Map.of("job-id", "config")),
+            List.of(),
+            Message.verbatim("no space"),
+            List.of()),
+        Progress.SILENT);
+    saveConfiguration("another-cluster");
+    assertThat(findings()).containsExactly("warning config-failed");
+    saveConfiguration("test");
+    assertThat(findings()).isEmpty();
+
+    after(DAY);
+    assertThat(findings()).containsExactly("warning config-overdue");
+    for (String changed :
+        List.of(
+            job + "\tenabled 0\n",
+            job.replace("hourly", "daily"),
+            job.replace("cluster-config", "all"))) {
+      cluster.write("jobs.cfg", changed);
+      assertThat(findings()).isEmpty();
+    }
+  }
+
+  private void saveConfiguration(String name) throws IOException {
+    try (BackupWriter writer = store(MAIN).begin()) {
+      writer.addBlob("a.blob", new byte[1]);
+      writer.commit(
+          new BackupId(BackupId.HOST, name, Instant.ofEpochSecond(cluster.now.getEpochSecond())));
+    }
+    changes++;
+    after(Duration.ZERO);
   }
 }

@@ -14,9 +14,11 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
+import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Section;
 import org.quorate.operations.schedule.JobSchedule;
+import org.quorate.storage.StorageDefinition;
 
 /** Which guests the backup jobs cover. */
 public final class BackupCoverage {
@@ -98,6 +100,16 @@ public final class BackupCoverage {
     } catch (InvalidInput cannot) {
       return false;
     }
+  }
+
+  /**
+   * The datastore that the job names, if it may save the cluster configuration there on this node.
+   */
+  public Optional<StorageId> configurationTarget(Section job, NodeName node) {
+    return jobs.configurationTarget(job)
+        .filter(_ -> job.get("node").map(node.value()::equals).orElse(true))
+        .filter(storage -> storage.refusal(node).isEmpty())
+        .map(StorageDefinition::id);
   }
 
   /** Whether the job selects the guest. */

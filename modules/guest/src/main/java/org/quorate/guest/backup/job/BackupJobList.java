@@ -214,4 +214,14 @@ public final class BackupJobList {
         .anyMatch(
             storage -> storage.has(StorageTrait.DEDUPLICATED) && !KeyRing.isEncrypted(storage));
   }
+
+  /** As {@link BackupCoverage#configurationTarget}, on any node. */
+  Optional<StorageDefinition> configurationTarget(Section job) {
+    try {
+      BackupRequest request = BackupRequest.of(job.properties());
+      return request.targetDatastore(storages).filter(_ -> request.savesConfiguration(storages));
+    } catch (InvalidInput broken) {
+      return Optional.empty();
+    }
+  }
 }
