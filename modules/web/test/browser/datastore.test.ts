@@ -142,7 +142,7 @@ function withReadOnlyDatastores() {
 scenario('a read-only datastore is no target, and its backups cannot be changed', '#/storage/vault/backups', async ({ page, dialog, go, click }) => {
   for (const list of ['#/storage/vault/backups', '#/guest/100/backup']) {
     await go(list);
-    await openMenu(page, 'passed');
+    await openMenu(page, 'nightly');
     await page.getByRole('menuitem', { name: 'Restore files…' }).waitFor();
     await page.getByRole('menu').filter({ hasText: /Remove…|Edit notes…|Protected/ }).waitFor({ state: 'detached' });
     await page.keyboard.press('Escape');
