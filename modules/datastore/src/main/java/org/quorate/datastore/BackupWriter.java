@@ -25,6 +25,7 @@ import org.quorate.datastore.format.Index;
 import org.quorate.datastore.format.Manifest;
 import org.quorate.model.Message;
 import org.quorate.model.io.ExplainedIOException;
+import org.quorate.model.kernel.WriteBack;
 import org.quorate.model.process.Fsync;
 import org.quorate.model.process.Uninterruptible;
 
@@ -129,6 +130,7 @@ public final class BackupWriter implements AutoCloseable {
     Path temporary = scratchFile();
     try {
       Directories.write(temporary, List.of(blob));
+      WriteBack.evict(temporary);
       ChunkFiles.stamp(temporary, blob.remaining());
       Directories.ensure(file.resolveSibling(""));
       Directories.rename(temporary, file);
