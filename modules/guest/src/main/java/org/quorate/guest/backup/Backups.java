@@ -114,7 +114,11 @@ public final class Backups {
   }
 
   /** A disk that is included in the backup. No QEMU has a pending one open. */
-  private record Disk(String key, Volume volume, Image image, boolean seen, boolean pending) {}
+  private record Disk(String key, Volume volume, Image image, boolean seen, boolean pending) {
+    boolean isAttached() {
+      return seen && !pending;
+    }
+  }
 
   /**
    * Backs up a guest's configuration and a point-in-time copy of its disks.
@@ -420,7 +424,7 @@ public final class Backups {
 
     PointInTimeView prepare() throws IOException, InterruptedException {
       for (Disk disk : disks) {
-        if (disk.seen() && !disk.pending()) {
+        if (disk.isAttached()) {
           target.output().trackAttached(disk.key(), disk.volume(), processes.blocks(vmid));
         }
       }
@@ -440,16 +444,17 @@ public final class Backups {
     void write(VmConfig config) throws IOException, InterruptedException {
       PointInTimeView taken = requireNonNull(view);
       BlockLayer blocks = processes.blocks(vmid);
-      try (StorageDaemon daemon = StorageDaemon.start(settings.run())) {
+      boolean allAttached = disks.stream().allMatch(Disk::isAttached);
+      try (StorageDaemon daemon = allAttached ? null : StorageDaemon.start(settings.run())) {
         List<BackupOutput.Source> sources = new ArrayList<>();
         for (Disk disk : disks) {
           String key = disk.key();
           String copy = requireNonNull(aside.get(key)).path().toString();
-          if (disk.pending()) {
+          if (daemon == null || disk.isAttached()) {
+            sources.add(new BackupOutput.Source(key, disk.volume(), blocks, taken.node(key)));
+          } else if (disk.pending()) {
             target.output().trackIdle(disk.key(), disk.volume(), daemon.blocks(), disk.image());
             sources.add(opened(daemon, disk, disk.image()));
-          } else if (disk.seen()) {
-            sources.add(new BackupOutput.Source(key, disk.volume(), blocks, taken.node(key)));
           } else {
             sources.add(opened(daemon, disk, disk.image().copiedTo(copy)));
           }
@@ -484,7 +489,7 @@ public final class Backups {
       List<Disk> disks, Map<String, FleecingFiles.Temporary> aside) {
     SortedMap<String, PointInTimeView.Drive> drives = new TreeMap<>();
     for (Disk disk : disks) {
-      if (disk.seen() && !disk.pending()) {
+      if (disk.isAttached()) {
         drives.put(
             disk.key(),
             new PointInTimeView.Drive(
