@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.quorate.datastore.format.BlobCodec;
 import org.quorate.datastore.format.DamagedData;
@@ -15,6 +16,7 @@ public final class IndexReader implements AutoCloseable {
   private final Datastore store;
   private final Index index;
   private final BlobCodec codec;
+  private final BiConsumer<Digest, DamagedData> onDamage;
 
   /** The chunk that was read last; its content is in the codec's buffers. */
   private @Nullable Loaded last;
@@ -24,10 +26,12 @@ public final class IndexReader implements AutoCloseable {
 
   private record Loaded(Digest digest, ByteBuffer content) {}
 
-  IndexReader(Datastore store, Index index, BlobCodec codec) {
+  IndexReader(
+      Datastore store, Index index, BlobCodec codec, BiConsumer<Digest, DamagedData> onDamage) {
     this.store = store;
     this.index = index;
     this.codec = codec;
+    this.onDamage = onDamage;
   }
 
   public Index index() {
@@ -47,7 +51,12 @@ public final class IndexReader implements AutoCloseable {
     Digest digest = index.digest(chunk);
     if (last == null || !last.digest().equals(digest)) {
       last = null;
-      last = new Loaded(digest, store.chunks().content(digest, codec, index.length(chunk)));
+      try {
+        last = new Loaded(digest, store.chunks().content(digest, codec, index.length(chunk)));
+      } catch (DamagedData damage) {
+        onDamage.accept(digest, damage);
+        throw damage;
+      }
     }
     if (last.content().remaining() != index.length(chunk)) {
       throw DamagedData.length().in(store.chunkFile(digest));

@@ -162,9 +162,16 @@ public final class StoredBackup {
     }
   }
 
-  /** Opens the content of one of its indexes; each thread needs its own reader. */
+  /**
+   * Opens the content of one of its indexes; each thread needs its own reader. A damaged chunk that
+   * it finds is recorded in the datastore.
+   */
   public IndexReader reader(Index index) throws IOException {
-    return new IndexReader(store, index, new BlobCodec(requireKey()));
+    return new IndexReader(
+        store,
+        index,
+        new BlobCodec(requireKey()),
+        (chunk, damage) -> Verification.recordDamage(store, id, chunk, damage));
   }
 
   private Manifest.Entry entry(String name) throws DamagedData {

@@ -131,6 +131,26 @@ public final class Verification {
     return store.annotation(id, ANNOTATION).flatMap(text -> JsonRecords.parse(text, Status.class));
   }
 
+  /**
+   * Marks a chunk that a reader found damaged, and its backup, if the datastore is writable. The
+   * chunk's other users are left to the next verification, because a guest may be waiting for the
+   * read.
+   */
+  static void recordDamage(Datastore store, BackupId id, Digest chunk, DamagedData damage) {
+    Directories.attempt(
+        () -> {
+          if (store.isForeign() || !store.contains(id)) {
+            return;
+          }
+          if (!store.chunks().isMarked(chunk)) {
+            store.chunks().markDamaged(chunk);
+          }
+          if (status(store, id).filter(known -> known.state() == State.DAMAGED).isEmpty()) {
+            saveStatus(store, id, State.DAMAGED, damage.message());
+          }
+        });
+  }
+
   /** Skips the backups that are removed meanwhile. */
   private static Result run(Datastore store, List<BackupId> backups, Consumer<String> log)
       throws IOException {
@@ -319,13 +339,22 @@ public final class Verification {
     if (!writable) {
       return;
     }
+    try {
+      saveStatus(store, id, state, reason);
+    } catch (IOException failed) {
+      progress.line(id + ": cannot store its status: " + ErrorText.describe(failed));
+    }
+  }
+
+  private static void saveStatus(Datastore store, BackupId id, State state, Message reason)
+      throws IOException {
     Path file = store.directory(id).resolve("." + ANNOTATION);
     String json = JsonRecords.encode(new Status(state, Instant.now().getEpochSecond(), reason));
     try {
       Directories.replace(file, json);
     } catch (IOException failed) {
-      progress.line(id + ": cannot store its status: " + ErrorText.describe(failed));
       Directories.attempt(() -> Files.deleteIfExists(file)); // the old status must not stand
+      throw failed;
     }
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.quorate.datastore.Samples.DISK;
 import static org.quorate.datastore.Samples.KEY;
+import static org.quorate.datastore.Samples.assertRestores;
 import static org.quorate.datastore.Samples.backUp;
 import static org.quorate.datastore.Samples.chunkFiles;
 import static org.quorate.datastore.Samples.collect;
@@ -86,6 +87,30 @@ class VerificationTest {
     assertThat(root.resolve(".damaged")).isEmptyDirectory();
     assertThat(verify(store).ok()).isTrue();
     assertThat(states()).containsOnly("OK");
+  }
+
+  @Test
+  void damageThatARestoreFindsIsRecordedAndNotReused() throws IOException {
+    verify(store);
+    rot(chunk(4));
+
+    assertThatThrownBy(() -> assertRestores(store, id(2))).hasMessageContaining("is damaged");
+
+    assertRestores(store, backUp(store, 3, 4));
+    assertThat(states()).containsExactly("OK", "OK", "DAMAGED", "none");
+    assertThat(verify(store).ok()).isTrue();
+  }
+
+  @Test
+  void aRestoreRecordsNothingInAForeignDatastore() throws IOException {
+    rot(chunk(4));
+    Files.delete(root.resolve(".quorate-datastore"));
+    Datastore foreign = Datastore.open(root, KEY);
+
+    assertThatThrownBy(() -> assertRestores(foreign, id(2))).hasMessageContaining("is damaged");
+
+    assertThat(root.resolve(".damaged")).doesNotExist();
+    assertThat(foreign.directory(id(2)).resolve(".verification")).doesNotExist();
   }
 
   @Test

@@ -22,9 +22,10 @@ import org.quorate.storage.node.Storages;
 final class DatastoreWiring {
   private static final Duration EVERY = Duration.ofSeconds(15);
 
-  /** The tasks that add, test or remove backups. */
+  /** The tasks that add, test or remove backups, or may find one damaged. */
   private static final Set<String> CHANGING =
-      Set.of("vzdump", "verifybackup", "boottest", "prunebackups", "imgdel");
+      Set.of(
+          "vzdump", "verifybackup", "boottest", "prunebackups", "imgdel", "qmrestore", "vzrestore");
 
   /** More than usually end between two rounds. */
   private static final int RECENT_TASKS = 100;

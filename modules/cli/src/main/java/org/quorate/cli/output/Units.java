@@ -34,6 +34,7 @@ public final class Units {
           "ctime",
           "endtime",
           "expire",
+          "last-progress",
           "localtime",
           "next-renewal",
           "notafter",
