@@ -431,5 +431,8 @@ class PvesmDatastoreTest {
     assertThatThrownBy(() -> StoredVerification.of(storages, backup).run(progress))
         .hasMessageContaining("a.blob");
     assertThat(ok("list store --output-format json")).contains("failed");
+    Terminal listing = terminal();
+    assertThat(listing.run("pvesm", "list", "store")).isZero();
+    assertThat(listing.complained()).contains(backup + "' is damaged", "a.blob");
   }
 }

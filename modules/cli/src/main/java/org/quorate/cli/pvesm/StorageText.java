@@ -84,6 +84,18 @@ final class StorageText {
               row.size(),
               Objects.toString(row.vmid(), ""));
     }
+    for (StorageVolume row : rows) {
+      var verification = row.verification();
+      if (verification != null && verification.state().equals("failed")) {
+        session
+            .err()
+            .println(
+                "backup '"
+                    + row.volid()
+                    + "' is damaged"
+                    + verification.reason().map(why -> ": " + why).orElse(""));
+      }
+    }
     return 0;
   }
 

@@ -20,6 +20,7 @@ import org.quorate.datastore.IndexReader;
 import org.quorate.datastore.StoredBackup;
 import org.quorate.datastore.format.DamagedData;
 import org.quorate.datastore.format.Index;
+import org.quorate.model.Message;
 import org.quorate.storage.vma.VmaDevice;
 import org.quorate.storage.vma.VmaExtent;
 
@@ -48,7 +49,11 @@ public record ChunkCopy(StoredBackup backup, VmaDevice device, VmaExtent.Sink si
     /** If this returns, the chunk is passed on as zeros. */
     default void damaged(long offset, int length, DamagedData cause)
         throws IOException, InterruptedException {
-      throw cause;
+      throw new DamagedData(
+          Message.of(
+              "restore.damaged-chunk",
+              "{cause}. Restore a synced copy of this backup, or run 'pvesm verify' to find an intact one",
+              cause.message()));
     }
   }
 

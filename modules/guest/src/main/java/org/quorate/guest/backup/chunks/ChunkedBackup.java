@@ -161,10 +161,17 @@ public final class ChunkedBackup implements AutoCloseable {
     }
   }
 
-  private boolean canTrack(String key, Volume volume) throws IOException {
+  private boolean canTrack(String key, Volume volume) {
     VolumeId id = volume.id();
-    return !Drive.isFirmwareKey(key)
-        && (id.isBase() || storages.usage().first(id, user -> user.guest().equals(vmid)).isEmpty());
+    try {
+      return !Drive.isFirmwareKey(key)
+          && (id.isBase()
+              || storages.usage().first(id, user -> user.guest().equals(vmid)).isEmpty());
+    } catch (IOException | InvalidInput unknown) {
+      progress.line(
+          key + ": cannot tell whether another guest uses it: " + ErrorText.describe(unknown));
+      return false;
+    }
   }
 
   private DiskChanges changes(String key, Volume volume, String generation) {
