@@ -161,7 +161,8 @@ class EveryMethodTest {
                 List::of, new NodeCertificates(new ClusterKeys(etcPve), new NodeName("node1"))),
             new HardwareMethods(devices),
             new FileMethods(
-                new FirewallStore(tree, (file, edit) -> edit.call(), _ -> 1), (_, _) -> ChangeGuard.NONE),
+                new FirewallStore(tree, (file, edit) -> edit.call(), _ -> 1),
+                (_, _) -> ChangeGuard.NONE),
             new CpuModelMethods(
                 new SectionFile(tree, (file, edit) -> edit.call(), CustomCpuModels.FILE)),
             new MappingMethods(

@@ -20,7 +20,8 @@ class ShrinkerTest {
 
   @Test
   void onlyTheCommandsThatMatterRemain() throws Exception {
-    List<Command> all = IntStream.rangeClosed(0, 31).mapToObj(new Generator(1, false)::command).toList();
+    List<Command> all =
+        IntStream.rangeClosed(0, 31).mapToObj(new Generator(1, false)::command).toList();
 
     Sequence.Result shortest = Shrinker.shrink(run(all), 60, ShrinkerTest::run);
 

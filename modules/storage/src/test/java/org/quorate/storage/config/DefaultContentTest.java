@@ -62,7 +62,10 @@ class DefaultContentTest {
       editor.update(
           editor.definition(local),
           new StorageEditor.Settings(
-              Map.of("prune-backups", "keep-last=3"), Optional.empty(), Optional.empty(), Optional.empty()),
+              Map.of("prune-backups", "keep-last=3"),
+              Optional.empty(),
+              Optional.empty(),
+              Optional.empty()),
           List.of(),
           Optional.empty());
       assertThat(editor.definition(local).contentList())
