@@ -150,7 +150,7 @@ class PreflightTest {
         "storage.cfg",
         "pbs: local\n\tserver pbs\n\tdatastore a\n\nzfs: ceph\n\tpool tank\n\nnfs: nas\n\tserver a\n\ndir: broken\n");
     is("local", MUST_STAY, Topic.BACKUP_SERVER, "Proxmox Backup Server");
-    is("daily", MUST_STAY, Topic.BACKUP_SERVER, "back up to a directory");
+    is("daily", MUST_STAY, Topic.BACKUP_SERVER, "back up to a datastore, directory");
     for (String id : List.of("ceph", "100", "200")) {
       is(id, MUST_STAY, Topic.STORAGE, "type 'zfs'");
     }

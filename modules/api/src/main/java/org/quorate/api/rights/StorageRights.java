@@ -65,7 +65,7 @@ public record StorageRights(Storages storages) {
         "only root@pam can add the datastore of a job with `cluster-config`",
         call -> {
           if (!call.isRoot()
-              && StorageTrait.DEDUPLICATED.appliesTo(call.string("type"))
+              && call.optional("type").filter(StorageTrait.DEDUPLICATED::appliesTo).isPresent()
               && BackupJobList.of(tree).mayExposeConfiguration(call.string("storage"))) {
             throw ApiException.denied(VolumeRights.HOST_BACKUP);
           }

@@ -1,5 +1,6 @@
 package org.quorate.guest.lxc.rootfs;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Map;
 import org.quorate.model.Quoted;
@@ -94,6 +95,7 @@ public record TreeFile(
 
   /** A path for a message. */
   public static String shown(String path) {
-    return Quoted.of(TreeCommand.text(path));
+    return Quoted.of(
+        new String(path.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8));
   }
 }
