@@ -45,6 +45,11 @@ public record BackupId(String type, String id, Instant time) implements Comparab
     }
   }
 
+  /** What the backups of one guest or cluster have in common: {@code vm/100}. */
+  public String group() {
+    return type + "/" + id;
+  }
+
   @Override
   public int compareTo(BackupId other) {
     return ORDER.compare(this, other);

@@ -34,7 +34,7 @@ public record BackupName(String type, VmId vmid, LocalDateTime time) {
   public static Optional<String> group(VolumeId backup) {
     return backup
         .backupId()
-        .map(id -> id.type() + "/" + id.id())
+        .map(BackupId::group)
         .or(() -> parse(backup.name()).map(name -> name.type() + name.vmid()));
   }
 

@@ -21,6 +21,7 @@ import org.quorate.api.rights.StorageRights;
 import org.quorate.api.rights.VolumeRights;
 import org.quorate.datastore.BackupId;
 import org.quorate.datastore.StoredBackup;
+import org.quorate.guest.backup.DatastoreBackup;
 import org.quorate.guest.backup.VmBackup;
 import org.quorate.guest.backup.job.BackupDefaults;
 import org.quorate.guest.backup.job.BackupPeers;
@@ -181,7 +182,7 @@ public final class BackupMethods implements MethodSet {
     Optional<StoredBackup> stored = storages.datastores().backup(volume);
     if (stored.isPresent()) {
       String name =
-          stored.get().id().type().equals(BackupId.VM) ? "qemu-server.conf.blob" : "pct.conf.blob";
+          stored.get().id().type().equals(BackupId.VM) ? DatastoreBackup.CONFIG : "pct.conf.blob";
       return GuestView.text(call, FileText.of(stored.get().blob(name)).text());
     }
     Path file = storages.path(volume);

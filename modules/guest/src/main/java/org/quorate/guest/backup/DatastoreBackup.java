@@ -11,6 +11,7 @@ import java.util.SequencedMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.IntConsumer;
+import org.quorate.datastore.BackupId;
 import org.quorate.datastore.StoredBackup;
 import org.quorate.datastore.format.Index;
 import org.quorate.datastore.format.Manifest;
@@ -31,8 +32,8 @@ import org.quorate.storage.vma.VmaExtent;
  * classes therefore read the configuration and write the volumes.
  */
 public final class DatastoreBackup implements VmBackup {
-  private static final String CONFIG = "qemu-server.conf.blob";
-  private static final String FIREWALL = "fw.conf.blob";
+  public static final String CONFIG = "qemu-server.conf.blob";
+  static final String FIREWALL = "fw.conf.blob";
   private static final String INDEX = ".img.fidx";
 
   private final StoredBackup stored;
@@ -57,8 +58,8 @@ public final class DatastoreBackup implements VmBackup {
   /** Reads the configuration; refuses a backup of anything but a VM. */
   public static DatastoreBackup of(StoredBackup stored) throws IOException {
     return switch (stored.id().type()) {
-      case "vm" -> new DatastoreBackup(stored);
-      case "ct" -> throw Restores.ofContainer(stored.id().toString());
+      case BackupId.VM -> new DatastoreBackup(stored);
+      case BackupId.CONTAINER -> throw Restores.ofContainer(stored.id().toString());
       default ->
           throw new InvalidInput(
               Message.of(

@@ -43,10 +43,10 @@ record DatastoreOutput(
   public void write(String config, List<Source> sources) throws IOException, InterruptedException {
     Map<String, Volume> volumes = new LinkedHashMap<>();
     sources.forEach(disk -> volumes.put(disk.key(), disk.volume()));
-    backup.addBlob("qemu-server.conf.blob", VmaConfig.file(config, volumes));
+    backup.addBlob(DatastoreBackup.CONFIG, VmaConfig.file(config, volumes));
     Optional<FileText> rules = firewall.read();
     if (rules.isPresent()) {
-      backup.addBlob("fw.conf.blob", rules.get().bytes());
+      backup.addBlob(DatastoreBackup.FIREWALL, rules.get().bytes());
     }
     List<ChunkedBackup.Disk> disks = new ArrayList<>();
     for (Source disk : sources) {

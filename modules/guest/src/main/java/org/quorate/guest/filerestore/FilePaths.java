@@ -1,11 +1,11 @@
 package org.quorate.guest.filerestore;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import org.quorate.guest.lxc.rootfs.TreeFile;
 import org.quorate.model.Message;
 import org.quorate.model.Refused;
 
@@ -67,6 +67,6 @@ public final class FilePaths {
 
   /** For people: as UTF-8, and without control characters. */
   static String shown(String path) {
-    return new String(path.getBytes(ISO_8859_1), UTF_8).replaceAll("[\\p{Cc}\\p{Cf}]", "\uFFFD");
+    return TreeFile.text(path).replaceAll("[\\p{Cc}\\p{Cf}]", "\uFFFD");
   }
 }

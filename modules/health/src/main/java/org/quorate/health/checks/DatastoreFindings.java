@@ -53,7 +53,7 @@ final class DatastoreFindings {
       DatastoreState state, DatastoreSurvey.Problem problem, BackupId backup) {
     Message datastore = state.instance().label();
     StorageId storage = state.instance().id();
-    String group = DatastoreSurvey.group(backup);
+    String group = backup.group();
     Finding finding =
         switch (problem.kind()) {
           case NEWEST_DAMAGED, OLDER_DAMAGED ->

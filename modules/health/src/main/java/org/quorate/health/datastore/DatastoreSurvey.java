@@ -105,7 +105,7 @@ public record DatastoreSurvey(
     for (BackupId id : listed.reversed()) {
       examine(store, id, now)
           .ifPresent(
-              backup -> groups.computeIfAbsent(group(id), _ -> new ArrayList<>()).add(backup));
+              backup -> groups.computeIfAbsent(id.group(), _ -> new ArrayList<>()).add(backup));
     }
     store.requirePresent();
     List<Examined> all = groups.values().stream().flatMap(List::stream).toList();
@@ -149,11 +149,6 @@ public record DatastoreSurvey(
       }
     }
     return newest;
-  }
-
-  /** {@code TYPE/ID}. */
-  public static String group(BackupId id) {
-    return id.type() + "/" + id.id();
   }
 
   /** Empty if the backup was removed meanwhile. */

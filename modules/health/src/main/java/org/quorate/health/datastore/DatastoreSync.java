@@ -96,7 +96,7 @@ public record DatastoreSync(StorageId source, StorageId target, boolean again, b
 
   /** Other guests' backups in the target are left to the jobs that made them. */
   private void prune(Storages storages, Set<BackupId> originals, Progress log) throws IOException {
-    Set<String> groups = originals.stream().map(DatastoreSurvey::group).collect(Collectors.toSet());
+    Set<String> groups = originals.stream().map(BackupId::group).collect(Collectors.toSet());
     Optional<String> retention = storages.definition(target).option("prune-backups");
     if (retention.isPresent()) {
       BackupPruning pruning = new BackupPruning(storages, target);
@@ -109,7 +109,7 @@ public record DatastoreSync(StorageId source, StorageId target, boolean again, b
                   file ->
                       file.id()
                           .backupId()
-                          .map(DatastoreSurvey::group)
+                          .map(BackupId::group)
                           .filter(groups::contains)
                           .isPresent()));
       // A newer backup's boot test may still be running in the source.
@@ -142,7 +142,7 @@ public record DatastoreSync(StorageId source, StorageId target, boolean again, b
         .filter(file -> file.details().hasBooted() && !file.details().isDamaged())
         .collect(
             Collectors.toMap(
-                file -> file.id().backupId().map(DatastoreSurvey::group),
+                file -> file.id().backupId().map(BackupId::group),
                 file -> file,
                 BinaryOperator.maxBy(Comparator.comparingLong(StoredFile::createdSeconds))))
         .values();

@@ -5,7 +5,6 @@ import java.io.RandomAccessFile;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.quorate.model.io.ErrorText;
 import org.quorate.model.process.Fsync;
 import org.quorate.model.process.Program;
 import org.quorate.model.process.Uninterruptible;
@@ -63,12 +62,7 @@ record DiskFile(VolumeId id, Path path) {
 
   /** Grows the image. This takes the image lock, so it cannot change under a running QEMU. */
   void grow(Image image, DiskSize size) throws IOException {
-    try {
-      StoredBitmaps.removeInconsistent(image);
-    } catch (IOException failed) {
-      throw new IOException(
-          "qemu-img could not enlarge '" + id + "': " + ErrorText.describe(failed), failed);
-    }
+    StoredBitmaps.beforeResize(id, image);
     qemuImg("enlarge", "resize", "-q", "-f", image.format().word(), image.fileName(), bytes(size));
   }
 

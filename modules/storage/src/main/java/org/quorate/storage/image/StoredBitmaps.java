@@ -3,9 +3,11 @@ package org.quorate.storage.image;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Predicate;
+import org.quorate.model.io.ErrorText;
 import org.quorate.model.process.Program;
 import org.quorate.model.process.Uninterruptible;
 import org.quorate.storage.DiskFormat;
+import org.quorate.storage.VolumeId;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -21,15 +23,20 @@ public record StoredBitmaps(String file) {
   }
 
   /** Removes those that a crash has made useless. QEMU refuses to resize an image that has one. */
-  public static void removeInconsistent(Image image) throws IOException {
+  public static void beforeResize(VolumeId id, Image image) throws IOException {
     if (image.format() == DiskFormat.QCOW2) {
-      new StoredBitmaps(image.topFileName())
-          .remove(
-              bitmap ->
-                  bitmap
-                      .path("flags")
-                      .valueStream()
-                      .anyMatch(flag -> flag.asString("").equals("in-use")));
+      try {
+        new StoredBitmaps(image.topFileName())
+            .remove(
+                bitmap ->
+                    bitmap
+                        .path("flags")
+                        .valueStream()
+                        .anyMatch(flag -> flag.asString("").equals("in-use")));
+      } catch (IOException failed) {
+        throw new IOException(
+            "qemu-img could not enlarge '" + id + "': " + ErrorText.describe(failed), failed);
+      }
     }
   }
 

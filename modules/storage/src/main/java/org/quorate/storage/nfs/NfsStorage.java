@@ -281,7 +281,7 @@ public final class NfsStorage implements ImageStorage {
     if (inUse) {
       return new Volume(volume, now.format(), size);
     }
-    StoredBitmaps.removeInconsistent(new Image(address(volume), now.format()));
+    StoredBitmaps.beforeResize(volume, new Image(address(volume), now.format()));
     return sized("resize", volume, size);
   }
 

@@ -56,14 +56,14 @@ public final class NestedSubvolumes {
     List<String> stat = new ArrayList<>(List.of("stat", "--file-system", "--printf=%T %n\\0"));
     stat.addAll(tops);
     List<String> types = new ArrayList<>();
-    tree.run(stat, TreeCommand.SURVEYED, line -> types.add(TreeCommand.text(line)));
+    tree.run(stat, TreeCommand.SURVEYED, line -> types.add(TreeFile.text(line)));
     AtomicLong count = new AtomicLong();
     for (String top : tops.stream().filter(top -> types.contains("btrfs " + top)).toList()) {
       tree.run(
           TreeCommand.find(top, excludes, FIND),
           TreeCommand.SURVEYED,
           found -> {
-            String path = TreeCommand.text(found);
+            String path = TreeFile.text(found);
             if (!tops.contains(path + "/") && count.incrementAndGet() <= MAX_WARNINGS) {
               progress.warn(
                   "skipping the content of the nested btrfs subvolume '%s': %s"

@@ -130,7 +130,7 @@ public final class RootCopy {
     paths.stream()
         .filter(path -> !path.startsWith("/dev/")) // no restore unpacks these
         .findFirst()
-        .map(TreeCommand::text)
+        .map(TreeFile::text)
         .ifPresent(path -> progress.warn(RootArchive.skippingDevices(path)));
   }
 

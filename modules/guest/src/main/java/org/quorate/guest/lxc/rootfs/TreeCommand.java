@@ -1,7 +1,6 @@
 package org.quorate.guest.lxc.rootfs;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.io.OutputStream;
@@ -55,11 +54,6 @@ record TreeCommand(
     }
     argv.addAll(List.of(expression.split(" ")));
     return argv;
-  }
-
-  /** Reads a record as UTF-8. */
-  static String text(String record) {
-    return new String(record.getBytes(ISO_8859_1), UTF_8);
   }
 
   /** Runs a program without input, whose records end with NUL. */

@@ -95,7 +95,11 @@ public record TreeFile(
 
   /** A path for a message. */
   public static String shown(String path) {
-    return Quoted.of(
-        new String(path.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8));
+    return Quoted.of(text(path));
+  }
+
+  /** Decodes a string of bytes as UTF-8. */
+  public static String text(String bytes) {
+    return new String(bytes.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
   }
 }
