@@ -7,6 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.quorate.health.Finding;
@@ -28,6 +30,8 @@ import org.quorate.health.HealthStatus;
  * | resolved | gone for 6 hours                     | none     |
  * | any      | not checked, or explained by another | same     |
  * </pre>
+ *
+ * <p>A transition with a message waits for a recent result of the finding's check.
  */
 public record Alerts(List<Alert> alerts) {
   public static final Alerts NONE = new Alerts(List.of());
@@ -45,14 +49,31 @@ public record Alerts(List<Alert> alerts) {
   /** A finding to be notified, and the alert that records it. */
   public record Raised(Alert alert, Finding finding) {}
 
-  /** The next state, and the messages that are due. */
-  public record Step(Alerts state, List<Raised> raised, List<Alert> resolved) {}
+  /**
+   * The next state, and the messages that are due.
+   *
+   * @param unconfirmed the checks that must run again before their messages are sent
+   */
+  public record Step(
+      Alerts state, List<Raised> raised, List<Alert> resolved, Set<String> unconfirmed) {}
 
   public Alerts {
     alerts = List.copyOf(alerts);
   }
 
-  public Step step(HealthReport report, long nowMs) {
+  /**
+   * @param recent whether the result of the check with this name is recent enough to be notified
+   */
+  public Step step(HealthReport report, Predicate<String> recent, long nowMs) {
+    Set<String> unconfirmed = new TreeSet<>();
+    Predicate<String> confirmed =
+        check -> {
+          boolean isRecent = recent.test(check);
+          if (!isRecent) {
+            unconfirmed.add(check);
+          }
+          return isRecent;
+        };
     Map<String, Alert> next = new TreeMap<>();
     alerts.forEach(alert -> next.put(alert.id(), alert));
     List<Raised> raised = new ArrayList<>();
@@ -61,7 +82,8 @@ public record Alerts(List<Alert> alerts) {
           && (next.size() < ALERTS_MAX || next.containsKey(finding.id()))) {
         Alert alert = present(next.get(finding.id()), finding, nowMs);
         if (finding.status().compareTo(alert.notified()) > 0
-            && nowMs - alert.sinceMs() >= finding.notifyAfter().get().toMillis()) {
+            && nowMs - alert.sinceMs() >= finding.notifyAfter().get().toMillis()
+            && confirmed.test(finding.check())) {
           alert =
               new Alert(
                   alert.id(),
@@ -89,12 +111,12 @@ public record Alerts(List<Alert> alerts) {
       boolean pending = alert.notified() == HealthStatus.OK && !causes.contains(alert.id());
       if (known || pending || (alert.resolved() && !causes.contains(alert.id()))) {
         next.remove(alert.id());
-        absent(alert, nowMs, resolved).ifPresent(kept -> next.put(kept.id(), kept));
+        absent(alert, nowMs, confirmed, resolved).ifPresent(kept -> next.put(kept.id(), kept));
       } else if (alert.goneMs() != 0 && present.contains(alert.id())) {
         next.computeIfPresent(alert.id(), (_, returned) -> returned.gone(0));
       }
     }
-    return new Step(new Alerts(List.copyOf(next.values())), raised, resolved);
+    return new Step(new Alerts(List.copyOf(next.values())), raised, resolved, unconfirmed);
   }
 
   private static List<Raised> correlated(List<Raised> raised) {
@@ -137,7 +159,8 @@ public record Alerts(List<Alert> alerts) {
         before.correlationId());
   }
 
-  private static Optional<Alert> absent(Alert alert, long nowMs, List<Alert> resolved) {
+  private static Optional<Alert> absent(
+      Alert alert, long nowMs, Predicate<String> confirmed, List<Alert> resolved) {
     if (alert.goneMs() == 0 || alert.goneMs() > nowMs) {
       return Optional.of(alert.gone(nowMs));
     }
@@ -151,6 +174,9 @@ public record Alerts(List<Alert> alerts) {
       return Optional.of(alert);
     }
     if (notified) {
+      if (!confirmed.test(alert.check())) {
+        return Optional.of(alert);
+      }
       resolved.add(alert);
     }
     return notified || alert.repeats() > 0

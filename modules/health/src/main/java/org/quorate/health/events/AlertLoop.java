@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import org.quorate.ha.files.ParseCache;
 import org.quorate.ha.status.ServiceState;
 import org.quorate.health.CheckOutcome;
@@ -48,6 +49,8 @@ public final class AlertLoop {
   private final NotificationQueue queue;
   private final IncidentLoop incidents;
   private final JsonFile<Alerts> shared;
+  private final Confirmations sharedConfirmations;
+  private final Confirmations ownConfirmations;
   private final long startedMs;
 
   private final ParseCache<Optional<String>, Alerts> stored = new ParseCache<>();
@@ -68,7 +71,8 @@ public final class AlertLoop {
       ClusterFacts cluster,
       HealthMonitor monitor,
       NotificationQueue queue,
-      IncidentLoop incidents) {
+      IncidentLoop incidents,
+      LongSupplier nanos) {
     this.incidents = incidents;
     this.node = node;
     this.cluster = cluster;
@@ -76,6 +80,8 @@ public final class AlertLoop {
     this.queue = queue;
     this.shared =
         new JsonFile<>(cluster.ha().tree(), "priv/health/alerts.json", Alerts.class, Alerts.NONE);
+    this.sharedConfirmations = new Confirmations(monitor::expire, nanos);
+    this.ownConfirmations = new Confirmations(monitor::expire, nanos);
     this.startedMs = cluster.clock().millis();
   }
 
@@ -123,7 +129,7 @@ public final class AlertLoop {
     Instant now = cluster.clock().instant();
     if (first && report.all().stream().noneMatch(AlertLoop::isLostQuorum)) {
       Alerts before = stored.of(shared.tree().read(shared.path()), shared::parse);
-      Alerts.Step step = before.step(report, now.toEpochMilli());
+      Alerts.Step step = sharedConfirmations.step(before, report, now.toEpochMilli());
       // Messages first: after a crash they are recognized as repetitions, but cannot get lost.
       new AlertMessages(node, report, now).of(step).forEach(queue::postShared);
       if (!step.state().equals(before)) {
@@ -146,7 +152,7 @@ public final class AlertLoop {
             List.of(
                 new HealthReport.Entry(
                     quorum.name(), CheckOutcome.of(Message.EMPTY, lost), quorum.age())));
-    Alerts.Step step = own.step(only, now.toEpochMilli());
+    Alerts.Step step = ownConfirmations.step(own, only, now.toEpochMilli());
     boolean afterIncident =
         step.resolved().stream()
             .anyMatch(alert -> now.toEpochMilli() - alert.goneMs() < INCIDENT_WAIT.toMillis());

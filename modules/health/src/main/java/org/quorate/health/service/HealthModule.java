@@ -176,7 +176,7 @@ public final class HealthModule {
             queue,
             node.log(),
             node.nanos());
-    alerts = new AlertLoop(node.name(), cluster, monitor, queue, incidents);
+    alerts = new AlertLoop(node.name(), cluster, monitor, queue, incidents, node.nanos());
     reporter =
         new NodeReporter(
             node.name(),

@@ -36,7 +36,7 @@ class AlertsTest {
     HealthReport report =
         new HealthReport(List.of(new HealthReport.Entry("space", outcome, Duration.ZERO)));
     for (int passed = 0; passed < seconds; passed += 5) {
-      Alerts.Step step = state.step(report, nowMs);
+      Alerts.Step step = state.step(report, _ -> true, nowMs);
       step.raised().forEach(raised -> messages.add(raised.finding().status().word()));
       step.resolved().forEach(_ -> messages.add("resolved"));
       state =

@@ -1,5 +1,6 @@
 package org.quorate.health.checks;
 
+import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.quorate.health.HealthStatus.CRITICAL;
@@ -1485,6 +1486,32 @@ class ChecksTest {
     assertThat(outcome("firewall").findings())
         .hasSize(2)
         .allMatch(finding -> finding.remedy().text().contains("pve-firewall enforce"));
+  }
+
+  /** The notifications about the firewall after rounds of five seconds. */
+  private List<String> firewallMessagesAfter(int rounds) throws Exception {
+    for (int round = 0; round < rounds; round++) {
+      cluster.pass(Duration.ofSeconds(5));
+      cluster.module.alerts().run();
+    }
+    return cluster.module.queue().pending().stream()
+        .map(delivery -> delivery.notification().title())
+        .filter(title -> title.contains("firewall"))
+        .toList();
+  }
+
+  @Test
+  void aFindingThatEndsBetweenTwoRunsOfItsCheckIsNotNotified() throws Exception {
+    cluster.write("firewall/cluster.fw", "[OPTIONS]\nenable: 1\n");
+    firewalls(FirewallStatus.State.WAITING);
+    cluster.pass(Duration.ofSeconds(1));
+    await().until(() -> !cluster.module.monitor().current("firewall").findings().isEmpty());
+    assertThat(firewallMessagesAfter(1)).isEmpty();
+    firewalls(FirewallStatus.State.RUNNING);
+    assertThat(firewallMessagesAfter(6)).isEmpty();
+    firewall(2, FirewallStatus.State.STOPPED);
+    await().until(() -> !firewallMessagesAfter(3).isEmpty());
+    assertThat(firewallMessagesAfter(0)).singleElement().asString().contains("is stopped");
   }
 
   @Test

@@ -34,7 +34,7 @@ class AlertMessagesTest {
                     "space", CheckOutcome.of(Message.EMPTY, findings), Duration.ZERO)));
     List<String> ids = new ArrayList<>();
     for (int round = 0; round < 2; round++) {
-      Alerts.Step step = state.step(report, now.toEpochMilli());
+      Alerts.Step step = state.step(report, _ -> true, now.toEpochMilli());
       new AlertMessages(new NodeName("node1"), report, now)
           .of(step)
           .forEach(message -> ids.add(message.correlationId()));
