@@ -109,6 +109,18 @@ final class FirewallPeers implements FirewallCluster {
   }
 
   @Override
+  public boolean runs(VmId vmid) {
+    try {
+      return new PublishedStatus(cluster)
+          .running(self)
+          .filter(running -> running.contains(vmid.toString()))
+          .isPresent();
+    } catch (Refused unavailable) {
+      return false; // the next round reports that the cluster file system is unavailable
+    }
+  }
+
+  @Override
   public void publish(FirewallReport report) throws IOException {
     byte[] value = CompressedJson.codedBytes(report);
     if (!Arrays.equals(value, cluster.current(self, FirewallReport.KEY).orElse(null))) {

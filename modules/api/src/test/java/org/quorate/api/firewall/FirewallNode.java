@@ -235,6 +235,11 @@ final class FirewallNode implements AutoCloseable {
     }
 
     @Override
+    public boolean runs(VmId vmid) {
+      return true;
+    }
+
+    @Override
     public void publish(FirewallReport report) {}
 
     @Override

@@ -92,6 +92,11 @@ class ReleasedFirewallTest {
     }
 
     @Override
+    public boolean runs(VmId vmid) {
+      return false;
+    }
+
+    @Override
     public void publish(FirewallReport report) {}
   }
 }

@@ -25,11 +25,14 @@ public interface FirewallCluster {
   boolean hasUpgradingPeer();
 
   /**
-   * A guest's network device, if it has {@code firewall=1}.
+   * A guest's network device, if it has {@code firewall=1} and a bridge.
    *
    * @throws InvalidInput if it may have, and cannot be read
    */
   Optional<GuestInterface> device(GuestType type, VmId vmid, int index, String value);
+
+  /** Whether a guest runs on this node, by its last known state. */
+  boolean runs(VmId vmid);
 
   /** Does nothing if the cluster has this report already. */
   void publish(FirewallReport report) throws IOException;

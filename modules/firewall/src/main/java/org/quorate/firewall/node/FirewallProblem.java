@@ -17,6 +17,8 @@ public record FirewallProblem(Kind kind, String subject, int line, Message text)
     NOT_LOADED,
     /** The file is invalid, and no valid version of it is known. */
     NEVER_VALID,
+    /** A running guest has a device with {@code firewall=1} that is on no Linux bridge. */
+    UNFILTERED,
     /** The files, or a guest's network device, cannot be read. */
     UNREADABLE,
     /** The file is invalid, and its last valid version applies. */

@@ -4,13 +4,18 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.firewall.rules.GuestInterface;
 import org.quorate.model.Message;
+import org.quorate.model.config.Flag;
+import org.quorate.model.config.PropertyString;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.tree.StoredGuest;
 
@@ -18,12 +23,16 @@ import org.quorate.model.tree.StoredGuest;
  * The network devices in a guest's configuration, and the rule for which ports a node filters.
  *
  * @param filtered those with {@code firewall=1}
+ * @param unbridged the numbers of those that have it too, but no bridge
  * @param readable the numbers of all devices that could be read
  * @param unreadable why each of the others could not
  */
 record GuestDevices(
-    List<GuestInterface> filtered, Set<Integer> readable, Map<Integer, Message> unreadable) {
-  static final GuestDevices NONE = new GuestDevices(List.of(), Set.of(), Map.of());
+    List<GuestInterface> filtered,
+    List<Integer> unbridged,
+    Set<Integer> readable,
+    Map<Integer, Message> unreadable) {
+  static final GuestDevices NONE = new GuestDevices(List.of(), List.of(), Set.of(), Map.of());
   static final StoredGuest.DependentFact<FirewallCluster, GuestDevices> FACT = GuestDevices::of;
 
   private static final Pattern KEY = Pattern.compile("net([0-9]{1,3})");
@@ -33,6 +42,7 @@ record GuestDevices(
       return NONE;
     }
     List<GuestInterface> filtered = new ArrayList<>();
+    SortedSet<Integer> unbridged = new TreeSet<>();
     Set<Integer> readable = new HashSet<>();
     Map<Integer, Message> unreadable = new TreeMap<>();
     for (Map.Entry<String, String> option : guest.config().settings().entrySet()) {
@@ -40,16 +50,25 @@ record GuestDevices(
       if (key.matches()) {
         int index = Integer.parseInt(key.group(1));
         try {
-          cluster
-              .device(guest.type(), guest.id(), index, option.getValue())
-              .ifPresent(filtered::add);
+          Optional<GuestInterface> port =
+              cluster.device(guest.type(), guest.id(), index, option.getValue());
+          port.ifPresent(filtered::add);
+          if (port.isEmpty() && hasFlag(option.getValue())) {
+            unbridged.add(index);
+          }
           readable.add(index);
         } catch (IllegalArgumentException invalid) {
           unreadable.put(index, ErrorText.message(invalid).about(option.getKey()));
         }
       }
     }
-    return new GuestDevices(List.copyOf(filtered), Set.copyOf(readable), unreadable);
+    return new GuestDevices(
+        List.copyOf(filtered), List.copyOf(unbridged), Set.copyOf(readable), unreadable);
+  }
+
+  private static boolean hasFlag(String device) {
+    return device.contains("firewall")
+        && Flag.guards(PropertyString.parse(device, "model").get("firewall"));
   }
 
   /**

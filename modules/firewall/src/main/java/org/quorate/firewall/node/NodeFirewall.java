@@ -246,7 +246,7 @@ public final class NodeFirewall implements AutoCloseable {
   /** Compares the kernel with the files first. */
   public FirewallStatus status() {
     return command(() -> jobs.await(settings.waitLimit()))
-        .map(round -> round.status(saver.failure(), kernel.warnings(), kernel.conntrackWarning()))
+        .map(this::statusAfter)
         .orElseGet(
             () ->
                 new FirewallStatus(
@@ -254,6 +254,14 @@ public final class NodeFirewall implements AutoCloseable {
                     false,
                     0,
                     List.of(FirewallProblem.ofNode(FirewallProblem.Kind.NOT_LOADED, timedOut()))));
+  }
+
+  private FirewallStatus statusAfter(Round round) {
+    return round.status(
+        new UnfilteredPorts(settings.interfaces(), cluster).of(round.intent()),
+        saver.failure(),
+        kernel.warnings(),
+        kernel.conntrackWarning());
   }
 
   /** Ends a {@link #stop}. Without quorum, it loads the last known rules. */
@@ -369,10 +377,7 @@ public final class NodeFirewall implements AutoCloseable {
 
   private void publish(Round round) throws IOException {
     cluster.publish(
-        FirewallReport.of(
-            round.status(saver.failure(), kernel.warnings(), kernel.conntrackWarning()),
-            gate.isUpgraded(),
-            round.intent().plan().network()));
+        FirewallReport.of(statusAfter(round), gate.isUpgraded(), round.intent().plan().network()));
   }
 
   private Message timedOut() {

@@ -15,6 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.quorate.firewall.rules.GuestInterface;
+import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.tree.StoredGuest;
@@ -37,8 +38,14 @@ record Planner(Tree tree, FirewallCluster cluster) {
 
   /**
    * @param local whether its configuration is on the node
+   * @param unbridged the numbers of its devices with {@code firewall=1} and no bridge
    */
-  record GuestChoice(GuestIdentity identity, boolean local, Choice choice) {}
+  record GuestChoice(
+      GuestType type,
+      GuestIdentity identity,
+      boolean local,
+      Choice choice,
+      List<Integer> unbridged) {}
 
   /**
    * @param lingering whether a port is filtered only for as long as its interface exists
@@ -88,7 +95,14 @@ record Planner(Tree tree, FirewallCluster cluster) {
         // A running guest stays the same guest with a new MAC address or UUID.
         choice = files.guest(vmid, earlier.get().identity());
       }
-      choices.put(vmid, new GuestChoice(identity, local, choice));
+      choices.put(
+          vmid,
+          new GuestChoice(
+              stored.map(StoredGuest::type).orElse(GuestType.VM),
+              identity,
+              local,
+              choice,
+              devices.unbridged()));
       if (local) {
         problems.addAll(choice.problems());
         if (choice.enabled()) {

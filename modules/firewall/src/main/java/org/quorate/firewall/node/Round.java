@@ -32,10 +32,14 @@ record Round(Intent intent, Enforcer.Loaded loaded, List<FirewallProblem> reject
       boolean provisional) {}
 
   FirewallStatus status(
-      Optional<Message> notSaved, List<Message> warnings, Optional<Message> conntrack) {
+      List<FirewallProblem> unfiltered,
+      Optional<Message> notSaved,
+      List<Message> warnings,
+      Optional<Message> conntrack) {
     List<FirewallProblem> problems = new ArrayList<>();
     loaded.failure().ifPresent(why -> problems.add(FirewallProblem.ofNode(Kind.NOT_LOADED, why)));
     problems.addAll(rejected);
+    problems.addAll(unfiltered);
     problems.addAll(intent.problems());
     notSaved.ifPresent(why -> problems.add(FirewallProblem.ofNode(Kind.NOT_SAVED, why)));
     conntrack.ifPresent(why -> problems.add(FirewallProblem.ofNode(Kind.CONNTRACK, why)));

@@ -13,6 +13,7 @@ import org.quorate.firewall.config.FirewallFile;
 import org.quorate.firewall.config.FirewallPath;
 import org.quorate.firewall.config.RuleResolver;
 import org.quorate.firewall.edit.FirewallStore;
+import org.quorate.firewall.node.FirewallProblem;
 import org.quorate.firewall.node.FirewallStatus;
 import org.quorate.firewall.node.NodeFirewall;
 import org.quorate.model.GuestType;
@@ -96,16 +97,25 @@ public record FirewallOverview(
     }
     FirewallFile file = store.read(FirewallPath.guest(vmid));
     RuleResolver resolver = store.resolver();
-    List<FirewallFinding> problems =
+    FirewallStatus status = firewall.status();
+    Stream<FirewallFinding> unfiltered =
+        status.problems().stream()
+            .filter(problem -> problem.kind() == FirewallProblem.Kind.UNFILTERED)
+            .filter(problem -> problem.subject().equals(file.path().path()))
+            .map(FirewallFinding::of);
+    Stream<FirewallFinding> inFiles =
         Stream.concat(
                 resolver.problems().stream().filter(FileProblem::isError).limit(1),
                 resolver.check(file).stream())
+            .map(FirewallFinding::of);
+    List<FirewallFinding> problems =
+        Stream.concat(unfiltered, inFiles)
             .limit(PROBLEMS_MAX)
-            .map(problem -> FirewallFinding.of(problem).shownTo(mayAudit))
+            .map(problem -> problem.shownTo(mayAudit))
             .toList();
     return new GuestFirewallStatus(
         self,
-        firewall.status().state(),
+        status.state(),
         resolver.enabled(),
         file.enabled(),
         firewall.filters(vmid),

@@ -92,7 +92,7 @@ public record Reachability(FirewallOverview cluster) {
             Message.of(
                 "firewall.simulate.switches",
                 "{endpoint} is filtered only if the firewall is enabled in the cluster and for the"
-                    + " guest, and the device has firewall=1",
+                    + " guest, and the device has firewall=1 and a bridge",
                 at.label()));
       }
     }

@@ -109,6 +109,56 @@ class NodeFirewallTest extends ClusterFixture {
   }
 
   @Test
+  void aRunningDeviceWithoutABridgeIsReportedWhileItsRulesAreOn() throws Exception {
+    write(CONFIG, NET + "net1: e1000=" + MAC + ",firewall=1\nnet2: e1000=" + MAC + ",firewall=0\n");
+    enable();
+    assertThat(one.sync().problems()).isEmpty();
+    one.guestsRun = true;
+    assertThat(one.sync().problems())
+        .extracting(problem -> problem.kind() + " " + problem.located())
+        .containsExactly(
+            "UNFILTERED /etc/pve/firewall/100.fw: net1 of guest 100 is not filtered, because it"
+                + " has no bridge: connect it to a Linux bridge, or set firewall=0");
+    TestNode.eventually(() -> one.report.status().problems().size() == 1);
+    write(GUEST, OFF);
+    assertThat(one.sync().problems()).isEmpty();
+  }
+
+  @Test
+  void aContainersPortWithoutABridgeIsReportedOnlyWhileItIsUp() throws Exception {
+    put("nodes/one/lxc/101.conf", "net0: name=eth0,firewall=1\n");
+    put("firewall/101.fw", ON);
+    one.guestsRun = true;
+    enable();
+    Path state = Files.createDirectory(one.root.resolve("net/veth101i0")).resolve("operstate");
+    Files.writeString(state, "down\n");
+    assertThat(one.sync().problems()).isEmpty();
+    Files.writeString(state, "up\n");
+    assertThat(one.sync().problems())
+        .extracting(problem -> problem.kind() + " " + problem.subject())
+        .containsExactly("UNFILTERED firewall/101.fw");
+  }
+
+  @Test
+  void aPortOfAnythingButALinuxBridgeIsReported() throws Exception {
+    enable();
+    Path interfaces = one.root.resolve("net");
+    Path master = Files.createDirectory(interfaces.resolve("tap100i0")).resolve("master");
+    Files.createDirectory(interfaces.resolve("ovs-system"));
+    Files.createDirectories(interfaces.resolve("vmbr0/bridge"));
+    assertThat(one.sync().problems()).isEmpty();
+    Files.createSymbolicLink(master, Path.of("../ovs-system"));
+    assertThat(one.sync().problems())
+        .extracting(problem -> problem.text().text())
+        .singleElement()
+        .asString()
+        .contains("net0 of guest 100 is not filtered", "tap100i0 is attached to 'ovs-system'");
+    Files.delete(master);
+    Files.createSymbolicLink(master, Path.of("../vmbr0"));
+    assertThat(one.sync().problems()).isEmpty();
+  }
+
+  @Test
   void concurrentStartsShareALoad() throws Exception {
     enable();
     one.kernel.proceed = new CountDownLatch(1);

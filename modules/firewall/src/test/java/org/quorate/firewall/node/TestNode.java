@@ -40,6 +40,7 @@ final class TestNode implements FirewallCluster, AutoCloseable {
   volatile Quorum.State quorum = Quorum.State.PRESENT;
   volatile String peer = "10.0.0.2";
   volatile boolean upgradingPeer;
+  volatile boolean guestsRun;
   volatile FirewallReport report;
   volatile CountDownLatch answers = new CountDownLatch(0);
   Duration waitLimit = FirewallSettings.WAIT_LIMIT;
@@ -185,10 +186,16 @@ final class TestNode implements FirewallCluster, AutoCloseable {
     PropertyString device = PropertyString.parse(value, "model");
     return device
         .get("firewall")
+        .filter(flag -> flag.equals("1") && value.startsWith("virtio")) // the others have no bridge
         .map(
             _ ->
                 new GuestInterface(
                     index, "tap" + vmid + "i" + index, device.get("virtio").orElse(""), List.of()));
+  }
+
+  @Override
+  public boolean runs(VmId vmid) {
+    return guestsRun;
   }
 
   @Override

@@ -125,6 +125,18 @@ final class FirewallFindings {
                   "remedy.firewall.never-valid",
                   "Correct the file. Until then its rules are not enforced, and the guests that"
                       + " need them cannot start."));
+      case UNFILTERED ->
+          Finding.critical(
+              "firewall/unfiltered:" + where,
+              Message.of(
+                  "finding.firewall.unfiltered",
+                  "a running guest bypasses its firewall on node {node}: {problem}",
+                  node,
+                  text),
+              Message.of(
+                  "remedy.firewall.unfiltered",
+                  "Change the device with 'qm set' or 'pct set', and restart the guest if the"
+                      + " change stays pending."));
       case INVALID ->
           Finding.warning(
               "firewall/invalid:" + where,

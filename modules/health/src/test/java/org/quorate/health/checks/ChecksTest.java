@@ -1,8 +1,8 @@
 package org.quorate.health.checks;
 
-import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
+import static org.awaitility.Awaitility.await;
 import static org.quorate.health.HealthStatus.CRITICAL;
 import static org.quorate.health.HealthStatus.OK;
 import static org.quorate.health.HealthStatus.UNKNOWN;
@@ -1522,7 +1522,7 @@ class ChecksTest {
       String id = kind.name().toLowerCase(Locale.ROOT).replace('_', '-');
       comesAndGoes(
           "firewall/" + id + ":firewall/cluster.fw:7",
-          List.of("not-loaded", "never-valid").contains(id) ? CRITICAL : WARNING,
+          List.of("not-loaded", "never-valid", "unfiltered").contains(id) ? CRITICAL : WARNING,
           "/etc/pve/firewall/cluster.fw, line 7: why",
           () ->
               firewalls(

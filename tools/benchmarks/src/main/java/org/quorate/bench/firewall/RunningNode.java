@@ -112,6 +112,11 @@ final class RunningNode implements FirewallCluster, AutoCloseable {
   }
 
   @Override
+  public boolean runs(VmId vmid) {
+    return false;
+  }
+
+  @Override
   public void publish(FirewallReport report) {}
 
   @Override
