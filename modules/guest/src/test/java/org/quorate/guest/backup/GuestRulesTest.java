@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,14 +18,17 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.datastore.Datastore;
 import org.quorate.guest.StoppedGuests;
 import org.quorate.guest.clone.GuestClones;
+import org.quorate.guest.config.UnfinishedRestore;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.files.RulesFile;
 import org.quorate.guest.recovery.NextDaemon;
 import org.quorate.guest.recovery.Restarts;
 import org.quorate.guest.vm.Guests;
 import org.quorate.guest.vmfiles.VmConfigStore;
+import org.quorate.guest.volume.GuestPlacement;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -104,6 +108,24 @@ class GuestRulesTest {
       assertThat(rules(vmid).read()).isEqualTo(RULES);
     }
     assertThat(node.wiring.runtime.journal.list(Restores.KIND)).isEmpty();
+  }
+
+  @Test
+  void theyReturnFromADatastoreBeforeALiveRestoreCanStartTheVm() throws Exception {
+    Datastore.create(Files.createDirectory(dir.resolve("ds")));
+    Files.writeString(
+        dir.resolve("pve/storage.cfg"),
+        "\ndatastore: ds\n\tpath " + dir.resolve("ds") + "\n\tcontent backup\n",
+        StandardOpenOption.APPEND);
+    VmId source = new VmId(102);
+    node.guests.creation().create(source, Map.of("virtio0", "store:0.001"), Progress.SILENT);
+    rules(source).set(RULES);
+    Path backup = node.backUp(source, "ds", Progress.SILENT);
+    node.guests
+        .liveRestores()
+        .begin(backup, OTHER, REPLACE, 0, (_, _) -> {}, GuestPlacement.NONE, Progress.SILENT);
+    assertThat(UnfinishedRestore.of(node.guests.config(OTHER).values())).isPresent();
+    assertThat(rules(OTHER).read()).isEqualTo(RULES);
   }
 
   @Test

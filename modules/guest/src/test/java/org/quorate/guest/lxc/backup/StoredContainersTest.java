@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -24,6 +25,7 @@ import org.quorate.guest.StartOptions;
 import org.quorate.guest.backup.job.BackupRequest;
 import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
+import org.quorate.model.config.FileText;
 import org.quorate.testing.Suite;
 
 @Tag(Suite.CONTAINERS)
@@ -49,6 +51,16 @@ find data -name lost+found -prune -o -print0 | sort -z | xargs -0 sh -c \
     BackupOptions how =
         new BackupOptions(DS, "", 0, BackupRequest.of(Map.of("all", "1", "mode", mode)).files());
     return node.storages.path(node.containers.backups().take(CT, how, CopyNode.NOW, node));
+  }
+
+  @Test
+  void theFirewallRulesAreRestored() throws Exception {
+    node.container("store", "32M", "");
+    Optional<FileText> rules =
+        Optional.of(FileText.of("[RULES]\n".getBytes(StandardCharsets.UTF_8)));
+    node.wiring.store.rules(CT).set(rules);
+    node.restore(backUp("stop"), OTHER, false, Map.of());
+    assertThat(node.wiring.store.rules(OTHER).read()).isEqualTo(rules);
   }
 
   @ParameterizedTest
