@@ -43,6 +43,9 @@ final class RestoreRun {
   /** The guests whose configuration {@link #restore} has skipped so far. */
   private final Set<VmId> skipped = new TreeSet<>();
 
+  /** All files that it has skipped so far. */
+  private final Set<String> skippedPaths = new TreeSet<>();
+
   RestoreRun(ConfigRestore cluster, ClusterInfo info, SavedFiles copy, RestoreSelection selection)
       throws IOException {
     this.cluster = cluster;
@@ -88,6 +91,7 @@ final class RestoreRun {
       return guest.isPresent() ? guest(guest.get(), before) : file(path);
     } catch (IOException | Refused | InvalidInput | InvalidPathException failed) {
       guest.map(GuestFile::vmid).ifPresent(skipped::add);
+      skippedPaths.add(path);
       return new RestoredFile(
           now,
           RestoredFile.SKIP,
@@ -108,6 +112,11 @@ final class RestoreRun {
         new SavedGuest(saved.type(), saved.vmid(), FileText.of(copy.content(saved.path())).text());
     List<String> notes = new ArrayList<>();
     Optional<NodeName> owner = present.guest(saved.vmid().toString()).map(GuestFile::node);
+    String rules = GuestFile.rulesPath(saved.vmid());
+    if (owner.isEmpty() && copy.has(rules)) {
+      requireRestored(rules);
+      requireRestored(FirewallPaths.CLUSTER);
+    }
     NodeName node =
         owner.isPresent()
             ? owner.get()
@@ -124,7 +133,6 @@ final class RestoreRun {
                 List.of("its volumes can be checked only after storage.cfg is restored"))
             : restoreOn(node, guest, owner.isPresent());
     notes.addAll(restored.notes());
-    String rules = GuestFile.rulesPath(saved.vmid());
     if (mode.undo()
         && owner.isEmpty()
         && restored.text().contains("firewall=1")
@@ -136,6 +144,16 @@ final class RestoreRun {
             .filter(bytes -> FileText.of(bytes).text().equals(restored.text()))
             .orElseGet(() -> restored.text().getBytes(StandardCharsets.UTF_8));
     return result(saved.type().configPath(node, saved.vmid()), before, after, notes);
+  }
+
+  private void requireRestored(String firewallFile) {
+    if (skippedPaths.contains(firewallFile)) {
+      throw new Refused(
+          Message.of(
+              "config-restore.no-firewall",
+              "it could start unfiltered, because {path} was not restored: correct that, then repeat the command",
+              firewallFile));
+    }
   }
 
   private RestoredText restoreOn(NodeName node, SavedGuest guest, boolean exists)
@@ -227,6 +245,9 @@ final class RestoreRun {
 
   /** The file under whose lock the API edits this one. */
   private static String lockOf(String path) {
+    if (path.endsWith(".fw")) {
+      return FirewallPaths.CLUSTER;
+    }
     return switch (path) {
       case "priv/notifications.cfg" -> "notifications.cfg";
       case "priv/quorate-tfa.json", "priv/quorate-tfa-overrides.cfg" -> "priv/quorate-tfa.json";

@@ -58,6 +58,7 @@ class ConfigRestoreTest {
   private final Set<NodeName> poweredOff = new HashSet<>();
   private Optional<SavedFiles> stored = Optional.empty();
   private boolean node2Online = true;
+  private String lockedFile = "";
   private int quorateFor = Integer.MAX_VALUE;
 
   private final class Nodes implements GuestNodes {
@@ -95,7 +96,12 @@ class ConfigRestoreTest {
     try (Tree tree = new Tree(pve, Tree.LIMIT)) {
       return new ConfigRestore(
               tree,
-              (file, edit) -> edit.call(),
+              (file, edit) -> {
+                if (file.equals(lockedFile)) {
+                  throw new Refused("lock timeout");
+                }
+                edit.call();
+              },
               () ->
                   new ClusterInfo(NODE1, 1, true, quorateFor-- > 0, true, false, "c", 1, 1, nodes),
               new Nodes())
@@ -300,6 +306,20 @@ groups | group: first>nodes node1 | CT 101
     assertThat(restore("100")).isEqualTo("create firewall/100.fw\ncreate " + ON_1);
     put(pve, "firewall/100.fw", "edited");
     assertThat(restore()).isEqualTo("change firewall/100.fw");
+  }
+
+  @Test
+  void aDeletedGuestDoesNotReturnWhileTheFirewallIsLocked() throws IOException {
+    put(copy, ON_1, "memory: 32\n");
+    put(copy, "firewall/100.fw", "saved");
+    lockedFile = "firewall/cluster.fw";
+    assertThat(restore("100")).contains("lock timeout", "firewall/100.fw was not restored");
+    put(pve, "firewall/100.fw", "saved");
+    put(copy, "firewall/cluster.fw", "[OPTIONS]\nenable: 1\n");
+    assertThat(restore()).contains("firewall/cluster.fw was not restored");
+    assertThat(pve.resolve(ON_1)).doesNotExist();
+    lockedFile = "";
+    assertThat(restore()).contains("create " + ON_1);
   }
 
   @Test
