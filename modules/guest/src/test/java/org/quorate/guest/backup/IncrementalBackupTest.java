@@ -308,7 +308,9 @@ class IncrementalBackupTest {
   @ValueSource(strings = {"crash", "rollback", "swap", "restore", "move", "pruned"})
   void anUntrustedBitmapIsNotUsed(String event) throws Exception {
     create("format=qcow2", "format=qcow2");
-    node.guests.snapshots().take(VM, "old", "", Progress.SILENT);
+    if (event.equals("rollback")) {
+      node.guests.snapshots().take(VM, "old", "", Progress.SILENT);
+    }
     Path first = node.backUp(VM, "ds", Progress.SILENT);
     node.io(VM, "scsi0", "write -P 2 16M 4k");
     node.backUp(VM, "ds", Progress.SILENT);
