@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import type { FirewallFinding, GuestFirewallStatus, NodeFirewallStatus } from '../src/api/answers';
 import { clusterEffect, guestEffect, nodeEffect, type Effect } from '../src/firewall/effect';
 
-const GUEST: GuestFirewallStatus = { node: 'node1', state: 'running', 'cluster-enable': 1, enable: 1, filtered: 1, devices: [{ name: 'net0', firewall: 1 }], problems: [] };
+const GUEST: GuestFirewallStatus = { node: 'node1', state: 'running', 'cluster-enable': 1, enable: 1, filtered: 1, bypassed: 0, devices: [{ name: 'net0', firewall: 1 }], problems: [] };
 const NODE: NodeFirewallStatus = { node: 'node1', state: 'running', enable: 1, 'host-filtered': 1, guests: 0, problems: [] };
 
 const said = ({ tone, title, reasons }: Effect) => [tone, title, ...reasons].join(' | ');
@@ -16,6 +16,7 @@ test('a guest is green only if all its devices have its current rules', () => {
   assert.match(guest({ filtered: 0, enable: 0 }), /^off .*not filtered .*options of this guest\.$/);
   assert.match(guest({ devices: [...GUEST.devices, { name: 'net1', firewall: 0 }] }), /^warn .*net0 is filtered .*off for net1\.$/);
   assert.match(guest({ problems: [{ file: 'firewall/100.fw', line: 4, text: 'unknown macro' } as FirewallFinding] }), /^warn .*100\.fw, line 4: unknown macro$/);
+  assert.match(guest({ bypassed: 1, problems: [{ text: 'net1 has no bridge' }] }), /^warn \| A network device bypasses the firewall \| Net1/);
   assert.match(guest({ state: 'unknown' }), /^warn \| It is unknown/);
 });
 

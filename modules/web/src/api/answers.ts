@@ -1007,6 +1007,7 @@ export type GuestFirewallStatus = {
   'cluster-enable': 0 | 1;
   enable: 0 | 1;
   filtered: 0 | 1;
+  bypassed: 0 | 1;
   devices: FirewallDevice[];
   problems: FirewallFinding[];
 };

@@ -90,9 +90,11 @@ export function guestEffect(status: GuestFirewallStatus): Effect {
     title:
       state === 'unknown'
         ? unknown()
-        : filters
-          ? t('The traffic of {devices} is filtered', { devices: filters })
-          : t('The traffic of this guest is not filtered'),
+        : status.bypassed
+          ? t('A network device bypasses the firewall')
+          : filters
+            ? t('The traffic of {devices} is filtered', { devices: filters })
+            : t('The traffic of this guest is not filtered'),
     reasons,
   };
 }

@@ -45,7 +45,7 @@ export const firewall: Answers = {
   'GET /nodes/(\\w+)/\\w+/(\\d+)/firewall/status': (cluster, [node, id]): GuestFirewallStatus => {
     const { state, problems, enable } = nodeStatus(cluster, node);
     const on = String(cluster.config(id).net0).includes('firewall=1') ? 1 : 0;
-    return { node, state, problems, 'cluster-enable': enable, enable: 1, filtered: state === 'running' ? on : 0, devices: [{ name: 'net0', firewall: on }] };
+    return { node, state, problems, 'cluster-enable': enable, enable: 1, filtered: state === 'running' ? on : 0, bypassed: 0, devices: [{ name: 'net0', firewall: on }] };
   },
   [`GET ${BASE}/rules`]: cluster => listed(cluster, firewallOf(cluster).rules.map((rule, pos) => ({ ...rule, pos }))),
   [`GET ${BASE}/options`]: cluster => ({ enable: 1, policy_in: 'REJECT', digest: firewallOf(cluster).digest }),

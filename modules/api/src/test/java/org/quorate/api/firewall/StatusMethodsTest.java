@@ -112,7 +112,8 @@ class StatusMethodsTest {
   void aGuestsStatusNamesADeviceThatBypassesItsRules() throws IOException {
     node.write("nodes/node1/qemu-server/100.conf", "net0: e1000,firewall=on\n");
     enable();
-    assertThat(node.get(VM + "/status").toString()).contains("net0 of guest 100 is not filtered");
+    assertThat(node.get(VM + "/status").toString())
+        .contains("net0 of guest 100 is not filtered", "\"bypassed\":1");
   }
 
   @Test

@@ -98,18 +98,19 @@ public record FirewallOverview(
     FirewallFile file = store.read(FirewallPath.guest(vmid));
     RuleResolver resolver = store.resolver();
     FirewallStatus status = firewall.status();
-    Stream<FirewallFinding> unfiltered =
+    List<FirewallFinding> unfiltered =
         status.problems().stream()
             .filter(problem -> problem.kind() == FirewallProblem.Kind.UNFILTERED)
             .filter(problem -> problem.subject().equals(file.path().path()))
-            .map(FirewallFinding::of);
+            .map(FirewallFinding::of)
+            .toList();
     Stream<FirewallFinding> inFiles =
         Stream.concat(
                 resolver.problems().stream().filter(FileProblem::isError).limit(1),
                 resolver.check(file).stream())
             .map(FirewallFinding::of);
     List<FirewallFinding> problems =
-        Stream.concat(unfiltered, inFiles)
+        Stream.concat(unfiltered.stream(), inFiles)
             .limit(PROBLEMS_MAX)
             .map(problem -> problem.shownTo(mayAudit))
             .toList();
@@ -119,6 +120,7 @@ public record FirewallOverview(
         resolver.enabled(),
         file.enabled(),
         firewall.filters(vmid),
+        !unfiltered.isEmpty(),
         GuestDevice.of(guest.config()).stream()
             .map(device -> new GuestFirewallStatus.FirewallDevice(device.name(), device.firewall()))
             .toList(),

@@ -9,6 +9,7 @@ import org.quorate.model.NodeName;
  *
  * @param state that of its node
  * @param filtered whether its rules are in the kernel
+ * @param bypassed whether a device with {@code firewall=1} runs without them; the problems name it
  */
 public record GuestFirewallStatus(
     NodeName node,
@@ -16,6 +17,7 @@ public record GuestFirewallStatus(
     boolean clusterEnable,
     boolean enable,
     boolean filtered,
+    boolean bypassed,
     List<FirewallDevice> devices,
     List<FirewallFinding> problems) {
   /** A network device, such as {@code net0}, and its switch. */
