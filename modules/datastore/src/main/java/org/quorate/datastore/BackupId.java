@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.quorate.datastore.format.Manifest;
 import org.quorate.model.Quoted;
 
 /**
@@ -19,6 +20,12 @@ public record BackupId(String type, String id, Instant time) implements Comparab
   public static final String CONTAINER = "ct";
   public static final String HOST = "host";
   public static final List<String> TYPES = List.of(CONTAINER, HOST, VM);
+
+  /**
+   * How much later than its manifest a copy may be named. A signature covers only the manifest's
+   * name, so this is also how much newer an encrypted backup can be made to look.
+   */
+  private static final int COPY_SHIFT_MAX_SECONDS = 60;
 
   private static final Pattern ID = Pattern.compile("\\w[\\w.-]{0,127}");
   private static final Comparator<BackupId> ORDER =
@@ -48,6 +55,23 @@ public record BackupId(String type, String id, Instant time) implements Comparab
   /** What the backups of one guest or cluster have in common: {@code vm/100}. */
   public String group() {
     return type + "/" + id;
+  }
+
+  BackupId nextSecond() {
+    return new BackupId(type, id, time.plusSeconds(1));
+  }
+
+  /** Whether the two may be a backup and its copy, whose name was taken. */
+  public boolean isNear(BackupId other) {
+    return group().equals(other.group())
+        && Math.abs(time.getEpochSecond() - other.time.getEpochSecond()) <= COPY_SHIFT_MAX_SECONDS;
+  }
+
+  /** Whether a sync may give this name to its copy of a backup. */
+  boolean mayNameCopyOf(Manifest manifest) {
+    return parse(manifest.backup())
+        .filter(original -> isNear(original) && !time.isBefore(original.time()))
+        .isPresent();
   }
 
   @Override

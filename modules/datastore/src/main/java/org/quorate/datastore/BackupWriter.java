@@ -217,7 +217,7 @@ public final class BackupWriter implements AutoCloseable {
    * it is not listed, unless the datastore failed after the rename; then it is complete.
    */
   public BackupId commit(BackupId wanted) throws IOException {
-    for (BackupId id = wanted; ; id = new BackupId(id.type(), id.id(), id.time().plusSeconds(1))) {
+    for (BackupId id = wanted; ; id = id.nextSecond()) {
       Manifest manifest =
           new Manifest(Manifest.FORMAT, id.toString(), uuid.toString(), files, attributes, "", "");
       if (commitAs(id, store.key().map(manifest::signed).orElse(manifest))) {

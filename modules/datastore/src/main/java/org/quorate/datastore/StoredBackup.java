@@ -53,11 +53,38 @@ public final class StoredBackup {
     } catch (DamagedData damaged) {
       throw damaged.in(file);
     }
-    return new StoredBackup(
-        store,
-        id,
-        own.filter(found -> found.backup().equals(id.toString()))
-            .orElseThrow(() -> DamagedData.checksum().in(file)));
+    if (own.isEmpty() || !belongs(own.get(), store, id)) {
+      throw DamagedData.checksum().in(file);
+    }
+    return new StoredBackup(store, id, own.get());
+  }
+
+  private static boolean belongs(Manifest manifest, Datastore store, BackupId id)
+      throws IOException {
+    return manifest.backup().equals(id.toString())
+        || (id.mayNameCopyOf(manifest) && store.annotation(id, Sync.ORIGIN).isPresent());
+  }
+
+  /** Its name in another datastore, unless that has no copy of it with an intact manifest. */
+  public Optional<BackupId> nameIn(Datastore other) throws IOException {
+    if (isAt(other, id)) {
+      return Optional.of(id);
+    }
+    for (String time : Directories.names(other.directory(id).resolveSibling(""))) {
+      Optional<BackupId> name = BackupId.parse(id.group() + "/" + time);
+      if (name.isPresent() && name.get().mayNameCopyOf(manifest) && isAt(other, name.get())) {
+        return name;
+      }
+    }
+    return Optional.empty();
+  }
+
+  private boolean isAt(Datastore other, BackupId name) throws IOException {
+    try {
+      return other.contains(name) && read(other, name).manifest().equals(manifest);
+    } catch (DamagedData damagedOrRemoved) {
+      return false;
+    }
   }
 
   public Datastore store() {

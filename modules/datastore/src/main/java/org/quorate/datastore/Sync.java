@@ -26,14 +26,15 @@ import org.quorate.model.io.ExplainedIOException;
 /**
  * Copies backups to another datastore as they are stored, so it needs no key. Each copy is an
  * ordinary writer of the target: it appears completely or not at all, and a repeated sync reuses
- * the chunks of an interrupted one.
+ * the chunks of an interrupted one. A backup is identified by its manifest: if another has its name
+ * in the target, the copy gets the next free second.
  */
 public final class Sync {
   /** In the target: {@code SOURCE/UUID} for each backup of a source that it has received. */
   private static final String RECEIVED = ".synced";
 
   /** An annotation: the identities of the datastores through which a copy came. */
-  private static final String ORIGIN = "origin";
+  static final String ORIGIN = "origin";
 
   /** Protection and the result of a verification belong to one copy. */
   private static final List<String> ANNOTATIONS = List.of("notes", "log", BootTest.ANNOTATION);
@@ -158,15 +159,15 @@ public final class Sync {
     Path receipt = received.resolve(backup.manifest().uuid());
     boolean known = Directories.exists(receipt);
     boolean copied = false;
-    if (!to.contains(backup.id())) {
+    Optional<BackupId> existing = backup.nameIn(to);
+    if (existing.isPresent()) {
+      complete(backup, existing.get());
+    } else {
       String origin = from.annotation(backup.id(), ORIGIN).orElse("");
       if (!again && (known || origin.contains(to.identity()))) {
         return false;
       }
       copied = copy(backup, origin + from.identity() + "\n");
-    }
-    if (!copied) {
-      complete(backup);
     }
     if (!known) {
       Directories.mark(receipt);
@@ -174,6 +175,7 @@ public final class Sync {
     return copied;
   }
 
+  /** False if another sync was faster. */
   private boolean copy(StoredBackup backup, String origin) throws IOException {
     if (to.key().isPresent() && !backup.manifest().encrypted()) {
       throw new ExplainedIOException(
@@ -202,12 +204,29 @@ public final class Sync {
         }
       }
       writer.annotate(ORIGIN, origin);
-      if (!writer.commitAs(backup.id(), backup.manifest())) {
-        return false;
-      }
-      progress.line(backup.id() + ": copied, " + ByteSize.text(writer.storedBytes()) + " new");
-      return true;
+      return commit(backup, writer);
     }
+  }
+
+  private boolean commit(StoredBackup backup, BackupWriter writer) throws IOException {
+    for (BackupId name = backup.id(); backup.nameIn(to).isEmpty(); name = name.nextSecond()) {
+      if (!name.mayNameCopyOf(backup.manifest())) {
+        throw new ExplainedIOException(
+            Message.of(
+                "datastore.sync-conflict",
+                "the target has different backups of that name and of each second in the next minute: remove one of them"));
+      }
+      if (writer.commitAs(name, backup.manifest())) {
+        progress.line(
+            "%s: copied%s, %s new"
+                .formatted(
+                    backup.id(),
+                    name.equals(backup.id()) ? "" : " as " + name + " because its name is taken",
+                    ByteSize.text(writer.storedBytes())));
+        return true;
+      }
+    }
+    return false;
   }
 
   private void copyChunks(StoredBackup backup, Index index, BackupWriter writer)
@@ -228,7 +247,6 @@ public final class Sync {
     ByteBuffer blob;
     try {
       blob = from.chunks().encoded(digest, codec, backup.hasCurrentKey());
-
     } catch (DamagedData damage) {
       Directories.attempt(() -> from.chunks().markDamaged(digest));
       throw damage;
@@ -239,23 +257,17 @@ public final class Sync {
   }
 
   /** Gives an existing copy the annotations that it lacks, and replaces its damaged chunks. */
-  private void complete(StoredBackup backup) throws IOException {
+  private void complete(StoredBackup backup, BackupId copy) throws IOException {
     BackupId id = backup.id();
-    if (!StoredBackup.read(to, id).manifest().equals(backup.manifest())) {
-      throw new ExplainedIOException(
-          Message.of(
-              "datastore.sync-conflict",
-              "the target has a different backup of that name: remove one of them"));
-    }
     for (String name : ANNOTATIONS) {
-      Path file = to.directory(id).resolve("." + name);
+      Path file = to.directory(copy).resolve("." + name);
       Optional<String> text =
           Directories.exists(file) ? Optional.empty() : from.annotation(id, name);
       if (text.isPresent()) {
         Directories.replace(file, text.get());
       }
     }
-    updateBootTest(id);
+    updateBootTest(id, copy);
     if (damaged.isEmpty()) {
       return;
     }
@@ -272,16 +284,16 @@ public final class Sync {
   }
 
   /** A test may end, or be repeated, after the backup was copied. */
-  private void updateBootTest(BackupId id) throws IOException {
+  private void updateBootTest(BackupId id, BackupId copy) throws IOException {
     Optional<BootTest> result =
         BootTest.read(from, id).filter(test -> test.state() != BootTest.State.NOT_TESTED);
     if (result.isPresent()
-        && BootTest.read(to, id)
+        && BootTest.read(to, copy)
             .filter(
                 own ->
                     own.state() != BootTest.State.NOT_TESTED && own.time() >= result.get().time())
             .isEmpty()) {
-      result.get().write(to, id);
+      result.get().write(to, copy);
     }
   }
 }

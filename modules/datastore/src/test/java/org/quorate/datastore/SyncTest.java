@@ -19,10 +19,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.datastore.InterceptedFiles.Call;
+import org.quorate.datastore.format.DamagedData;
 import org.quorate.model.Message;
 
 /** Copies between two datastores. */
@@ -118,11 +120,62 @@ class SyncTest {
   }
 
   @Test
-  void conflictsAreRefused() throws IOException {
-    backUp(to, 0, 9);
-    assertThat(sync(from, to).failed()).singleElement().asString().contains("different backup");
-    assertThat(to.backup(id(0)).blob(CONFIG)).containsExactly(9);
+  void aDatastoreIsNotItsOwnTarget() {
     assertThatThrownBy(() -> sync(from, from)).hasMessageContaining("same datastore");
+  }
+
+  @Test
+  void aBackupWhoseNameIsTakenIsCopiedOnceUnderTheNextFreeSecond() throws IOException {
+    backUp(to, 0, 9);
+    from.annotate(id(0), "notes", Optional.of("first"));
+    assertThat(sync(from, to).failed()).isEmpty();
+    assertThat(to.list()).containsExactly(id(0), id(1), id(2));
+    assertThat(to.backup(id(0)).blob(CONFIG)).containsExactly(9);
+    assertThat(to.backup(id(1)).blob(CONFIG)).containsExactly(1, 2);
+    assertThat(to.backup(id(2)).blob(CONFIG)).containsExactly(2, 3);
+
+    Directories.removeTree(to.root().resolve(".synced")); // as after a crash before the receipt
+    from.annotate(id(1), "notes", Optional.of("second"));
+    assertThat(sync(from, to).skipped()).isEqualTo(2);
+    assertThat(to.annotation(id(0), "notes")).isEmpty();
+    assertThat(to.annotation(id(1), "notes")).contains("first");
+    assertThat(to.annotation(id(2), "notes")).contains("second");
+
+    assertThat(sync(to, from).copied()).containsExactly(id(0).toString());
+    to.remove(id(0));
+    assertThat(Sync.run(from, to, id(0)::equals, true, _ -> {}).copied()).isEmpty();
+    to.remove(id(1));
+    assertThat(sync(from, to).copied()).isEmpty();
+    Samples.collect(to);
+    assertThat(Verification.all(to, _ -> {}).ok()).isTrue();
+  }
+
+  @Test
+  void aCopyWithAnotherNameNeedsNoKeyAndCannotPoseAsAMuchLaterBackup() throws IOException {
+    Datastore keyed = Datastore.open(to.root(), KEY);
+    backUp(Datastore.open(from.root(), KEY), 2, 1);
+    backUp(keyed, 2, 9);
+    Sync.run(from, to, id(2)::equals, false, _ -> {});
+    assertRestores(keyed, id(3));
+
+    Files.move(to.directory(id(3)), to.directory(id(63)));
+    assertThatThrownBy(() -> keyed.backup(id(63))).isInstanceOf(DamagedData.class);
+  }
+
+  @Test
+  void twoSyncsThatMeetMakeOneCopy() throws IOException {
+    backUp(to, 0, 9);
+    AtomicBoolean met = new AtomicBoolean();
+    Datastore overtaken =
+        InterceptedFiles.view(
+            to,
+            (call, path) -> {
+              if (call == Call.RENAMED && !met.getAndSet(true)) {
+                sync(from, to);
+              }
+            });
+    assertThat(sync(from, overtaken).failed()).isEmpty();
+    assertThat(to.list()).containsExactly(id(0), id(1), id(2));
   }
 
   @Test

@@ -139,27 +139,23 @@ public final class LiveRestores {
   public void resume(VmId vmid, Resumption how, Progress progress)
       throws IOException, InterruptedException {
     UnfinishedRestore restore = require(vmid);
+    Optional<VolumeId> copy = Optional.empty();
     if (how.datastore().isPresent()) { // without the lock, because it may hang
-      var same = node.sources().open(moved(restore, how.datastore().get()));
+      copy = Optional.of(node.sources().copyIn(how.datastore().get(), restore));
     }
     try (GuestLocks.Held held =
         node.vms().locker().lockToStop(vmid)) { // which does not wait for QEMU's monitor
       restore = require(vmid);
       restore = restore.limitedTo(how.bytesPerSecond().orElse(restore.bytesPerSecond()));
       adopt(vmid);
-      if (how.datastore().isPresent()) {
-        restore = moved(restore, how.datastore().get());
-
+      if (copy.isPresent()) {
+        restore = restore.from(copy.get(), BackupPins.newId());
         pins.add(vmid, restore);
       }
       node.store().write(vmid, restore.in(node.store().require(vmid)));
     }
     complete(vmid, restore, how.skipDamaged(), progress);
     progress.line("the live restore has finished");
-  }
-
-  private static UnfinishedRestore moved(UnfinishedRestore restore, StorageId datastore) {
-    return restore.from(new VolumeId(datastore, restore.backup().name()), BackupPins.newId());
   }
 
   /** Refuses what {@link #abort} would refuse. */

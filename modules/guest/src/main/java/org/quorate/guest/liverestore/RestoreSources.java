@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import org.quorate.datastore.BackupId;
 import org.quorate.datastore.StoredBackup;
 import org.quorate.datastore.format.DamagedData;
 import org.quorate.datastore.format.Digest;
@@ -18,9 +19,12 @@ import org.quorate.guest.blocks.NbdServer;
 import org.quorate.guest.config.UnfinishedRestore;
 import org.quorate.guest.qemu.RunFiles;
 import org.quorate.guest.vmfiles.VmConfigStore;
+import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.Refused;
+import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
+import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
 
 /** Serves the backups that this node's VMs read during their live restores. */
@@ -73,6 +77,30 @@ public final class RestoreSources {
               "'{backup}' differs from the backup that the restore began with: use a datastore that has a copy of that one",
               restore.backup()));
     }
+    return backup;
+  }
+
+  /** The backup's copy in another datastore, where its name may differ. */
+  VolumeId copyIn(StorageId datastore, UnfinishedRestore restore) throws IOException {
+    BackupId id = restore.backup().backupId().orElseThrow();
+    try {
+      return matching(VolumeId.of(datastore, id), restore);
+    } catch (DamagedData | InvalidInput | Refused failure) {
+      for (BackupId near : storages.datastores().open(datastore).list(id.type(), id.id())) {
+        try {
+          if (near.isNear(id) && !near.equals(id)) {
+            return matching(VolumeId.of(datastore, near), restore);
+          }
+        } catch (DamagedData | InvalidInput | Refused another) {
+          failure.addSuppressed(another);
+        }
+      }
+      throw failure;
+    }
+  }
+
+  private VolumeId matching(VolumeId backup, UnfinishedRestore restore) throws IOException {
+    var same = open(restore.from(backup, restore.id()));
     return backup;
   }
 

@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.datastore.BackupId;
 import org.quorate.datastore.BackupWriter;
+import org.quorate.datastore.Datastore;
 import org.quorate.datastore.StoredBackup;
 import org.quorate.datastore.Sync;
 import org.quorate.datastore.format.Index;
@@ -217,9 +218,12 @@ class LiveRestoreTest {
   @Test
   void aVanishedDatastoreIsReplacedByItsCopy() throws Exception {
     StoredBackup backup = node.backUp(PLAIN);
-    var copied =
-        Sync.run(
-            node.datastore, RestoringNode.addDatastore(dir, "copy"), _ -> true, false, _ -> {});
+    Datastore copy = RestoringNode.addDatastore(dir, "copy");
+    try (BackupWriter sameName = copy.begin()) {
+      sameName.addBlob("qemu-server.conf.blob", "memory: 16\n".getBytes(StandardCharsets.UTF_8));
+      sameName.commit(backup.id());
+    }
+    var copied = Sync.run(node.datastore, copy, _ -> true, false, _ -> {});
     node.begin(backup);
     Files.move(dir.resolve("ds"), dir.resolve("away"));
     assertThat(node.guests.driver().startObstacles(VM))

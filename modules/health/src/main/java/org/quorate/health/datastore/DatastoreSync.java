@@ -73,7 +73,7 @@ public record DatastoreSync(StorageId source, StorageId target, boolean again, b
               .formatted(target, source));
     }
     Sync.Result result = Sync.run(from, to, chosen::contains, again, log::line);
-    prune(storages, chosen, log);
+    prune(storages, from, to, chosen, log);
     if (!result.failed().isEmpty()) {
       throw new ExplainedIOException(
           Message.of(
@@ -95,7 +95,9 @@ public record DatastoreSync(StorageId source, StorageId target, boolean again, b
   }
 
   /** Other guests' backups in the target are left to the jobs that made them. */
-  private void prune(Storages storages, Set<BackupId> originals, Progress log) throws IOException {
+  private void prune(
+      Storages storages, Datastore from, Datastore to, Set<BackupId> originals, Progress log)
+      throws IOException {
     Set<String> groups = originals.stream().map(BackupId::group).collect(Collectors.toSet());
     Optional<String> retention = storages.definition(target).option("prune-backups");
     if (retention.isPresent()) {
@@ -113,11 +115,22 @@ public record DatastoreSync(StorageId source, StorageId target, boolean again, b
                           .filter(groups::contains)
                           .isPresent()));
       // A newer backup's boot test may still be running in the source.
-      lastBooted(marks.keySet()).stream()
-          .filter(file -> file.id().backupId().filter(originals::contains).isPresent())
-          .forEach(marks::remove);
+      for (StoredFile booted : lastBooted(marks.keySet())) {
+        if (original(booted, from, to).filter(originals::contains).isPresent()) {
+          marks.remove(booted);
+        }
+      }
       marks.values().removeIf(mark -> !mark.equals("remove"));
       pruning.prune(marks, log);
+    }
+  }
+
+  private static Optional<BackupId> original(StoredFile copy, Datastore from, Datastore to)
+      throws IOException {
+    try {
+      return to.backup(copy.id().backupId().orElseThrow()).nameIn(from);
+    } catch (DamagedData | InvalidInput damagedOrRemoved) {
+      return Optional.empty();
     }
   }
 

@@ -492,10 +492,15 @@ class DatastoreMaintenanceTest {
     BootTest passed = new BootTest(BootTest.State.PASSED, 1, 1, Message.EMPTY);
     BackupId first = backUp(MAIN, "vm", "100");
     passed.write(store(MAIN), first);
+    BackupId renamed = new BackupId("vm", "100", first.time().plusSeconds(1));
+    try (BackupWriter sameName = store(COPY).begin()) {
+      sameName.commit(first);
+    }
+    changes += 10;
     BackupId second = backUp(MAIN, "vm", "100");
     after(DAY);
     finish();
-    assertThat(store(COPY).list()).containsExactly(first, second);
+    assertThat(store(COPY).list()).containsExactly(renamed, second);
 
     passed.write(store(MAIN), second);
     after(DAY);
