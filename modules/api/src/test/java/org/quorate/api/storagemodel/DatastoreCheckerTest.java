@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The invariants of datastores hold in a plain sequence, and notice outside damage. */
+/** The invariants of encrypted datastores hold without faults, and notice outside damage. */
 class DatastoreCheckerTest {
   private final Statistics statistics = new Statistics();
   @AutoClose private TestCluster cluster;
@@ -23,7 +23,7 @@ class DatastoreCheckerTest {
   void aRunningGuestWithABackup() throws Exception {
     cluster = new TestCluster(StorageKind.DIR);
     cluster.start(false);
-    cluster.addDatastores(false);
+    cluster.addDatastores(false, true);
     sequence = new Sequence(cluster, statistics);
     run(Operation.CREATE, Operation.START, Operation.STORE);
   }

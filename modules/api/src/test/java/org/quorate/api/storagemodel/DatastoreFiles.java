@@ -21,7 +21,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.zip.CRC32;
 
 /**
  * A datastore's directory, read as docs/reference/datastore-format.md specifies it, without the
@@ -31,9 +30,7 @@ final class DatastoreFiles implements Space {
   static final int CHUNK_MIB = 4;
   static final int DIGEST_BYTES = 32;
 
-  private static final long PLAIN = 0x42ab3807be8370a1L;
-  private static final long COMPRESSED = 0x31b958426fb6a37fL;
-  private static final int BLOB_HEADER = 12;
+  private static final String MANIFEST = "index.json.blob";
   private static final int INDEX_HEADER = 4096;
 
   /** Patterns compress so well that a backup needs only this fraction of a disk's space. */
@@ -96,16 +93,18 @@ final class DatastoreFiles implements Space {
   }
 
   private final Path root;
+  private final Blobs format;
   private final Optional<FaultyFileSystem> fileSystem;
 
   /** What files decode to, by their bytes: every observation reads them again. */
-  private final Map<ByteBuffer, Content> contents = new HashMap<>();
+  private final Map<Blobs.Payload, Content> contents = new HashMap<>();
 
-  private final Map<ByteBuffer, String> texts = new HashMap<>();
+  private final Map<Blobs.Payload, String> texts = new HashMap<>();
   private final Map<List<Object>, Map<String, Content>> containers = new HashMap<>();
 
-  DatastoreFiles(Path root, Optional<FaultyFileSystem> fileSystem) {
+  DatastoreFiles(Path root, Optional<FaultyFileSystem> fileSystem, Blobs format) {
     this.root = root;
+    this.format = format;
     this.fileSystem = fileSystem;
   }
 
@@ -116,7 +115,7 @@ final class DatastoreFiles implements Space {
   /** Every backup by its name. */
   Map<String, Backup> read() {
     Map<String, Backup> backups = new TreeMap<>();
-    Map<Path, Optional<ByteBuffer>> blobs = new HashMap<>();
+    Map<Path, Optional<Blobs.Payload>> blobs = new HashMap<>();
     try {
       for (String type : List.of("vm", "ct")) {
         for (Path directory : grandchildren(root.resolve(type))) {
@@ -148,10 +147,11 @@ final class DatastoreFiles implements Space {
     return all;
   }
 
-  private Backup backup(Path directory, Map<Path, Optional<ByteBuffer>> blobs) throws IOException {
+  private Backup backup(Path directory, Map<Path, Optional<Blobs.Payload>> blobs)
+      throws IOException {
     Backup backup =
         new Backup(
-            text(directory.resolve("index.json.blob")),
+            text(directory.resolve(MANIFEST)),
             text(
                 directory.resolve(
                     directory.startsWith(root.resolve("ct"))
@@ -166,7 +166,7 @@ final class DatastoreFiles implements Space {
         backup.damaged().add(file);
       } else if (name.matches(".*\\.[fd]idx")) {
         ByteBuffer index = ByteBuffer.wrap(bytes(file)).order(ByteOrder.LITTLE_ENDIAN);
-        List<Optional<ByteBuffer>> parts = new ArrayList<>();
+        List<Optional<Blobs.Payload>> parts = new ArrayList<>();
         for (Path chunk : chunks(index, name.endsWith(".didx") ? Long.BYTES : 0)) {
           parts.add(blobs.computeIfAbsent(chunk, this::chunk));
           backup.chunks().add(chunk);
@@ -186,9 +186,9 @@ final class DatastoreFiles implements Space {
   }
 
   private Map<String, Content> volumes(
-      Path directory, Backup backup, Map<Path, Optional<ByteBuffer>> blobs) throws IOException {
+      Path directory, Backup backup, Map<Path, Optional<Blobs.Payload>> blobs) throws IOException {
     ByteBuffer index = ByteBuffer.wrap(bytes(directory.resolve("root.catalog.didx")));
-    Map<String, ByteBuffer> indexed = new HashMap<>(); // a collection keeps no others
+    Map<String, Blobs.Payload> indexed = new HashMap<>(); // a collection keeps no others
     backup
         .chunks()
         .forEach(
@@ -198,11 +198,11 @@ final class DatastoreFiles implements Space {
         _ -> {
           ByteArrayOutputStream catalog = new ByteArrayOutputStream();
           chunks(index, Long.BYTES)
-              .forEach(chunk -> catalog.writeBytes(decode(blobs.get(chunk).orElseThrow())));
+              .forEach(chunk -> catalog.writeBytes(blobs.get(chunk).orElseThrow().content()));
           return ContainerCatalog.volumes(
               backup.configuration(),
               ByteBuffer.wrap(catalog.toByteArray()),
-              digest -> decode(indexed.get(digest)));
+              digest -> indexed.get(digest).content());
         });
   }
 
@@ -217,13 +217,13 @@ final class DatastoreFiles implements Space {
     return chunks;
   }
 
-  private Content disk(ByteBuffer index, List<Optional<ByteBuffer>> parts) {
+  private Content disk(ByteBuffer index, List<Optional<Blobs.Payload>> parts) {
     long left = index.getLong(64);
     StringBuilder blocks = new StringBuilder();
-    for (Optional<ByteBuffer> part : parts) {
+    for (Optional<Blobs.Payload> part : parts) {
       long length = Math.min(left, index.getLong(72));
       blocks.append(
-          part.map(blob -> contents.computeIfAbsent(blob, _ -> Content.of(decode(blob))))
+          part.map(blob -> contents.computeIfAbsent(blob, _ -> Content.of(blob.content())))
               .orElse(Content.unknown(length))
               .blocks());
       left -= length;
@@ -232,20 +232,20 @@ final class DatastoreFiles implements Space {
   }
 
   private String text(Path file) {
-    ByteBuffer blob =
+    Blobs.Payload blob =
         blob(file)
             .orElseThrow(
                 () ->
                     new Invariant.Violation(
                         Invariant.BACKUP_CONTENT, file + " is damaged or missing"));
-    return texts.computeIfAbsent(blob, _ -> new String(decode(blob), StandardCharsets.UTF_8));
+    return texts.computeIfAbsent(blob, _ -> new String(blob.content(), StandardCharsets.UTF_8));
   }
 
   private byte[] bytes(Path file) throws IOException {
     return fileSystem.isPresent() ? Host.readDirect(file) : Files.readAllBytes(file);
   }
 
-  private Optional<ByteBuffer> chunk(Path chunk) {
+  private Optional<Blobs.Payload> chunk(Path chunk) {
     return blob(chunk)
         .or(() -> copies(chunk).stream().flatMap(file -> blob(file).stream()).findFirst());
   }
@@ -262,26 +262,13 @@ final class DatastoreFiles implements Space {
     }
   }
 
-  /** Empty if the file is missing, or its magic number or CRC is wrong. */
-  private Optional<ByteBuffer> blob(Path file) {
+  /** Decrypted; empty if the file is missing or damaged. */
+  private Optional<Blobs.Payload> blob(Path file) {
     try {
-      ByteBuffer blob = ByteBuffer.wrap(bytes(file));
-      if (blob.limit() < BLOB_HEADER
-          || (blob.getLong(0) != PLAIN && blob.getLong(0) != COMPRESSED)) {
-        return Optional.empty();
-      }
-      CRC32 crc = new CRC32();
-      crc.update(blob.duplicate().position(BLOB_HEADER));
-      return Optional.of(blob)
-          .filter(_ -> Integer.reverseBytes(blob.getInt(Long.BYTES)) == (int) crc.getValue());
+      return (file.endsWith(MANIFEST) ? Blobs.UNENCRYPTED : format).open(bytes(file));
     } catch (IOException unreadable) {
       return Optional.empty();
     }
-  }
-
-  private static byte[] decode(ByteBuffer blob) {
-    byte[] payload = Arrays.copyOfRange(blob.array(), BLOB_HEADER, blob.limit());
-    return blob.getLong(0) == PLAIN ? payload : Host.filter(payload, "zstd", "-dc");
   }
 
   @Override

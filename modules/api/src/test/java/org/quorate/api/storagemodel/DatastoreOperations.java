@@ -4,6 +4,7 @@ import static org.quorate.api.storagemodel.Context.options;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -177,19 +178,17 @@ final class DatastoreOperations {
 
   /** A damaged backup may be copied only if the target has intact copies of its damaged chunks. */
   static Optional<Plan> sync(Context c) {
-    List<Store.Backup> absent =
-        backups(c.model(), Store.VAULT).stream()
-            .filter(one -> !c.model().backups.containsKey(one.in(Store.OFFSITE)))
-            .toList();
+    Map<String, Store.Backup> absent = new HashMap<>(); // by manifest: a copy's name may differ
+    backups(c.model(), Store.VAULT).forEach(one -> absent.put(manifest(c, one), one));
+    backups(c.model(), Store.OFFSITE).forEach(one -> absent.remove(manifest(c, one)));
     if (absent.isEmpty()) {
       return Optional.empty();
     }
     Set<Store.Backup> damaged = damaged(c);
-    List<Store.Backup> due =
-        absent.stream()
-            .filter(one -> !damaged.contains(one))
-            .map(one -> one.in(Store.OFFSITE))
-            .filter(copy -> !c.model().everListed.contains(copy))
+    List<String> due =
+        absent.keySet().stream()
+            .filter(one -> !damaged.contains(absent.get(one)))
+            .filter(one -> !c.model().everOffsite.contains(one))
             .toList();
     return pvesm(
             c,
@@ -202,21 +201,37 @@ final class DatastoreOperations {
         .underCollection(() -> collectElsewhere(c, Store.OFFSITE, List.of()))
         .onAttempt(
             model -> {
-              Set<Store.Backup> present = Observation.backups(c.cluster()).keySet();
-              absent.stream()
-                  .filter(one -> present.contains(one.in(Store.OFFSITE)))
-                  .forEach(one -> model.backups.put(one.in(Store.OFFSITE), model.backups.get(one)));
+              // A second copy of one backup stays out of the model, and so breaks BACKUPS_LISTED.
+              Map<String, Store.Backup> awaited = new HashMap<>(absent);
+              Observation.backups(c.cluster())
+                  .forEach(
+                      (name, copy) -> {
+                        if (name.store() == Store.OFFSITE && awaited.containsKey(copy.manifest())) {
+                          model.backups.put(
+                              name, model.backups.get(awaited.remove(copy.manifest())));
+                        }
+                      });
             })
         .ensures(
-            (seen, statistics) ->
-                statistics.require(
-                    Invariant.BACKUPS_LISTED,
-                    seen.listed().keySet().containsAll(due),
-                    "the sync has not made all of %s",
-                    due))
+            (seen, statistics) -> {
+              statistics.require(
+                  Invariant.BACKUPS_LISTED,
+                  seen.manifests(Store.OFFSITE).containsAll(due),
+                  "the sync has not copied all of %s",
+                  due.stream().map(absent::get).toList());
+              if (due.stream()
+                  .anyMatch(
+                      one -> c.model().backups.containsKey(absent.get(one).in(Store.OFFSITE)))) {
+                statistics.count("COPY_OFFSITE/name-taken", "done");
+              }
+            })
         .variant(due.isEmpty() ? "none" : "new")
         .mustSucceedIf(damaged.isEmpty())
         .planned();
+  }
+
+  private static String manifest(Context c, Store.Backup backup) {
+    return c.seen().backups().get(backup).manifest();
   }
 
   /** Removes backups and collects as another cluster would, without this cluster's locks. */

@@ -161,8 +161,8 @@ final class Model {
   /** The disks that each backup in a datastore must have. */
   final Map<Store.Backup, Map<String, Disk>> backups = new TreeMap<>();
 
-  /** Removed backups included, which a sync does not copy again. */
-  final Set<Store.Backup> everListed = new HashSet<>();
+  /** The manifests that the sync's target has or had; a removed backup is not copied again. */
+  final Set<String> everOffsite = new HashSet<>();
 
   /** The chunks that the test has damaged, and whether a verification has read them since. */
   final Map<Path, Boolean> damagedChunks = new HashMap<>();
@@ -180,7 +180,7 @@ final class Model {
     guests.forEach((vmid, guest) -> copy.guests.put(vmid, guest.copy()));
     copy.archives.addAll(archives);
     copy.backups.putAll(backups);
-    copy.everListed.addAll(everListed);
+    copy.everOffsite.addAll(everOffsite);
     copy.damagedChunks.putAll(damagedChunks);
     copy.leftBehind.addAll(leftBehind);
     copy.lastDiskId = lastDiskId;
@@ -201,7 +201,7 @@ final class Model {
 
   /** Appends the present state to each guest's history. Only names are taken from what is seen. */
   void record(Observation seen) {
-    everListed.addAll(backups.keySet());
+    everOffsite.addAll(seen.manifests(Store.OFFSITE));
     seen.backups()
         .values()
         .forEach(backup -> damagedChunks.keySet().removeAll(backup.intactChunks()));

@@ -58,7 +58,7 @@ final class ModelRun {
                 IntStream.range(0, 1000 * settings.steps())
                     .mapToObj(generator::command)
                     .iterator());
-    Sequence.Result result = Sequence.run(settings, commands, statistics);
+    Sequence.Result result = Sequence.run(settings.forSeed(seed), commands, statistics);
     System.out.println( // one write, so that no log line splits what bin/test-storage-model counts
         "seed %d on %s: %s after %d steps, %d s"
             .formatted(
@@ -81,7 +81,7 @@ final class ModelRun {
           Shrinker.shrink(
               result,
               settings.shrinkRuns(),
-              fewer -> Sequence.run(settings, fewer.iterator(), new Statistics()));
+              fewer -> Sequence.run(settings.forSeed(seed), fewer.iterator(), new Statistics()));
     }
     String report = result.report("seed " + seed, settings.replay(seed, result.commands()));
     System.out.println(report);

@@ -127,6 +127,13 @@ record Observation(
     return backups;
   }
 
+  List<String> manifests(Store store) {
+    return backups.keySet().stream()
+        .filter(one -> one.store() == store)
+        .map(one -> backups.get(one).manifest())
+        .toList();
+  }
+
   private static Map<Store.Backup, JsonNode> listed(TestCluster cluster) {
     Map<Store.Backup, JsonNode> listed = new TreeMap<>();
     for (Store store : cluster.datastores().keySet()) {

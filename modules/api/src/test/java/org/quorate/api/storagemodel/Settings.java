@@ -16,6 +16,7 @@ import org.quorate.testing.Seeds;
  * @param parallel sequences at once; they mostly wait for QEMU
  * @param containers whether most guests are containers, which needs root and directories
  * @param datastores whether the cluster has datastores, which most commands then concern
+ * @param encrypted whether they have a key; see {@link #forSeed}
  * @param shrinkRuns how many runs may be spent on shrinking one failure
  */
 record Settings(
@@ -26,7 +27,8 @@ record Settings(
     int parallel,
     int shrinkRuns,
     boolean containers,
-    boolean datastores) {
+    boolean datastores,
+    boolean encrypted) {
   static final String PREFIX = "quorate.model.";
 
   static Settings of(boolean mounts, int sequences, int steps) {
@@ -38,20 +40,29 @@ record Settings(
         Integer.getInteger(PREFIX + "parallel", 2 * Runtime.getRuntime().availableProcessors()),
         Integer.getInteger(PREFIX + "shrink", 60),
         false,
+        false,
         false);
   }
 
   Settings withContainers() {
     return new Settings(
-        StorageKind.DIR, mounts, seeds, steps, parallel, shrinkRuns, true, datastores);
+        StorageKind.DIR, mounts, seeds, steps, parallel, shrinkRuns, true, datastores, encrypted);
   }
 
   Settings withDatastores() {
-    return new Settings(kind, mounts, seeds, steps, parallel, shrinkRuns, containers, true);
+    return new Settings(
+        kind, mounts, seeds, steps, parallel, shrinkRuns, containers, true, encrypted);
   }
 
   Settings on(StorageKind other) {
-    return new Settings(other, mounts, seeds, steps, parallel, shrinkRuns, containers, datastores);
+    return new Settings(
+        other, mounts, seeds, steps, parallel, shrinkRuns, containers, datastores, encrypted);
+  }
+
+  /** Odd seeds encrypt their datastores. */
+  Settings forSeed(long seed) {
+    return new Settings(
+        kind, mounts, seeds, steps, parallel, shrinkRuns, containers, datastores, seed % 2 != 0);
   }
 
   private static List<Long> seeds(int count) {

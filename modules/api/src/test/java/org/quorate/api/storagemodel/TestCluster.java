@@ -25,8 +25,11 @@ import org.quorate.api.Verb;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.datastore.Datastore;
+import org.quorate.datastore.format.DatastoreKey;
 import org.quorate.model.NodeName;
 import org.quorate.model.tree.FileLock;
+import org.quorate.storage.key.KeyRing;
+import org.quorate.storage.key.KeyText;
 
 /** Three nodes in one process: a plain directory as /etc/pve, real storages and real QEMUs. */
 final class TestCluster implements AutoCloseable {
@@ -65,7 +68,7 @@ final class TestCluster implements AutoCloseable {
     try {
       cluster.start(settings.mounts());
       if (settings.datastores()) {
-        cluster.addDatastores(settings.mounts());
+        cluster.addDatastores(settings.mounts(), settings.encrypted());
       }
       return cluster;
     } catch (IOException | RuntimeException failed) {
@@ -144,20 +147,35 @@ final class TestCluster implements AutoCloseable {
   }
 
   /** Call it before the first guest is created. */
-  void addDatastores(boolean mounts) throws IOException {
+  void addDatastores(boolean mounts, boolean encrypted) throws IOException {
+    Optional<DatastoreKey> key = encrypted ? Optional.of(exportedKey()) : Optional.empty();
+    String keyOption = key.map(one -> "\tencryption-key " + one.fingerprint() + "\n").orElse("");
     for (Store store : Store.values()) {
       Path mountPoint = root.resolve(store.toString());
       Optional<FaultyFileSystem> fileSystem = fileSystem(mountPoint, mounts);
       Path directory = Files.createDirectories(mountPoint.resolve("datastore"));
       Datastore.create(directory);
-      datastores.put(store, new DatastoreFiles(directory, fileSystem));
+      datastores.put(
+          store,
+          new DatastoreFiles(
+              directory, fileSystem, new Blobs(key.map(one -> one.master().revealBytes()))));
       String section =
-          "datastore: %s\n\tpath %s\n\tcontent backup\n\tshared 1\n\n".formatted(store, directory);
+          "datastore: %s\n\tpath %s\n\tcontent backup\n\tshared 1\n%s\n"
+              .formatted(store, directory, keyOption);
       for (String node : NODES) {
         Files.writeString(storageCfg(node), section, StandardOpenOption.APPEND);
       }
       Files.writeString(etcPve().resolve("storage.cfg"), section, StandardOpenOption.APPEND);
     }
+  }
+
+  private DatastoreKey exportedKey() throws IOException {
+    DatastoreKey key = DatastoreKey.generate();
+    Files.createDirectories(etcPve().resolve(KeyRing.DIRECTORY));
+    Files.write(
+        etcPve().resolve(KeyRing.keyFile(key.fingerprint())), KeyText.format(key).revealBytes());
+    Files.writeString(etcPve().resolve(KeyRing.exportFile(key.fingerprint())), "1\n");
+    return key;
   }
 
   boolean hasDatastores() {
