@@ -4,7 +4,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
@@ -19,14 +18,6 @@ import org.quorate.operations.tasks.Tasks;
 public final class Dispatcher {
   /** Proxmox VE's alias for the node that receives the request. */
   private static final String THIS_NODE = "localhost";
-
-  /**
-   * The GET methods that wait for a storage without a time limit. On virtual threads, a few of them
-   * would occupy all carriers while it hangs.
-   */
-  private static final Pattern STORAGE_READS =
-      Pattern.compile(
-          "/nodes/\\{node}/(vzdump/extractconfig|storage/\\{storage}/(content|file-restore|import-metadata|prunebackups))");
 
   private final NodeName me;
   private final MethodTable table;
@@ -92,6 +83,7 @@ public final class Dispatcher {
   private @Nullable Object answered(Request request) {
     MethodTable.Found found = named(table.find(request.verb(), request.path()));
     Caller caller = request.caller();
+    Method.Wait waits = found.method().waits();
     if (found.method().target() == Target.NAMED_NODE) {
       // A request that is answered locally is checked together with its parameters.
       var unused = table.check(found, caller, request.parameters());
@@ -100,20 +92,20 @@ public final class Dispatcher {
         if (caller.forwarded()) {
           throw ApiException.failed(Message.of("forward.loop", "proxy loop detected"));
         }
-        return others.ask(node, request);
+        return others.ask(node, request.waitingFor(waits));
       }
     } else if (!caller.forwarded()) {
       List<NodeName> delegates = delegation.nodesFor(found.method());
       if (!delegates.isEmpty()) {
         var unused = table.check(found, caller, request.parameters());
-        return askFirstReachable(delegates, request);
+        return askFirstReachable(delegates, request.waitingFor(waits));
       }
     }
     UserId user = caller.user();
     if (request.verb() == Verb.GET || user == null) {
       Supplier<@Nullable Object> read =
           () -> table.answer(found, caller, request.parameters(), tasks);
-      return STORAGE_READS.matcher(found.method().path()).lookingAt()
+      return waits != Method.Wait.NOTHING
           ? OwnThread.<@Nullable Object>call(
               Thread.ofPlatform().daemon().name("storage-read"), read)
           : read.get();

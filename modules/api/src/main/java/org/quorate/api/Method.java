@@ -8,6 +8,7 @@ package org.quorate.api;
  * @param parameters what may be given besides the path's variables
  * @param growth whether its calls need free space in /etc/pve
  * @param changes the settings that are checked for warnings after a call
+ * @param waits what the answer of a GET waits for
  */
 public record Method(
     Verb verb,
@@ -18,13 +19,28 @@ public record Method(
     Target target,
     Handler handler,
     Growth growth,
-    ChangeScope changes) {
+    ChangeScope changes,
+    Wait waits) {
   /** Which calls create a guest configuration, or can add more than a few lines to one. */
   public enum Growth {
     NEVER,
     /** Those that set an option, and do not only delete or revert some. */
     WHEN_SETTING,
     ALWAYS
+  }
+
+  /**
+   * What an answer waits for. All but {@link #NOTHING} are answered on a platform thread: on
+   * virtual threads, a few of them would occupy all carriers while a storage hangs.
+   */
+  public enum Wait {
+    NOTHING,
+    /** A storage, without a time limit. */
+    STORAGE,
+    /** The files in a backup. Another node waits for {@link Download#PREPARATION}. */
+    BACKUP_FILES,
+    /** The same for a {@link Download}, which is not forwarded over a Corosync link. */
+    DOWNLOAD
   }
 
   /** A method that needs no free space. */
@@ -45,7 +61,8 @@ public record Method(
         target,
         handler,
         Growth.NEVER,
-        ChangeScope.NONE);
+        ChangeScope.NONE,
+        Wait.NOTHING);
   }
 
   /**
@@ -70,11 +87,16 @@ public record Method(
 
   public Method growing(Growth when) {
     return new Method(
-        verb, path, description, parameters, permission, target, handler, when, changes);
+        verb, path, description, parameters, permission, target, handler, when, changes, waits);
   }
 
   public Method changing(ChangeScope scope) {
     return new Method(
-        verb, path, description, parameters, permission, target, handler, growth, scope);
+        verb, path, description, parameters, permission, target, handler, growth, scope, waits);
+  }
+
+  public Method waitingFor(Wait what) {
+    return new Method(
+        verb, path, description, parameters, permission, target, handler, growth, changes, what);
   }
 }

@@ -13,39 +13,36 @@ import org.quorate.model.NodeName;
 /** A request that may hang on a storage occupies no carrier of the virtual threads. */
 class StorageReadsTest {
   @ParameterizedTest
-  @CsvSource({
-    "storage/{storage}/content,platform",
-    "storage/{storage}/prunebackups,platform",
-    "storage/{storage}/file-restore/list,platform",
-    "vzdump/extractconfig,platform",
-    "storage/{storage}/status,virtual"
-  })
-  void itHasAThreadOfItsOwn(String path, String thread) throws Exception {
+  @CsvSource({"STORAGE,platform", "BACKUP_FILES,platform", "DOWNLOAD,platform", "NOTHING,virtual"})
+  void itHasAThreadOfItsOwnAndIsForwardedAsSuch(Method.Wait waits, String thread) throws Exception {
     MethodSet methods =
         () ->
             List.of(
                 new Method(
-                    Verb.GET,
-                    "/nodes/{node}/" + path,
-                    "Its thread.",
-                    Parameters.none(),
-                    Permission.rootOnly(),
-                    _ -> Thread.currentThread().isVirtual() ? "virtual" : "platform"));
+                        Verb.GET,
+                        "/nodes/{node}/thread",
+                        "Its thread.",
+                        Parameters.none(),
+                        Permission.rootOnly(),
+                        _ -> Thread.currentThread().isVirtual() ? "virtual" : "platform")
+                    .waitingFor(waits));
     NodeName node = new NodeName("one");
     Dispatcher dispatcher =
         new Dispatcher(
             node,
             new MethodTable(List.of(methods)),
             new TasksAtOnce(node, new ArrayList<>()),
-            (_, _) -> null,
+            (_, forwarded) -> forwarded.waits(),
             ChangeAttributor.NOBODY);
-    Request request =
-        new Request(
-            Verb.GET, "/nodes/one/" + path.replace("{storage}", "ds"), Map.of(), Caller.LOCAL_ROOT);
+    Request request = new Request(Verb.GET, "/nodes/one/thread", Map.of(), Caller.LOCAL_ROOT);
     FutureTask<String> answer = new FutureTask<>(() -> String.valueOf(dispatcher.answer(request)));
 
     Thread.startVirtualThread(answer);
 
     assertThat(answer.get()).isEqualTo(thread);
+    assertThat(
+            dispatcher.answer(
+                new Request(Verb.GET, "/nodes/two/thread", Map.of(), Caller.LOCAL_ROOT)))
+        .isEqualTo(waits);
   }
 }

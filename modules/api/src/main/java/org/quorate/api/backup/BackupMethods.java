@@ -87,12 +87,15 @@ public final class BackupMethods implements MethodSet {
             rights.defaults(),
             Answering.with(VzdumpDefaults.class, this::defaults)),
         new Method(
-            Verb.GET,
-            VZDUMP + "/extractconfig",
-            "Extract the guest configuration from a backup.",
-            Parameters.builder().required("volume", Type.text(512), "STORAGE:backup/NAME").build(),
-            new StorageRights(storages).backup(call -> VolumeId.parse(call.string("volume"))),
-            Answering.with(String.class, this::config)));
+                Verb.GET,
+                VZDUMP + "/extractconfig",
+                "Extract the guest configuration from a backup.",
+                Parameters.builder()
+                    .required("volume", Type.text(512), "STORAGE:backup/NAME")
+                    .build(),
+                new StorageRights(storages).backup(call -> VolumeId.parse(call.string("volume"))),
+                Answering.with(String.class, this::config))
+            .waitingFor(Method.Wait.STORAGE));
   }
 
   private Object save(Call call) throws IOException {

@@ -53,24 +53,26 @@ public final class BackupContentMethods implements MethodSet {
     Permission restore = new StorageRights(storages).backup(BackupContentMethods::volume);
     return List.of(
         new Method(
-            Verb.GET,
-            STORAGE + "/file-restore/list",
-            "List a directory of a guest's backup in a datastore.",
-            ofBackup()
-                .required("filepath", FILEPATH, "The path in base64, or / for the top level")
-                .build(),
-            restore,
-            Answering.withList(FileRow.class, call -> files.list(volume(call), path(call)))),
+                Verb.GET,
+                STORAGE + "/file-restore/list",
+                "List a directory of a guest's backup in a datastore.",
+                ofBackup()
+                    .required("filepath", FILEPATH, "The path in base64, or / for the top level")
+                    .build(),
+                restore,
+                Answering.withList(FileRow.class, call -> files.list(volume(call), path(call))))
+            .waitingFor(Method.Wait.BACKUP_FILES),
         new Method(
-            Verb.GET,
-            STORAGE + "/file-restore/download",
-            "Download a file, or a directory as an archive, from a guest's backup in a datastore.",
-            ofBackup()
-                .required("filepath", FILEPATH, "The path in base64")
-                .optional("tar", Type.BOOLEAN, "Download a directory as tar.zst instead of zip")
-                .build(),
-            restore,
-            this::download),
+                Verb.GET,
+                STORAGE + "/file-restore/download",
+                "Download a file, or a directory as an archive, from a guest's backup in a datastore.",
+                ofBackup()
+                    .required("filepath", FILEPATH, "The path in base64")
+                    .optional("tar", Type.BOOLEAN, "Download a directory as tar.zst instead of zip")
+                    .build(),
+                restore,
+                this::download)
+            .waitingFor(Method.Wait.DOWNLOAD),
         new Method(
             Verb.POST,
             STORAGE + "/boot-test",

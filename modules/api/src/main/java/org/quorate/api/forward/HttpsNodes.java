@@ -26,6 +26,7 @@ import org.quorate.api.ApiException;
 import org.quorate.api.Download;
 import org.quorate.api.ErrorBody;
 import org.quorate.api.JsonParameters;
+import org.quorate.api.Method;
 import org.quorate.api.NodeForwarder;
 import org.quorate.api.Page;
 import org.quorate.api.PlainText;
@@ -203,7 +204,7 @@ public final class HttpsNodes implements NodeForwarder {
 
   /** How long to wait for the answer. A PUT with {@code import-from} answers after its copy. */
   static Duration timeout(Request request) {
-    if (request.path().matches(".*/file-restore/(list|download)/?")) {
+    if (request.waits() == Method.Wait.BACKUP_FILES || request.waits() == Method.Wait.DOWNLOAD) {
       return Download.PREPARATION;
     }
     boolean imports =
@@ -340,7 +341,7 @@ public final class HttpsNodes implements NodeForwarder {
               usual.host()));
     }
     if (network.filter(SharedNetwork::carriesCorosync).isPresent()
-        && request.path().matches(".*/file-restore/download/?")) {
+        && request.waits() == Method.Wait.DOWNLOAD) {
       throw new ApiException(
           CONNECT_FAILED,
           Message.of(

@@ -67,15 +67,16 @@ final class ContentMethods implements MethodSet {
     StorageRights rights = new StorageRights(storages);
     return List.of(
         new Method(
-            Verb.GET,
-            CONTENT,
-            "List the volumes on a storage.",
-            Parameters.builder()
-                .optional("content", Type.text(20), "Only list volumes of this content type")
-                .optional("vmid", Type.VMID, "Only list volumes of this guest")
-                .build(),
-            StorageMethods.MAY_LOOK.and(rights.visibleVolumes()),
-            Answering.withList(StorageVolume.class, this::list)),
+                Verb.GET,
+                CONTENT,
+                "List the volumes on a storage.",
+                Parameters.builder()
+                    .optional("content", Type.text(20), "Only list volumes of this content type")
+                    .optional("vmid", Type.VMID, "Only list volumes of this guest")
+                    .build(),
+                StorageMethods.MAY_LOOK.and(rights.visibleVolumes()),
+                Answering.withList(StorageVolume.class, this::list))
+            .waitingFor(Method.Wait.STORAGE),
         new Method(
             Verb.POST,
             CONTENT,
@@ -95,12 +96,13 @@ final class ContentMethods implements MethodSet {
             Permission.on("/storage/{storage}", "Datastore.AllocateSpace"),
             this::allocate),
         new Method(
-            Verb.GET,
-            VOLUME,
-            "Get a volume's path, size and format.",
-            Parameters.none(),
-            rights.view(ContentMethods::volume),
-            Answering.with(StorageVolume.class, this::read)),
+                Verb.GET,
+                VOLUME,
+                "Get a volume's path, size and format.",
+                Parameters.none(),
+                rights.view(ContentMethods::volume),
+                Answering.with(StorageVolume.class, this::read))
+            .waitingFor(Method.Wait.STORAGE),
         new Method(
             Verb.PUT,
             VOLUME,

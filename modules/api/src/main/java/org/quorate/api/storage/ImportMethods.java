@@ -63,18 +63,19 @@ public final class ImportMethods implements MethodSet {
             Permission.rootOnly(),
             this::copy),
         new Method(
-            Verb.GET,
-            StorageMethods.ONE + "/import-metadata",
-            "Get the parameters for creating a guest from an OVF descriptor.",
-            Parameters.builder()
-                .required(
-                    "volume",
-                    Type.text(250),
-                    "Volume on the storage: import/NAME.ovf or import/NAME.ova")
-                .build(),
-            new StorageRights(storages)
-                .importSource(call -> ContentMethods.volume(call, call.string("volume"))),
-            Answering.with(ImportMetadata.class, this::metadata)));
+                Verb.GET,
+                StorageMethods.ONE + "/import-metadata",
+                "Get the parameters for creating a guest from an OVF descriptor.",
+                Parameters.builder()
+                    .required(
+                        "volume",
+                        Type.text(250),
+                        "Volume on the storage: import/NAME.ovf or import/NAME.ova")
+                    .build(),
+                new StorageRights(storages)
+                    .importSource(call -> ContentMethods.volume(call, call.string("volume"))),
+                Answering.with(ImportMetadata.class, this::metadata))
+            .waitingFor(Method.Wait.STORAGE));
   }
 
   private Object copy(Call call) throws IOException {

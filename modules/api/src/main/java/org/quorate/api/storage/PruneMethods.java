@@ -50,12 +50,13 @@ final class PruneMethods implements MethodSet {
             .build();
     return List.of(
         new Method(
-            Verb.GET,
-            PRUNE,
-            "Preview which backups a prune would keep or remove.",
-            which,
-            StorageMethods.MAY_LOOK.and(new StorageRights(storages).visibleVolumes()),
-            Answering.withList(PruneMark.class, this::marks)),
+                Verb.GET,
+                PRUNE,
+                "Preview which backups a prune would keep or remove.",
+                which,
+                StorageMethods.MAY_LOOK.and(new StorageRights(storages).visibleVolumes()),
+                Answering.withList(PruneMark.class, this::marks))
+            .waitingFor(Method.Wait.STORAGE),
         new Method(
             Verb.DELETE,
             PRUNE,

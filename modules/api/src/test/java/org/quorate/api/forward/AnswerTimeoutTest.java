@@ -6,6 +6,8 @@ import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.quorate.api.Caller;
+import org.quorate.api.Download;
+import org.quorate.api.Method;
 import org.quorate.api.Request;
 import org.quorate.api.Verb;
 
@@ -32,6 +34,17 @@ class AnswerTimeoutTest {
     assertThat(ofContainer(Verb.POST, "template", Map.of()))
         .isGreaterThan(HttpsNodes.ANSWER_TIMEOUT);
     assertThat(ofContainer(Verb.PUT, "config", Map.of("cores", "2")))
+        .isEqualTo(HttpsNodes.ANSWER_TIMEOUT);
+  }
+
+  @Test
+  void aFileRestoreHasTimeToStartItsAppliance() {
+    Request request = new Request(Verb.GET, "/nodes/node2/any", Map.of(), Caller.LOCAL_ROOT);
+    assertThat(HttpsNodes.timeout(request.waitingFor(Method.Wait.BACKUP_FILES)))
+        .isEqualTo(Download.PREPARATION);
+    assertThat(HttpsNodes.timeout(request.waitingFor(Method.Wait.DOWNLOAD)))
+        .isEqualTo(Download.PREPARATION);
+    assertThat(HttpsNodes.timeout(request.waitingFor(Method.Wait.STORAGE)))
         .isEqualTo(HttpsNodes.ANSWER_TIMEOUT);
   }
 
