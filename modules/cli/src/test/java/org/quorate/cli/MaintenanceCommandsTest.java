@@ -97,6 +97,8 @@ class MaintenanceCommandsTest {
         .contains("2 (0 damaged, 0 not verified yet)")
         .containsPattern("gc +06:00 .* completed")
         .containsPattern("verify +sat 08:00 .* completed");
+    assertThat(terminal.shown().lines().filter(line -> line.matches("(gc|verify) .* completed")))
+        .allMatch(line -> line.length() <= 80);
   }
 
   @Test

@@ -20,7 +20,7 @@ import picocli.CommandLine.ParseResult;
 final class MaintenanceCommands {
   private static final String PATH = "/nodes/{node}/storage/{storage}/quorate/";
   private static final String FACT = "%-15s %s%n";
-  private static final String ROW = "%-7s %-16s %-24s %-24s %s%n";
+  private static final String ROW = "%-7s %-16s %-19s %-19s %s%n";
 
   private MaintenanceCommands() {}
 

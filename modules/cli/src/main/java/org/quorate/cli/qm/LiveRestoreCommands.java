@@ -1,11 +1,18 @@
 package org.quorate.cli.qm;
 
+import java.io.PrintStream;
+import java.time.ZoneId;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.quorate.api.Verb;
 import org.quorate.api.local.CommandSession;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
+import org.quorate.guest.liverestore.RestoreStatus;
+import org.quorate.health.Words;
+import org.quorate.model.json.JsonData;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParseResult;
 
 /** {@code qm live-restore}. */
 final class LiveRestoreCommands {
@@ -25,7 +32,7 @@ final class LiveRestoreCommands {
         arguments,
         ApiCommand.of("status", Verb.GET, PATH)
             .arguments("vmid")
-            .table()
+            .show(LiveRestoreCommands::status)
             .example("qm live-restore status 100"),
         ApiCommand.of("resume", Verb.POST, PATH)
             .arguments("vmid")
@@ -35,5 +42,19 @@ final class LiveRestoreCommands {
             .arguments("vmid")
             .example("qm live-restore abort 100"));
     return group;
+  }
+
+  private static int status(CommandSession session, @Nullable Object answer, ParseResult parsed) {
+    RestoreStatus status = JsonData.read(answer, RestoreStatus.class);
+    PrintStream out = session.out();
+    out.println("state: " + status.state());
+    if (status.archive().isPresent()) {
+      out.println("archive: " + status.archive().get());
+      out.println("percent: " + status.percent());
+      out.println(
+          "last-progress: " + Words.time(status.lastProgress() * 1000, ZoneId.systemDefault()));
+    }
+    status.error().ifPresent(error -> out.println("error: " + error));
+    return 0;
   }
 }
