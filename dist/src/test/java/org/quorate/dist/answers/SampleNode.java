@@ -16,10 +16,19 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.quorate.api.Method;
 import org.quorate.api.daemon.ApiDaemon;
+import org.quorate.datastore.BackupId;
+import org.quorate.datastore.BackupWriter;
+import org.quorate.datastore.Datastore;
 import org.quorate.dist.Product;
+import org.quorate.guest.lxc.config.IdMap;
+import org.quorate.guest.lxc.rootfs.TreeWalk;
+import org.quorate.guest.lxc.stored.TreeBackup;
+import org.quorate.model.Progress;
 import org.quorate.model.local.LocalFrame;
+import org.quorate.model.process.Uninterruptible;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -49,8 +58,26 @@ final class SampleNode implements Closeable {
       Files.createDirectories(path.getParent());
       Files.writeString(path, nameAndText[1]);
     }
+    createDatastore(directory);
     clusterFs = new ClusterFsStandIn(directory.resolve("clusterfs.sock"), directory.resolve("pve"));
     daemon = Product.start(directory);
+  }
+
+  /** With a container's backup, which the daemon could only make as root. */
+  private static void createDatastore(Path directory) throws IOException {
+    Path root = Files.createDirectory(directory.resolve("container"));
+    Files.writeString(root.resolve("note"), "Kept\n");
+    Path path = Files.createDirectory(directory.resolve("shared-datastore"));
+    Datastore.create(path);
+    Datastore store = Datastore.open(path, Optional.empty());
+    BackupId id = new BackupId(BackupId.CONTAINER, "200", Instant.parse("2023-11-14T22:00:00Z"));
+    TreeWalk.Scope all =
+        new TreeWalk.Scope(root, IdMap.PRIVILEGED, List.of(), List.of(), directory);
+    try (BackupWriter writer = store.begin()) {
+      TreeBackup tree = new TreeBackup(store, writer, id, Progress.SILENT);
+      Uninterruptible.run(() -> tree.pass(all, id.time(), 0, () -> {}, Progress.SILENT));
+      tree.commit();
+    }
   }
 
   List<Method> methods() {
