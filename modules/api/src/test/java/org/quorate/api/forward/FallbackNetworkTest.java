@@ -145,6 +145,11 @@ class FallbackNetworkTest implements Progress {
     assertThat(corosync.bytes).hasValue(0);
     storage.pull();
     assertThat(post(PEER)).isEqualTo(3);
+    Request download =
+        new Request(Verb.GET, "/file", Map.of(), Caller.LOCAL_ROOT)
+            .waitingFor(Method.Wait.DOWNLOAD);
+    assertThatThrownBy(() -> nodes.ask(PEER, download))
+        .hasMessageContaining("downloads are not sent over a Corosync link");
     usual.close();
     usual = new Cable(USUAL, peer.port());
     await().until(() -> routes.forCall(PEER).isEmpty());
