@@ -12,6 +12,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.config.CephConfig;
+import org.quorate.model.io.FileTree;
 
 /** Initializes and purges the hyper-converged Ceph cluster. */
 public final class CephSetup {
@@ -147,7 +148,7 @@ public final class CephSetup {
       Files.delete(own);
     }
     if (logs) {
-      Daemons.delete(place.root().resolve("var/log/ceph"));
+      FileTree.remove(place.root().resolve("var/log/ceph"));
     }
     if (last && config.isPresent()) {
       place.shared().edit(before -> CephConfig.parse(""));

@@ -12,16 +12,15 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipalLookupService;
 import java.nio.file.attribute.UserPrincipalNotFoundException;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Quoted;
 import org.quorate.model.io.DurableFile;
+import org.quorate.model.io.FileTree;
 import org.quorate.model.io.ReadLimit;
 
 /** The daemons of this node: their directories, keys and units. */
@@ -165,7 +164,7 @@ public final class Daemons {
     if (kind == DaemonType.OSD) {
       forgetDisk(id);
     }
-    delete(data);
+    FileTree.remove(data);
   }
 
   /** ceph-volume(8) mounts a tmpfs on the data directory of a disk-based OSD. */
@@ -189,20 +188,6 @@ public final class Daemons {
     }
     for (String unit : units) {
       systemctl("disable", unit);
-    }
-  }
-
-  /** Deletes a directory recursively, without following symbolic links. */
-  static void delete(Path directory) throws IOException {
-    if (!Files.exists(directory)) {
-      return;
-    }
-    List<Path> all;
-    try (Stream<Path> tree = Files.walk(directory)) {
-      all = tree.sorted(Comparator.reverseOrder()).toList();
-    }
-    for (Path path : all) {
-      Files.deleteIfExists(path);
     }
   }
 

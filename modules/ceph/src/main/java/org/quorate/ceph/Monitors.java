@@ -16,6 +16,7 @@ import org.quorate.model.Progress;
 import org.quorate.model.config.CephConfig;
 import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.io.FileTree;
 import org.quorate.model.io.ReadLimit;
 import tools.jackson.databind.JsonNode;
 
@@ -168,7 +169,7 @@ public final class Monitors {
       DurableFile.writeReplicated(
           place.adminKey(), ReadLimit.DEFAULT.readBytes(admin), Daemons.KEY_MODE);
     } finally {
-      Daemons.delete(scratch);
+      FileTree.remove(scratch);
     }
   }
 
@@ -209,7 +210,7 @@ public final class Monitors {
       argv.addAll(daemons.runsAs());
       run(argv);
     } finally {
-      Daemons.delete(scratch);
+      FileTree.remove(scratch);
     }
   }
 

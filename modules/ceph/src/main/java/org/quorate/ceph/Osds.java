@@ -16,6 +16,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Quoted;
+import org.quorate.model.io.FileTree;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -162,7 +163,7 @@ public final class Osds {
       Files.writeString(json, JsonMapper.shared().writeValueAsString(terms));
       id = place.ceph("osd", "new", uuid.toString(), "-i", json.toString()).strip();
     } finally {
-      Daemons.delete(scratch);
+      FileTree.remove(scratch);
     }
     boolean made = false;
     try {

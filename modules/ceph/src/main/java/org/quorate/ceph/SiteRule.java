@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.quorate.model.io.FileTree;
 import org.quorate.model.io.ReadLimit;
 import tools.jackson.databind.JsonNode;
 
@@ -67,7 +68,7 @@ final class SiteRule {
       run("crushtool", "-c", text.toString(), "-o", map.toString());
       place.ceph("osd", "setcrushmap", "-i", map.toString());
     } finally {
-      Daemons.delete(scratch);
+      FileTree.remove(scratch);
     }
   }
 

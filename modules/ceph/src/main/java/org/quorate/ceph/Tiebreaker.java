@@ -17,6 +17,7 @@ import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.CephConfig;
+import org.quorate.model.io.FileTree;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.model.process.Program;
 import tools.jackson.databind.JsonNode;
@@ -60,7 +61,7 @@ public record Tiebreaker(String address) {
           ReadLimit.DEFAULT.readBytes(place.monitorKey()),
           ReadLimit.DEFAULT.readBytes(map));
     } finally {
-      Daemons.delete(scratch);
+      FileTree.remove(scratch);
     }
   }
 

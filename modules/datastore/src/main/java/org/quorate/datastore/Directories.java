@@ -230,11 +230,4 @@ final class Directories {
   static void rename(Path from, Path to) throws IOException {
     Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
   }
-
-  static void removeTree(Path path) throws IOException {
-    for (String name : names(path)) {
-      removeTree(path.resolve(name));
-    }
-    Files.deleteIfExists(path);
-  }
 }

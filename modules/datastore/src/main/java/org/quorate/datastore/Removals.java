@@ -12,6 +12,7 @@ import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
 import org.quorate.model.io.ExplainedIOException;
+import org.quorate.model.io.FileTree;
 import org.quorate.model.process.Fsync;
 
 /**
@@ -81,14 +82,14 @@ final class Removals {
               store.directory(id)),
           denied);
     } finally {
-      Directories.attempt(() -> Directories.removeTree(destination));
+      Directories.attempt(() -> FileTree.remove(destination));
     }
   }
 
   /** Completes interrupted removals. */
   void finish() throws IOException {
     for (String name : Directories.names(removed)) {
-      Directories.attempt(() -> Directories.removeTree(removed.resolve(name)));
+      Directories.attempt(() -> FileTree.remove(removed.resolve(name)));
     }
   }
 

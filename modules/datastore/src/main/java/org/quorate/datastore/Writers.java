@@ -12,6 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.datastore.format.Digest;
+import org.quorate.model.io.FileTree;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.model.process.HostProcess;
 
@@ -79,7 +80,7 @@ final class Writers {
   /** Ends a writer of this process. What cannot be removed now is left to {@link #clearDead}. */
   void release(String name) {
     OPEN.remove(name);
-    Directories.attempt(() -> Directories.removeTree(scratch(name)));
+    Directories.attempt(() -> FileTree.remove(scratch(name)));
     // Renamed first: after a failed commit, a cached name may lead to the finished backup.
     Directories.attempt(() -> abort(name));
   }
@@ -111,11 +112,11 @@ final class Writers {
     Path aborted = running.resolve(name + ".aborted" + TEMPORARY);
     Directories.Action fence = () -> Directories.renameIfPresent(staged(name), aborted);
     if (!FreeSpace.withReserve(store.root(), fence)) {
-      Directories.removeTree(scratch(name));
+      FileTree.remove(scratch(name));
       fence.run();
     }
-    Directories.attempt(() -> Directories.removeTree(aborted));
-    Directories.attempt(() -> Directories.removeTree(scratch(name)));
+    Directories.attempt(() -> FileTree.remove(aborted));
+    Directories.attempt(() -> FileTree.remove(scratch(name)));
   }
 
   /** Aborts this host's writers whose process has ended, and removes what ended writers left. */
@@ -124,7 +125,7 @@ final class Writers {
       if (name.endsWith(TEMPORARY)) {
         String owner = name.substring(0, name.indexOf('.'));
         if (!OPEN.contains(owner) && !Directories.exists(staged(owner))) {
-          Directories.attempt(() -> Directories.removeTree(running.resolve(name)));
+          Directories.attempt(() -> FileTree.remove(running.resolve(name)));
         }
       } else if (isDead(name)) {
         abort(name);

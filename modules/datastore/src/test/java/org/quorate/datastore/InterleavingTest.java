@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.io.TempDirFactory;
 import org.quorate.datastore.InterceptedFiles.Call;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.io.FileTree;
 import org.quorate.testing.Seeds;
 
 /**
@@ -104,7 +105,7 @@ class InterleavingTest {
       } catch (IOException | AssertionError violation) {
         throw new AssertionError("run " + number + "; " + Seeds.replay(getClass()), violation);
       }
-      Directories.removeTree(store.root());
+      FileTree.remove(store.root());
     }
   }
 

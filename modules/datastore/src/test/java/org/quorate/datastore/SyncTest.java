@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorate.datastore.InterceptedFiles.Call;
 import org.quorate.datastore.format.DamagedData;
 import org.quorate.model.Message;
+import org.quorate.model.io.FileTree;
 
 /** Copies between two datastores. */
 class SyncTest {
@@ -134,7 +135,7 @@ class SyncTest {
     assertThat(to.backup(id(1)).blob(CONFIG)).containsExactly(1, 2);
     assertThat(to.backup(id(2)).blob(CONFIG)).containsExactly(2, 3);
 
-    Directories.removeTree(to.root().resolve(".synced")); // as after a crash before the receipt
+    FileTree.remove(to.root().resolve(".synced")); // as after a crash before the receipt
     from.annotate(id(1), "notes", Optional.of("second"));
     assertThat(sync(from, to).skipped()).isEqualTo(2);
     assertThat(to.annotation(id(0), "notes")).isEmpty();

@@ -6,12 +6,11 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.quorate.model.Message;
 import org.quorate.model.io.ExplainedIOException;
+import org.quorate.model.io.FileTree;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.model.process.Program;
 
@@ -72,13 +71,8 @@ public final class QDeviceKeys {
   }
 
   void remove() throws IOException {
-    if (!exist()) {
-      return;
-    }
-    try (Stream<Path> all = Files.walk(database)) {
-      for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(path);
-      }
+    if (exist()) {
+      FileTree.remove(database);
     }
   }
 

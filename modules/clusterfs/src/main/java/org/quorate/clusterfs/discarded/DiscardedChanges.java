@@ -25,11 +25,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
-import java.util.stream.Stream;
 import org.quorate.clusterfs.DiscardedFile;
 import org.quorate.clusterfs.client.DiscardedMerge;
 import org.quorate.clusterfs.wire.RawText;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.io.FileTree;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -253,15 +253,7 @@ public final class DiscardedChanges {
     List<DiscardedSet> all = list();
     for (DiscardedSet old : all.subList(Math.min(all.size(), DIRECTORIES_MAX), all.size())) {
       if (old.time().isBefore(now.minus(KEPT_AT_LEAST))) {
-        remove(old.directory());
-      }
-    }
-  }
-
-  private static void remove(Path root) throws IOException {
-    try (Stream<Path> walk = Files.walk(root)) {
-      for (Path each : walk.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(each);
+        FileTree.remove(old.directory());
       }
     }
   }

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.quorate.clusterfs.Group;
 import org.quorate.clusterfs.Input;
 import org.quorate.clusterfs.Row;
@@ -20,6 +19,7 @@ import org.quorate.clusterfs.tree.Tree;
 import org.quorate.clusterfs.tree.TreeLoader;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.io.FileTree;
 import tools.jackson.core.JacksonException;
 
 /**
@@ -171,12 +171,7 @@ public final class Comparison {
         return store.load();
       }
     } finally {
-      try (Stream<Path> files = Files.list(directory)) {
-        for (Path file : files.toList()) {
-          Files.delete(file);
-        }
-      }
-      Files.delete(directory);
+      FileTree.remove(directory);
     }
   }
 

@@ -5,12 +5,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.quorate.guest.blocks.DurableWrites;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.io.FileTree;
 import org.quorate.model.process.Program;
 import org.quorate.storage.image.Image;
 
@@ -66,7 +65,7 @@ public final class SeedDrive {
             "cannot create the cloud-init drive: " + ErrorText.describe(failed), failed);
       }
     } finally {
-      remove(work);
+      FileTree.remove(work);
     }
   }
 
@@ -74,14 +73,6 @@ public final class SeedDrive {
     Program.Result result = Program.run(argv, LIMIT);
     if (result.exitCode() != 0) {
       throw new IOException("cannot create the cloud-init drive: " + result.errors().strip());
-    }
-  }
-
-  private static void remove(Path directory) throws IOException {
-    try (Stream<Path> all = Files.walk(directory)) {
-      for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(path);
-      }
     }
   }
 }

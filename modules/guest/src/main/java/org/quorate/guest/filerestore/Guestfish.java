@@ -26,6 +26,7 @@ import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.io.ExplainedIOException;
+import org.quorate.model.io.FileTree;
 import org.quorate.model.process.BoundProcesses;
 
 /**
@@ -202,7 +203,7 @@ final class Guestfish {
     for (ProcessHandle child : process.children().toList()) {
       Matcher sockets = SOCKETS.matcher(child.info().commandLine().orElse(""));
       if (sockets.find()) {
-        ScratchSpace.remove(Path.of(sockets.group(1)));
+        FileTree.remove(Path.of(sockets.group(1)));
       }
     }
   }

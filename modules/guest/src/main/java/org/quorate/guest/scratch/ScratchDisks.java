@@ -14,6 +14,7 @@ import org.quorate.guest.backup.BackupExport;
 import org.quorate.guest.config.Drive;
 import org.quorate.model.Message;
 import org.quorate.model.Refused;
+import org.quorate.model.io.FileTree;
 import org.quorate.model.process.Program;
 
 /** A backup's disks for one throwaway VM. Its writes go to local files, never to the datastore. */
@@ -157,9 +158,9 @@ public final class ScratchDisks implements Closeable {
       for (RandomAccessFile image : images.values()) {
         image.close();
       }
-      ScratchSpace.remove(directory);
+      FileTree.remove(directory);
     } finally {
-      ScratchSpace.remove(run);
+      FileTree.remove(run);
     }
   }
 }

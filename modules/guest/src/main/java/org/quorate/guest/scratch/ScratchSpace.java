@@ -1,9 +1,7 @@
 package org.quorate.guest.scratch;
 
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
@@ -15,6 +13,7 @@ import org.quorate.guest.start.HostMemory;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.model.Message;
 import org.quorate.model.Refused;
+import org.quorate.model.io.FileTree;
 
 /** The directories and the memory for a daemon's throwaway VMs. */
 public final class ScratchSpace {
@@ -35,8 +34,8 @@ public final class ScratchSpace {
   /** Removes what a killed daemon has left. Only the first successful call has an effect. */
   public synchronized void clear() throws IOException {
     if (next == 0) {
-      remove(sockets);
-      remove(files);
+      FileTree.remove(sockets);
+      FileTree.remove(files);
       next = 1;
     }
   }
@@ -54,8 +53,8 @@ public final class ScratchSpace {
       }
       return new ScratchDisks(BackupExport.start(backup, run.resolve("nbd")), run, directory);
     } catch (IOException | RuntimeException failed) {
-      remove(run);
-      remove(directory);
+      FileTree.remove(run);
+      FileTree.remove(directory);
       throw failed;
     }
   }
@@ -81,17 +80,5 @@ public final class ScratchSpace {
   /** The command that runs a program as the OOM killer's first choice. */
   public static List<String> expendable(List<String> argv) {
     return Stream.concat(Stream.of("choom", "-n", "1000", "--"), argv.stream()).toList();
-  }
-
-  /** Removes a file or tree if it exists, and follows no link. */
-  public static void remove(Path path) throws IOException {
-    if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
-      try (DirectoryStream<Path> children = Files.newDirectoryStream(path)) {
-        for (Path child : children) {
-          remove(child);
-        }
-      }
-    }
-    Files.deleteIfExists(path);
   }
 }

@@ -6,13 +6,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.config.IdMap;
 import org.quorate.guest.lxc.config.MountPoint;
+import org.quorate.model.io.FileTree;
 
 /**
  * Directories that stand in for excluded mount points with included ones below them. The paths to
@@ -70,12 +69,6 @@ record StandIns(Path directory, ContainerConfig config) implements Closeable {
 
   @Override
   public void close() throws IOException {
-    if (Files.isDirectory(directory)) {
-      try (Stream<Path> all = Files.walk(directory)) {
-        for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
-          Files.delete(path);
-        }
-      }
-    }
+    FileTree.remove(directory);
   }
 }

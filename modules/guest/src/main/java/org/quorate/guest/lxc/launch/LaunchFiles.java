@@ -8,13 +8,11 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.quorate.guest.lxc.files.ContainerPaths;
 import org.quorate.model.VmId;
 import org.quorate.model.io.DurableFile;
+import org.quorate.model.io.FileTree;
 import org.quorate.model.io.ReadLimit;
 
 /** The files that exist for one run of a container. */
@@ -91,14 +89,7 @@ public record LaunchFiles(ContainerPaths paths, VmId vmid) {
   /** Removes everything but the log. */
   public void remove() throws IOException {
     revoke();
-    for (Path directory : List.of(special(""), run(""))) {
-      if (Files.isDirectory(directory)) {
-        try (Stream<Path> all = Files.walk(directory)) {
-          for (Path file : all.sorted(Comparator.reverseOrder()).toList()) {
-            Files.deleteIfExists(file);
-          }
-        }
-      }
-    }
+    FileTree.remove(special(""));
+    FileTree.remove(run(""));
   }
 }

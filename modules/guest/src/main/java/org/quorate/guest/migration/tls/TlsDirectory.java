@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -18,6 +17,7 @@ import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.qmp.QmpException;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.model.NodeName;
+import org.quorate.model.io.FileTree;
 import org.quorate.model.io.ReadLimit;
 
 /**
@@ -167,12 +167,7 @@ public final class TlsDirectory implements AutoCloseable {
   /** Removes the files. */
   @Override
   public void close() throws IOException {
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
-      for (Path file : files) {
-        Files.deleteIfExists(file);
-      }
-    }
-    Files.deleteIfExists(directory);
+    FileTree.remove(directory);
   }
 
   /** This node's certificate in QEMU's layout; close it once QEMU has read it. */

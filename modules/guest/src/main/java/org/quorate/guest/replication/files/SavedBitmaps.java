@@ -1,5 +1,6 @@
 package org.quorate.guest.replication.files;
 
+import org.quorate.model.io.FileTree;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -135,13 +136,6 @@ public final class SavedBitmaps {
 
   /** Call before anything may change the guest's disks. */
   public synchronized void discard(VmId guest) throws IOException {
-    if (Files.isDirectory(directory(guest))) {
-      try (DirectoryStream<Path> images = Files.newDirectoryStream(directory(guest))) {
-        for (Path image : images) {
-          Files.delete(image);
-        }
-      }
-      Files.delete(directory(guest));
-    }
+    FileTree.remove(directory(guest));
   }
 }
