@@ -15,7 +15,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.quorate.model.io.ErrorText;
-import org.quorate.model.process.Program;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
@@ -89,13 +88,7 @@ final class FleecingImages {
   private void create(String key, PointInTimeView.Drive drive, Optional<Long> limit)
       throws IOException, InterruptedException {
     String path = drive.aside().toString();
-    Program.Result made =
-        Program.run(
-            List.of("qemu-img", "create", "-q", "-f", "qcow2", path, Long.toString(drive.bytes())),
-            CREATE_TIMEOUT);
-    if (made.exitCode() != 0) {
-      throw new IOException(key + ": cannot create the fleecing image: " + made.errors());
-    }
+    EmptyQcow.create(drive.aside(), drive.bytes(), "the fleecing image of " + key, CREATE_TIMEOUT);
     // QEMU accepts no limit beyond the end of the file, which stays sparse.
     try (RandomAccessFile file = new RandomAccessFile(path, "rw")) {
       file.setLength(Math.max(file.length(), limit.orElse(0L)));

@@ -22,8 +22,10 @@ import org.quorate.model.Message;
 import org.quorate.model.Refused;
 
 /**
- * Streams a zip archive (PKWARE's APPNOTE). Unlike the JDK's, it keeps modes, symbolic links and
- * names that are not UTF-8.
+ * Streams a zip archive (PKWARE's APPNOTE). The JDK's ZipOutputStream cannot set the Unix mode,
+ * which also marks a symbolic link, and its zip file system does not stream. Commons Compress does
+ * both, but would add 2.3 MiB of libraries for this one writer. Both also encode all names in one
+ * charset, whereas a guest's names are arbitrary bytes.
  */
 final class ZipArchive {
   /** The central directory stays in memory; this holds some 150,000 entries. */

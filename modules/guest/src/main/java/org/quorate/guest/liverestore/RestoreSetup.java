@@ -5,7 +5,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -14,6 +13,7 @@ import org.quorate.guest.backup.DatastoreBackup;
 import org.quorate.guest.backup.Restores;
 import org.quorate.guest.backup.VmBackup;
 import org.quorate.guest.blocks.DurableWrites;
+import org.quorate.guest.blocks.EmptyQcow;
 import org.quorate.guest.blocks.ImageWriters;
 import org.quorate.guest.blocks.StorageDaemon;
 import org.quorate.guest.config.Drive;
@@ -28,7 +28,6 @@ import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.io.ExplainedIOException;
 import org.quorate.model.io.ReadLimit;
-import org.quorate.model.process.Program;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.Volume;
@@ -131,15 +130,7 @@ record RestoreSetup(
     Path directory = StorageDaemon.newDirectory(node.run());
     try {
       Path file = directory.resolve("overlay");
-
-      Program.Result result =
-          Program.run(
-              List.of(
-                  "qemu-img", "create", "-q", "-f", "qcow2", file.toString(), Long.toString(bytes)),
-              CREATE_LIMIT);
-      if (result.exitCode() != 0) {
-        throw new IOException("cannot create the overlay of a live restore: " + result.errors());
-      }
+      EmptyQcow.create(file, bytes, "the overlay of a live restore", CREATE_LIMIT);
       byte[] image = ReadLimit.DEFAULT.readBytes(file);
       return ByteBuffer.wrap(Arrays.copyOf(image, (int) aligned(image.length)));
     } finally {

@@ -1,7 +1,6 @@
 package org.quorate.guest.lxc.rootfs;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -169,7 +168,7 @@ final class ArchiveAcls {
                         escape.group(1).equals("\\")
                             ? "\\"
                             : Character.toString(Integer.parseInt(escape.group(1), 8))));
-    return new String(bytes.getBytes(ISO_8859_1), UTF_8);
+    return TreeFile.text(bytes);
   }
 
   private long lookUp(char tag, String name) throws IOException, InterruptedException {

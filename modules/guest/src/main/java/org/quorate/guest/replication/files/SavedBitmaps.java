@@ -1,9 +1,7 @@
 package org.quorate.guest.replication.files;
 
-import org.quorate.model.io.FileTree;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -15,9 +13,11 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.quorate.guest.blocks.Bitmaps;
 import org.quorate.guest.blocks.BlockLayer;
+import org.quorate.guest.blocks.EmptyQcow;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.replication.SyncBase;
 import org.quorate.model.VmId;
+import org.quorate.model.io.FileTree;
 import org.quorate.storage.block.ProgramRunner;
 import tools.jackson.databind.JsonNode;
 
@@ -74,15 +74,8 @@ public final class SavedBitmaps {
   public void save(VmId guest, QmpClient qmp) throws IOException, InterruptedException {
     for (Bitmap bitmap : inMemory(qmp)) {
       Path image = Files.createDirectories(directory(guest)).resolve(bitmap.name());
-      ProgramRunner.REAL.run(
-          List.of(
-              "qemu-img",
-              "create",
-              "-q",
-              "-f",
-              "qcow2",
-              image.toString(),
-              Long.toString(bitmap.diskBytes())));
+      EmptyQcow.create(
+          image, bitmap.diskBytes(), "the image of a saved bitmap", ProgramRunner.LIMIT);
       copy(qmp, image, bitmap.name(), bitmap.node(), NODE);
     }
   }
