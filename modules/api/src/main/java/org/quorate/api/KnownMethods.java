@@ -21,7 +21,7 @@ public final class KnownMethods {
               "backup-server",
               Message.of(
                   "unsupported.backup-server",
-                  "Quorate does not support Proxmox Backup Server; it writes full backups to storages")),
+                  "Quorate does not support Proxmox Backup Server; use a storage of type datastore for incremental backups")),
           Map.entry(
               "dbus-vmstate",
               Message.of(

@@ -17,6 +17,7 @@ import java.util.regex.Pattern;
 import org.quorate.datastore.format.BlobCodec;
 import org.quorate.datastore.format.Digest;
 import org.quorate.model.ByteSize;
+import org.quorate.model.Plural;
 import org.quorate.model.process.Fsync;
 
 /**
@@ -63,7 +64,7 @@ public final class GarbageCollection {
 
     @Override
     public String toString() {
-      return chunks + " chunks (" + ByteSize.text(bytes) + ")";
+      return Plural.of(chunks, "chunk") + " (" + ByteSize.text(bytes) + ")";
     }
   }
 
@@ -112,7 +113,7 @@ public final class GarbageCollection {
     writers.clearDead();
     TrashGenerations earlier = TrashGenerations.read(store, writers);
     UsedChunks used = UsedChunks.mark(store, progress);
-    progress.line("read the indexes of " + used.backups() + " backups");
+    progress.line("read the indexes of " + Plural.of(used.backups(), "backup"));
     sweep(used.digests(), earlier);
     earlier.forgetReleased();
     List<RunningWriter> running = writers.current();

@@ -20,6 +20,7 @@ import org.quorate.datastore.format.Manifest;
 import org.quorate.model.ByteSize;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
+import org.quorate.model.Plural;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.io.ExplainedIOException;
 
@@ -149,8 +150,9 @@ public final class Sync {
       progress.line("replaced the target's damaged chunks: verify it again");
     }
     progress.line(
-        "copied %d backups (%s), skipped %d, %d failed"
-            .formatted(copied.size(), ByteSize.text(bytes), skipped, failed.size()));
+        "copied %s (%s), skipped %d, %d failed"
+            .formatted(
+                Plural.of(copied.size(), "backup"), ByteSize.text(bytes), skipped, failed.size()));
     return new Result(Instant.now().getEpochSecond(), copied, skipped, bytes, failed);
   }
 

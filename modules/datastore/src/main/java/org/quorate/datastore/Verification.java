@@ -21,6 +21,7 @@ import org.quorate.datastore.format.Index;
 import org.quorate.datastore.format.Manifest;
 import org.quorate.model.ByteSize;
 import org.quorate.model.Message;
+import org.quorate.model.Plural;
 import org.quorate.model.io.ErrorText;
 
 /**
@@ -171,9 +172,13 @@ public final class Verification {
       }
     }
     progress.line(
-        "read %d chunks (%s) of %d backups: %d damaged backups, %d unreadable"
+        "read %s (%s) of %s: %s, %d unreadable"
             .formatted(
-                chunks, ByteSize.text(bytes), backups.size(), damaged.size(), unreadable.size()));
+                Plural.of(chunks, "chunk"),
+                ByteSize.text(bytes),
+                Plural.of(backups.size(), "backup"),
+                Plural.of(damaged.size(), "damaged backup"),
+                unreadable.size()));
     return new Result(
         Instant.now().getEpochSecond(),
         backups.size(),

@@ -15,11 +15,6 @@ public final class Words {
 
   private Words() {}
 
-  /** {@code 1 node}, {@code 2 nodes}. */
-  public static String count(long number, String noun) {
-    return number + " " + noun + (number == 1 ? "" : "s");
-  }
-
   /** The first few items, separated by commas. */
   public static String list(Collection<?> items) {
     return listed(items).text();

@@ -18,7 +18,7 @@ final class DefinitionParameters {
   private static final Message BACKUP_SERVER =
       Message.of(
           "unsupported.backup-server-option",
-          "store backups on a storage that the nodes mount, such as nfs or cifs");
+          "store backups on a storage that the nodes mount, such as datastore, nfs or cifs");
 
   private DefinitionParameters() {}
 

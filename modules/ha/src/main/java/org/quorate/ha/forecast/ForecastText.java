@@ -9,6 +9,7 @@ import java.util.Set;
 import org.quorate.ha.placement.ReplicatedGuest;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
+import org.quorate.model.Plural;
 import org.quorate.model.ServiceId;
 
 /** A forecast as human-readable text. */
@@ -35,10 +36,10 @@ public final class ForecastText {
 
     String clause(long guests) {
       return switch (this) {
-        case LOST -> count(guests, "HA guest") + " cannot be recovered";
-        case OVERCOMMITS -> count(guests, "HA guest") + " may fail to start for lack of memory";
+        case LOST -> Plural.of(guests, "HA guest") + " cannot be recovered";
+        case OVERCOMMITS -> Plural.of(guests, "HA guest") + " may fail to start for lack of memory";
         case DISPLACED ->
-            count(guests, "expendable guest")
+            Plural.of(guests, "expendable guest")
                 + (guests == 1 ? " is" : " are")
                 + " down until there is room";
       };
@@ -101,7 +102,7 @@ public final class ForecastText {
     List<String> clauses = new ArrayList<>();
     if (restarts > 0) {
       clauses.add(
-          count(restarts, "HA guest")
+          Plural.of(restarts, "HA guest")
               + (restarts == 1 ? " fails over" : " fail over")
               + " within "
               + seconds(forecast.endsMs()));
@@ -123,10 +124,6 @@ public final class ForecastText {
 
   static Message shutDownFor(ServiceId other) {
     return Message.of("forecast.preempted", "it is shut down to make room for {sid}", other);
-  }
-
-  private static String count(long number, String what) {
-    return number + " " + what + (number == 1 ? "" : "s");
   }
 
   private static String restart(int number, Forecast.Restart row) {

@@ -14,6 +14,7 @@ import org.quorate.health.Words;
 import org.quorate.model.ByteSize;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
+import org.quorate.model.Plural;
 import org.quorate.model.Progress;
 import org.quorate.model.Quoted;
 import org.quorate.model.VmId;
@@ -127,7 +128,7 @@ public record BackupNotifications(
             .map(BackupReport.GuestResult::vmid)
             .toList();
     return failed.isEmpty()
-        ? subject + " succeeded for " + Words.count(report.guests().size(), "guest")
+        ? subject + " succeeded for " + Plural.of(report.guests().size(), "guest")
         : subject
             + (failed.size() == 1 ? " failed for guest " : " failed for guests ")
             + Words.list(failed);

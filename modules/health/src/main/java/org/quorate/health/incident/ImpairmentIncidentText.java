@@ -11,6 +11,7 @@ import org.quorate.health.incident.IncidentReport.IncidentCounts;
 import org.quorate.health.incident.IncidentReport.IncidentImpairment;
 import org.quorate.health.incident.IncidentReport.IncidentMove;
 import org.quorate.model.Message;
+import org.quorate.model.Plural;
 import org.quorate.model.VmId;
 
 /** An evacuation or a quarantine as people and the API read it. */
@@ -78,7 +79,7 @@ public record ImpairmentIncidentText(ImpairmentIncident incident, ZoneId zone) {
       moves(shown).forEach(move -> text.append("  ").append(line(move)).append('\n'));
       int hidden = incident.moves().size() - moves(shown).size();
       if (hidden > 0) {
-        text.append("  %s not shown without VM.Audit\n".formatted(Words.count(hidden, "guest")));
+        text.append("  %s not shown without VM.Audit\n".formatted(Plural.of(hidden, "guest")));
       }
     }
     return text.toString();

@@ -25,6 +25,7 @@ import org.quorate.health.incident.IncidentReport.IncidentNode;
 import org.quorate.health.incident.IncidentReport.IncidentPhase;
 import org.quorate.health.incident.IncidentReport.IncidentQuorum;
 import org.quorate.model.Message;
+import org.quorate.model.Plural;
 
 /** An incident as people and the API read it. */
 public record IncidentText(Incident incident, ZoneId zone) {
@@ -309,9 +310,7 @@ public record IncidentText(Incident incident, ZoneId zone) {
         .forEach(guest -> text.append("  ").append(guest(guest)).append('\n'));
     long hidden = incident.guests().stream().filter(guest -> !shown.test(guest.vmid())).count();
     if (hidden > 0) {
-      text.append("  ")
-          .append(Words.count(hidden, "guest"))
-          .append(" not shown without VM.Audit\n");
+      text.append("  ").append(Plural.of(hidden, "guest")).append(" not shown without VM.Audit\n");
     }
   }
 

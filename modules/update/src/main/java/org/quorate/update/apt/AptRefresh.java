@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.stream.Stream;
-import org.quorate.health.Words;
 import org.quorate.model.NodeName;
+import org.quorate.model.Plural;
 import org.quorate.model.Progress;
 import org.quorate.model.tree.TextDigest;
 import org.quorate.notifications.EventType;
@@ -29,7 +29,7 @@ public record AptRefresh(NodeName node, Apt apt, Notifier notifier, InstantSourc
         apt.updates().stream()
             .map(row -> List.of(row.name(), row.oldVersion().orElse(""), row.version()))
             .toList();
-    log.line(Words.count(rows.size(), "package") + " can be updated");
+    log.line(Plural.of(rows.size(), "package") + " can be updated");
     if (notify && !rows.isEmpty()) {
       String table =
           TemplateHelpers.textTable(
@@ -42,7 +42,7 @@ public record AptRefresh(NodeName node, Apt apt, Notifier notifier, InstantSourc
               Severity.INFO,
               EventType.PACKAGE_UPDATES,
               node,
-              "%s can be updated on node %s".formatted(Words.count(rows.size(), "package"), node),
+              "%s can be updated on node %s".formatted(Plural.of(rows.size(), "package"), node),
               table + "\nRun 'quorate update plan'.\n"));
     }
   }

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.quorate.health.Words;
 import org.quorate.model.Message;
+import org.quorate.model.Plural;
 import org.quorate.model.Progress;
 import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ExplainedIOException;
@@ -192,7 +193,7 @@ public final class PackageInstaller {
     store(new Staged(staged.runId(), staged.changes(), staged.file(), operation.subject(), error));
     log.line(
         error.isEmpty()
-            ? "installed " + Words.count(staged.changes().size(), "package")
+            ? "installed " + Plural.of(staged.changes().size(), "package")
             : error.text());
     removeUnit();
   }

@@ -14,6 +14,7 @@ import org.quorate.datastore.format.Index;
 import org.quorate.guest.blocks.ChunkBitmaps;
 import org.quorate.guest.blocks.StreamedCopy;
 import org.quorate.guest.volume.DiskCopy;
+import org.quorate.model.Plural;
 import org.quorate.model.Progress;
 import org.quorate.model.io.ErrorText;
 
@@ -81,8 +82,8 @@ final class DiskBackup {
     BitSet sample = sample(reused);
     int clean = from.clean().cardinality();
     progress.line(
-        "%s: incremental: %d of %d chunks have changed; comparing a sample of %d"
-            .formatted(disk.key(), count - clean, count, sample.cardinality()));
+        "%s: incremental: %d of %s changed; comparing a sample of %d"
+            .formatted(disk.key(), count - clean, Plural.of(count, "chunk"), sample.cardinality()));
     if (reused.cardinality() < clean) {
       progress.line(
           disk.key()

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.Optional;
 import org.quorate.guest.blocks.SendRateLimiter;
 import org.quorate.model.ByteSize;
+import org.quorate.model.Plural;
 import org.quorate.model.Progress;
 import org.quorate.model.process.Uninterruptible;
 
@@ -78,9 +79,9 @@ final class PassMeter {
 
   void report() {
     progress.line(
-        "%d files: %s read, %s unchanged (%s compared)"
+        "%s: %s read, %s unchanged (%s compared)"
             .formatted(
-                files,
+                Plural.of(files, "file"),
                 ByteSize.text(readBytes - comparedBytes),
                 ByteSize.text(reusedBytes),
                 ByteSize.text(comparedBytes)));
