@@ -3,6 +3,7 @@ package org.quorate.guest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 import org.quorate.model.StorageId;
 import org.quorate.model.process.Uninterruptible;
 import org.quorate.storage.directory.DirectoryFiles;
@@ -15,6 +16,7 @@ import org.quorate.storage.node.Storages;
  * @param bytesPerSecond the bandwidth limit; 0 for none
  * @param dumpDirectory where the archive goes instead of the storage
  * @param restart present if the guest was shut down for this backup
+ * @param addedBytes is told the size of the chunks that a backup has added to a datastore
  */
 public record BackupOptions(
     StorageId storage,
@@ -24,7 +26,8 @@ public record BackupOptions(
     Optional<Path> dumpDirectory,
     PointInTime pointInTime,
     ArchiveFormat format,
-    Optional<Restart> restart) {
+    Optional<Restart> restart,
+    LongConsumer addedBytes) {
   /** Starts the guest while the backup has locked its configuration. */
   @FunctionalInterface
   public interface Restart {
@@ -41,6 +44,28 @@ public record BackupOptions(
     PointInTime PLAIN = Uninterruptible.Action::run;
 
     void take(Uninterruptible.Action step) throws IOException, InterruptedException;
+  }
+
+  /** For a backup outside a run of vzdump. */
+  public BackupOptions(
+      StorageId storage,
+      String compression,
+      long bytesPerSecond,
+      FileBackupOptions files,
+      Optional<Path> dumpDirectory,
+      PointInTime pointInTime,
+      ArchiveFormat format,
+      Optional<Restart> restart) {
+    this(
+        storage,
+        compression,
+        bytesPerSecond,
+        files,
+        dumpDirectory,
+        pointInTime,
+        format,
+        restart,
+        _ -> {});
   }
 
   /** For a backup to a storage, without a hook script. */

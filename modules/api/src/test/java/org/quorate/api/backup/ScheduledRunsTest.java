@@ -170,6 +170,7 @@ class ScheduledRunsTest {
         throws IOException, InterruptedException {
       log.line("copying");
       if (storages.datastores().isDatastore(options.storage())) {
+        options.addedBytes().accept(3 << 20);
         return store(options.storage(), BackupId.VM, vmid.toString());
       }
       if (vmid.value() >= slowFrom && copying.compareAndSet(false, true)) {
@@ -630,6 +631,16 @@ class ScheduledRunsTest {
 
     assertThat(saved).containsExactly("demo node1", "demo node2");
     assertThat(store.list()).hasSize(1);
+  }
+
+  @Test
+  void onlyTheNewChunksCountAsTransferred() throws Exception {
+    datastore("shared 0");
+    due("storage ds;vmid 100", one);
+    finish(one);
+
+    assertThat(one.reports.getLast().log())
+        .anyMatch(line -> line.startsWith("INFO: transferred 3.0 MiB in "));
   }
 
   @Test

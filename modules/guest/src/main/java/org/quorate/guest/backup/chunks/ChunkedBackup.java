@@ -312,6 +312,7 @@ public final class ChunkedBackup implements AutoCloseable {
         VolumeId.of(
             options.storage(),
             Uninterruptible.get(Thread.ofPlatform().daemon(), () -> to().writer().commit(wanted)));
+    options.addedBytes().accept(to().writer().storedBytes());
     progress.line("created backup '" + id + "'");
     return id;
   }

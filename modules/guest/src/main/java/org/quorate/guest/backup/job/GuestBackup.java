@@ -8,6 +8,7 @@ import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.quorate.datastore.BootTest;
@@ -78,6 +79,9 @@ final class GuestBackup {
   /** Set when the archive is complete; a later failure does not remove it. */
   private @Nullable Archive archive;
 
+  /** Set by a backup to a datastore, which writes less than its size. */
+  private OptionalLong addedBytes = OptionalLong.empty();
+
   /** Set by a failure of the script that must not keep the guest down or end the copy. */
   private @Nullable IOException restartFailure;
 
@@ -115,7 +119,8 @@ final class GuestBackup {
               .orElseThrow(() -> new NoSuchFileException(made.files().label(made.id())))
               .bytes();
       hook.run(Phase.BACKUP_END);
-      VzdumpLines.finished(vmid, bytes, report.seconds(), run.clock().instant()).forEach(log::line);
+      VzdumpLines.finished(vmid, addedBytes.orElse(bytes), report.seconds(), run.clock().instant())
+          .forEach(log::line);
       report.succeeded(vmid, name, made.files().label(made.id()), bytes);
     } catch (IOException | InvalidInput | Refused reason) {
       if (archive == null && waits.explains(reason, driver, vmid)) {
@@ -258,7 +263,8 @@ final class GuestBackup {
             request.dumpDirectory(),
             pointInTime,
             request.format(),
-            restart);
+            restart,
+            bytes -> addedBytes = OptionalLong.of(bytes));
     VolumeId id = source.archiver().take(vmid, how, now.withNano(0), progress);
     Archive made = new Archive(files, id);
     archive = made;

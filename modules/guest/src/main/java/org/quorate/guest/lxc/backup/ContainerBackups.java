@@ -142,6 +142,7 @@ public record ContainerBackups(
           },
           progress);
       VolumeId volume = VolumeId.of(options.storage(), tree.commit());
+      options.addedBytes().accept(writer.storedBytes());
       progress.line("added to the datastore: " + ByteSize.text(writer.storedBytes()));
       return volume;
     }
