@@ -51,6 +51,30 @@ class FileRestoreCommandsTest {
   }
 
   @Test
+  void aMissingDirectoryIsNamedBeforeTheBackupIsOpened() {
+    Terminal terminal = downloading(false);
+    assertThat(terminal.run("pvesm", "file-restore", "download", VOLUME, "/a", directory + "/no/a"))
+        .isNotZero();
+    assertThat(terminal.complained()).contains(directory + "/no' is not a directory");
+    assertThat(terminal.called).isEmpty();
+  }
+
+  @Test
+  void aFileThatCannotFitIsRefused() {
+    Download huge =
+        new Download(
+            "lastlog",
+            "application/octet-stream",
+            OptionalLong.of(1L << 60),
+            out -> out.write('x'));
+    Terminal terminal = new Terminal(List.of(), (_, _, _) -> huge);
+    assertThat(terminal.run("pvesm", "file-restore", "download", VOLUME, "/a", directory + "/a"))
+        .isNotZero();
+    assertThat(terminal.complained()).contains("cannot save 'lastlog'", "is free");
+    assertThat(directory).isEmptyDirectory();
+  }
+
+  @Test
   void standardOutputGetsOnlyTheContent() {
     Terminal terminal = downloading(false);
     assertThat(terminal.run("pvesm", "file-restore", "download", VOLUME, "/a", "-", "--tar"))

@@ -27,6 +27,7 @@ import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.Options;
 import org.quorate.cli.schema.OutputFormat;
 import org.quorate.guest.filerestore.FileRow;
+import org.quorate.model.ByteSize;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.json.JsonData;
 import org.quorate.storage.VolumeId;
@@ -120,8 +121,8 @@ final class FileRestoreCommands {
       throws IOException, InterruptedException {
     String name = parsed.matchedPositionalValue(2, "");
     Path target = session.cwd().resolve(name);
-    if (!name.equals(STDOUT) && Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
-      throw new InvalidInput("'" + target + "' exists already: name a new file");
+    if (!name.equals(STDOUT)) {
+      requireNew(target);
     }
     Download download =
         (Download)
@@ -134,6 +135,7 @@ final class FileRestoreCommands {
     if (name.equals(STDOUT)) {
       download.body().writeTo(new Checked(session.out()));
     } else {
+      requireRoom(download, target);
       save(download, target);
       session
           .out()
@@ -147,6 +149,29 @@ final class FileRestoreCommands {
                   + ")");
     }
     return 0;
+  }
+
+  /** Checked first, because the download may have to wait for an appliance. */
+  private static void requireNew(Path target) {
+    if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
+      throw new InvalidInput("'" + target + "' exists already: name a new file");
+    }
+    if (!Files.isDirectory(target.resolveSibling(""))) {
+      throw new InvalidInput(
+          "'" + target.getParent() + "' is not a directory: create it, or name another target");
+    }
+  }
+
+  /** A guest's sparse file can be far larger than its backup, and would fill the node's disk. */
+  private static void requireRoom(Download download, Path target) throws IOException {
+    long bytes = download.length().orElse(0);
+    long free = Files.getFileStore(target.resolveSibling("")).getUsableSpace();
+    if (bytes > free) {
+      download.body().discard();
+      throw new InvalidInput(
+          "cannot save '%s' as '%s': it has %s, but only %s is free. Name another target; for a sparse file, download its directory with --tar"
+              .formatted(download.name(), target, ByteSize.text(bytes), ByteSize.text(free)));
+    }
   }
 
   /** The target appears only when it is complete, and only root can read it. */
