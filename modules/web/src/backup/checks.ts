@@ -15,6 +15,9 @@ export function verificationOf({ verification }: Stored): Outcome {
   if (verification.state === 'failed') {
     return { shape: 'warn', tone: 'bad', word: t('damaged: {why}', { why: say(verification, 'reason') }) };
   }
+  if (verification.state === 'unknown') {
+    return unknown(say(verification, 'reason'));
+  }
   return verification.state === 'ok'
     ? { shape: 'ok', tone: 'ok', word: t('OK, {time}', { time }) }
     : unknown(t('checksums only, {time}', { time }));

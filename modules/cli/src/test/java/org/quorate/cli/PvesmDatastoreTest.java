@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.LocalDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -31,6 +32,9 @@ import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
 import org.quorate.model.tree.Tree;
 import org.quorate.storage.NameClaim;
+import org.quorate.storage.Retention;
+import org.quorate.storage.StoredFile;
+import org.quorate.storage.StoredFiles;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.key.KeyRing;
 import org.quorate.storage.key.KeyText;
@@ -323,6 +327,31 @@ class PvesmDatastoreTest {
         .contains(good + " ", bad + " ", "pbs-vm", "pbs-ct", "cluster-config");
     assertThat(pruned("")).containsExactlyInAnyOrder(old, oldHost);
     assertThat(pruned(" --type host")).containsExactly(oldHost);
+  }
+
+  @Test
+  void aBackupThatCannotBeReadIsNotDamagedAndPrunesNothing() throws IOException {
+    VolumeId old = backUp("vm/100", 1);
+    VolumeId unreadOld = backUp("vm/100", 2);
+    backUp("vm/100", 3);
+    VolumeId unreadNew = backUp("vm/100", 4);
+    StoredFiles files = storages.stored(STORE);
+    List<StoredFile> all = new ArrayList<>(files.group(old));
+    for (VolumeId id : List.of(unreadOld, unreadNew)) {
+      Thread.currentThread().interrupt(); // makes the read of the manifest fail
+      StoredFile unread;
+      try {
+        unread = files.find(id).orElseThrow();
+      } finally {
+        Thread.interrupted();
+      }
+      assertThat(unread.details().isDamaged()).isFalse();
+      all.replaceAll(file -> file.id().equals(id) ? unread : file);
+    }
+
+    assertThat(all)
+        .map(Retention.parse("keep-last=1").marks(all, LocalDateTime.of(2027, 1, 1, 0, 0))::get)
+        .containsExactly("remove", "keep", "keep", "keep");
   }
 
   private List<VolumeId> pruned(String options) {

@@ -4,21 +4,24 @@ import java.util.List;
 import java.util.Optional;
 import org.quorate.datastore.BootTest;
 import org.quorate.datastore.Verification;
+import org.quorate.model.Message;
 
 /**
  * What a datastore records about a backup.
  *
  * @param fingerprint of its key; empty text if it is not encrypted
  * @param pins the operations that need it, such as live restores
+ * @param unreadable an I/O error, because of which the other facts are incomplete
  */
 public record BackupDetails(
     String fingerprint,
     Optional<Verification.Status> verification,
     Optional<BootTest> bootTest,
-    List<String> pins) {
+    List<String> pins,
+    Optional<Message> unreadable) {
   /** For a file. */
   public static final BackupDetails NONE =
-      new BackupDetails("", Optional.empty(), Optional.empty(), List.of());
+      new BackupDetails("", Optional.empty(), Optional.empty(), List.of(), Optional.empty());
 
   /** Whether it is known not to be restorable. */
   public boolean isDamaged() {

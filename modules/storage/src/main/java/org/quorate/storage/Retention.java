@@ -135,8 +135,8 @@ public record Retention(Map<Rule, Integer> counts) {
   /**
    * Marks each backup {@code keep}, {@code remove}, {@code protected} or {@code renamed}. A renamed
    * backup is kept, because its name does not identify its guest. A damaged backup displaces no
-   * other. Pinned ones are kept, and so is the last that booted while a later one does not; if none
-   * has booted, the last that may.
+   * other, nor does an unreadable one, which is kept. Pinned ones are kept, and so is the last that
+   * booted while a later one does not; if none has booted, the last that may.
    *
    * @param now a backup dated later, due to a wrong clock, is kept and displaces no other
    */
@@ -155,12 +155,21 @@ public record Retention(Map<Rule, Integer> counts) {
     }
     for (List<StoredFile> own : guests.values()) {
       Set<StoredFile> kept = keptFiles(own);
-      List<StoredFile> intact = own.stream().filter(file -> !file.details().isDamaged()).toList();
+      List<StoredFile> unread =
+          own.stream().filter(file -> file.details().unreadable().isPresent()).toList();
+      List<StoredFile> intact =
+          own.stream()
+              .filter(file -> !file.details().isDamaged() && !unread.contains(file))
+              .toList();
+      kept.addAll(unread);
       kept.addAll(keptFiles(intact));
       newest(intact, BackupDetails::hasBooted)
           .filter(
               booted ->
-                  !newest(own, details -> details.bootTest().isPresent())
+                  !newest(
+                          own,
+                          details ->
+                              details.bootTest().isPresent() || details.unreadable().isPresent())
                       .equals(Optional.of(booted)))
           .ifPresent(kept::add);
       if (intact.stream().noneMatch(file -> file.details().hasBooted())

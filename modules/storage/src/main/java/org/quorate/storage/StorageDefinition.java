@@ -124,6 +124,11 @@ public record StorageDefinition(
     return StorageTrait.HOST_DIRECTORY.appliesTo(type) || NETWORK.contains(type);
   }
 
+  /** As {@link #isNetworkFileSystem()}, for a storage of this type. */
+  public static boolean isNetworkFileSystem(String type) {
+    return NETWORK.contains(type);
+  }
+
   /** Whether it is a network file system that the node mounts. */
   public boolean isNetworkFileSystem() {
     return NETWORK.contains(type);

@@ -105,7 +105,8 @@ class RetentionTest {
             "",
             Optional.empty(),
             Optional.of(new BootTest(BootTest.State.FAILED, 1, 1, Message.EMPTY)),
-            List.of());
+            List.of(),
+            Optional.empty());
     List<StoredFile> backups =
         Stream.of(1, 2, 3, 4)
             .map(
@@ -151,6 +152,7 @@ class RetentionTest {
             "",
             Optional.empty(),
             Optional.of(new BootTest(state, 1, 1, Message.EMPTY)),
-            List.of()));
+            List.of(),
+            Optional.empty()));
   }
 }

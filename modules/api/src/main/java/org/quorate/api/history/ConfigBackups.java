@@ -24,6 +24,7 @@ public record ConfigBackups(ConfigCopies copies, Storages storages) {
 
   public VolumeId take(StorageId storage, Progress log) throws IOException {
     Datastore store = storages.datastores().openForWriting(storage);
+    storages.datastores().configurationTargets().add(storage, log);
     ConfigCopies.Current config = copies.current();
     if (store.key().isEmpty()) {
       log.line(

@@ -9,11 +9,8 @@ import org.quorate.api.Call;
 import org.quorate.api.Permission;
 import org.quorate.api.rights.VolumeRights.Use;
 import org.quorate.api.rights.VolumeRights.Written;
-import org.quorate.guest.backup.job.BackupJobList;
 import org.quorate.model.Message;
 import org.quorate.model.StorageId;
-import org.quorate.model.config.StorageTrait;
-import org.quorate.model.tree.Tree;
 import org.quorate.storage.Content;
 import org.quorate.storage.StoredFile;
 import org.quorate.storage.VolumeId;
@@ -58,19 +55,6 @@ public record StorageRights(Storages storages) {
                       "only root@pam can change a storage's encryption key"));
             }
           });
-
-  /** Otherwise, removing a datastore and adding it again would drop its key and change its path. */
-  public static Permission newDatastore(Tree tree) {
-    return Permission.guarded(
-        "only root@pam can add the datastore of a job with `cluster-config`",
-        call -> {
-          if (!call.isRoot()
-              && call.optional("type").filter(StorageTrait.DEDUPLICATED::appliesTo).isPresent()
-              && BackupJobList.of(tree).mayExposeConfiguration(call.string("storage"))) {
-            throw ApiException.denied(VolumeRights.HOST_BACKUP);
-          }
-        });
-  }
 
   /** For lists whose rows have a {@code volid}. */
   public Permission visibleVolumes() {

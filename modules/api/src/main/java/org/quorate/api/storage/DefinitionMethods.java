@@ -17,6 +17,7 @@ import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.disclosure.OptionView;
+import org.quorate.api.rights.ConfigurationBackupRights;
 import org.quorate.api.rights.StorageRights;
 import org.quorate.model.Message;
 import org.quorate.model.Secret;
@@ -74,10 +75,10 @@ final class DefinitionMethods implements MethodSet {
   private final StorageEditor editor;
 
   private final StorageStatus status;
-  private final Tree tree;
+  private final ConfigurationBackupRights secrets;
 
   DefinitionMethods(Storages storages, StorageFile file, StorageStatus status, Tree tree) {
-    this.tree = tree;
+    this.secrets = new ConfigurationBackupRights(storages, tree);
     this.status = status;
     this.storages = storages;
     this.file = file;
@@ -111,7 +112,7 @@ final class DefinitionMethods implements MethodSet {
             MAY_CHANGE.and(
                 Permission.rootOnly().ifGiven(KeyRing.OPTION),
                 StorageRights.SYNC_TARGET,
-                StorageRights.newDatastore(tree)),
+                secrets.addition()),
             Answering.with(ChangedStorage.class, this::create)),
         new Method(
             Verb.GET,
@@ -133,14 +134,14 @@ final class DefinitionMethods implements MethodSet {
                             Type.text(64),
                             "Reject the change if storage.cfg no longer has this digest"))
                 .build(),
-            MAY_CHANGE.and(StorageRights.KEY_REMOVAL, StorageRights.SYNC_TARGET),
+            MAY_CHANGE.and(StorageRights.KEY_REMOVAL, StorageRights.SYNC_TARGET, secrets.change()),
             Answering.with(ChangedStorage.class, this::change)),
         new Method(
             Verb.DELETE,
             ONE,
             "Remove a storage from the configuration. Its data is not deleted.",
             Parameters.none(),
-            MAY_CHANGE,
+            MAY_CHANGE.and(secrets.removal()),
             this::delete));
   }
 

@@ -1,6 +1,7 @@
 package org.quorate.api.storage;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +45,10 @@ public record StorageVolume(
    * @param state {@code ok}, {@code checksums-only} or {@code failed}
    */
   public record BackupVerification(String state, long time, Optional<Message> reason) {
+    static BackupVerification unknown(Message error) {
+      return new BackupVerification("unknown", Instant.now().getEpochSecond(), Optional.of(error));
+    }
+
     static BackupVerification of(Verification.Status status) {
       return new BackupVerification(
           switch (status.state()) {
@@ -94,7 +99,11 @@ public record StorageVolume(
         null,
         null,
         details.fingerprint().isEmpty() ? null : details.fingerprint(),
-        details.verification().map(BackupVerification::of).orElse(null),
+        details
+            .verification()
+            .map(BackupVerification::of)
+            .or(() -> details.unreadable().map(BackupVerification::unknown))
+            .orElse(null),
         details.bootTest().orElse(null),
         details.pins().isEmpty() ? null : details.pins());
   }

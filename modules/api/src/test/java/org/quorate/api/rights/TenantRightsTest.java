@@ -45,6 +45,7 @@ import org.quorate.guest.vm.Guests;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
+import org.quorate.model.StorageId;
 import org.quorate.model.Upid;
 import org.quorate.model.UserId;
 import org.quorate.model.tree.FileLock;
@@ -53,6 +54,7 @@ import org.quorate.model.tree.Tree;
 import org.quorate.operations.tasks.TaskBody;
 import org.quorate.operations.tasks.Tasks;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.key.ConfigurationTargets;
 import org.quorate.storage.node.Storages;
 import org.quorate.testing.VmaSample;
 
@@ -582,11 +584,47 @@ class TenantRightsTest {
     String add = "POST /storage type=datastore path=" + dir + "/";
     call(ROOT, add + "first storage=ds encryption-key=autogen");
     call(ROOT, "POST /cluster/backup id=a schedule=daily storage=ds cluster-config=1");
-    call(BERT, "DELETE /storage/ds");
+    denied(BERT, "DELETE /storage/ds", "root");
+    call(ROOT, "DELETE /storage/ds");
 
     denied(BERT, add + "second storage=ds", "root");
     call(BERT, add + "second storage=other");
+    call(BERT, "DELETE /storage/other");
     call(ROOT, add + "third storage=ds");
+  }
+
+  @Test
+  void onlyRootCanRedirectUnencryptedBackupsOfTheCluster() throws IOException {
+    call(ROOT, "PUT /access/acl path=/storage users=bert@pve roles=PVEDatastoreAdmin");
+    // Everything is disabled, so that nothing is mounted.
+    String nfs = "POST /storage type=nfs disable=1 server=127.0.0.1 export=/a storage=";
+    call(BERT, nfs + "nas");
+    call(BERT, "POST /storage type=datastore disable=1 storage=ds path=/mnt/pve/nas/ds");
+    call(BERT, "POST /storage type=datastore disable=1 storage=copy path=/mnt/pve/later/ds");
+    call(BERT, "PUT /storage/nas options=vers=3");
+    call(ROOT, "POST /cluster/backup id=a schedule=daily storage=ds cluster-config=1");
+    new ConfigurationTargets(pve).add(new StorageId("copy"), Progress.SILENT);
+
+    for (String request :
+        List.of(
+            "PUT /storage/nas server=127.0.0.2",
+            "PUT /storage/nas options=addr=127.0.0.2",
+            "PUT /storage/nas delete=options",
+            "DELETE /storage/nas",
+            "DELETE /storage/copy",
+            nfs + "later",
+            nfs + "inside path=/mnt/pve/nas/ds/.running",
+            nfs + "alias path=/proc/self/root/mnt/pve/nas/ds",
+            "POST /storage type=dir disable=1 storage=inside path=/mnt/pve/nas/x/../ds/.chunks")) {
+      denied(BERT, request, "root@pam");
+    }
+    call(BERT, "PUT /storage/nas server=127.0.0.1 options=vers=3 content=iso nodes=node2");
+    call(BERT, nfs + "other path=/mnt/pve/other");
+    call(BERT, "PUT /storage/other server=127.0.0.2");
+    call(BERT, "DELETE /storage/other");
+    call(ROOT, "PUT /storage/nas server=127.0.0.2");
+    call(ROOT, "DELETE /storage/copy");
+    call(BERT, nfs + "later");
   }
 
   @Test

@@ -86,13 +86,13 @@ final class StorageText {
     }
     for (StorageVolume row : rows) {
       var verification = row.verification();
-      if (verification != null && verification.state().equals("failed")) {
+      if (verification != null && List.of("failed", "unknown").contains(verification.state())) {
         session
             .err()
             .println(
                 "backup '"
                     + row.volid()
-                    + "' is damaged"
+                    + (verification.state().equals("failed") ? "' is damaged" : "' cannot be read")
                     + verification.reason().map(why -> ": " + why).orElse(""));
       }
     }

@@ -48,19 +48,26 @@ public record DatastoreSync(StorageId source, StorageId target, boolean again, b
     Datastore to = storages.datastores().openForWriting(target);
     Set<BackupId> chosen = new HashSet<>();
     int withheld = 0;
+    boolean withSecrets = false;
     for (BackupId id : from.list()) {
       if (isSavedByAnotherNode(id, from, to)) {
         continue;
       }
-      if (mayCopy(id, from)) {
+      if (isWithoutSecrets(id, from)) {
+        chosen.add(id);
+      } else if (byRoot) {
+        withSecrets = true;
         chosen.add(id);
       } else if (!to.contains(id)) {
         withheld++;
       }
     }
+    if (withSecrets) {
+      storages.datastores().configurationTargets().add(target, log);
+    }
     if (withheld > 0) {
       log.line(
-          "unencrypted or damaged backups of the cluster configuration that are not copied: %d. Run 'pvesm sync %s %s' as root@pam, or encrypt future backups with 'pvesm key create %s'"
+          "unencrypted or damaged backups of the cluster configuration that are not copied: %d. If you trust the target's directory, run 'pvesm sync %s %s' as root@pam, or encrypt future backups with 'pvesm key create %s'"
               .formatted(withheld, source, target, source));
     }
     if (from.key().isPresent()
@@ -86,10 +93,10 @@ public record DatastoreSync(StorageId source, StorageId target, boolean again, b
   }
 
   /** The cluster's secrets must not become readable by whoever controls the target's directory. */
-  private boolean mayCopy(BackupId id, Datastore from) throws IOException {
+  private static boolean isWithoutSecrets(BackupId id, Datastore from) {
     try {
-      return byRoot || !id.type().equals(BackupId.HOST) || from.backup(id).manifest().encrypted();
-    } catch (DamagedData | InvalidInput damagedOrRemoved) {
+      return !id.type().equals(BackupId.HOST) || from.backup(id).manifest().encrypted();
+    } catch (IOException | InvalidInput unreadableOrRemoved) {
       return false;
     }
   }
@@ -138,13 +145,12 @@ public record DatastoreSync(StorageId source, StorageId target, boolean again, b
    * With local datastores, several nodes save the configuration in the same second. One copy
    * suffices.
    */
-  private static boolean isSavedByAnotherNode(BackupId id, Datastore from, Datastore to)
-      throws IOException {
+  private static boolean isSavedByAnotherNode(BackupId id, Datastore from, Datastore to) {
     try {
       return id.type().equals(BackupId.HOST)
           && to.contains(id)
           && !to.backup(id).manifest().equals(from.backup(id).manifest());
-    } catch (DamagedData | InvalidInput damagedOrRemoved) {
+    } catch (IOException | InvalidInput unreadableOrRemoved) {
       return false;
     }
   }

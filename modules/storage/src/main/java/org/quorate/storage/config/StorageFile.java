@@ -16,6 +16,7 @@ import org.quorate.model.tree.FileLock;
 import org.quorate.model.tree.SectionFile;
 import org.quorate.model.tree.Tree;
 import org.quorate.storage.StorageConfig;
+import org.quorate.storage.key.ConfigurationTargets;
 import org.quorate.storage.key.KeyRing;
 import org.quorate.storage.key.KeyText;
 
@@ -99,11 +100,14 @@ public final class StorageFile {
     tree.write(directory + "/" + name, text);
   }
 
-  /** Deletes all credentials of a storage. A datastore's key stays, as its backups do. */
+  /**
+   * Deletes all credentials and records of a storage. A datastore's key stays, as its backups do.
+   */
   public void forget(StorageId storage) throws IOException {
     for (String path :
         new String[] {
           "priv/storage/" + storage + ".pw",
+          ConfigurationTargets.file(storage),
           "priv/ceph/" + storage + ".keyring",
           "priv/ceph/" + storage + ".secret"
         }) {

@@ -10,6 +10,7 @@ import org.quorate.datastore.BackupId;
 import org.quorate.datastore.BootTest;
 import org.quorate.datastore.Datastore;
 import org.quorate.datastore.Verification;
+import org.quorate.datastore.format.DamagedData;
 import org.quorate.datastore.format.Manifest;
 import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
@@ -73,24 +74,31 @@ final class DatastoreFiles implements StoredFiles {
   @Override
   public Optional<StoredFile> find(VolumeId id) throws IOException {
     BackupId backup = name(id);
-    Optional<Manifest> manifest;
-    Optional<Verification.Status> verification;
+    Optional<Manifest> manifest = Optional.empty();
+    Optional<Verification.Status> verification = Optional.empty();
+    List<IOException> errors = new ArrayList<>();
     try {
       manifest = Optional.of(store.backup(backup).manifest());
-      verification = readable(() -> Verification.status(store, backup), Optional.empty());
-    } catch (IOException | InvalidInput unreadable) {
+      verification = readable(() -> Verification.status(store, backup), Optional.empty(), errors);
+    } catch (InvalidInput absent) {
+      return Optional.empty();
+    } catch (IOException failure) {
       store.requirePresent();
       if (!store.contains(backup)) {
         return Optional.empty();
       }
-      manifest = Optional.empty();
-      verification =
-          Optional.of(
-              new Verification.Status(
-                  Verification.State.DAMAGED,
-                  Instant.now().getEpochSecond(),
-                  ErrorText.message(unreadable)));
+      if (failure instanceof DamagedData damage) {
+        verification =
+            Optional.of(
+                new Verification.Status(
+                    Verification.State.DAMAGED, Instant.now().getEpochSecond(), damage.message()));
+      } else {
+        errors.add(failure);
+      }
     }
+    Optional<BootTest> bootTest =
+        readable(() -> BootTest.read(store, backup), Optional.empty(), errors);
+    List<String> pins = readable(() -> List.copyOf(store.pins(backup)), List.of(), errors);
     return Optional.of(
         new StoredFile(
             id,
@@ -105,8 +113,9 @@ final class DatastoreFiles implements StoredFiles {
             new BackupDetails(
                 manifest.map(Manifest::fingerprint).orElse(""),
                 verification,
-                readable(() -> BootTest.read(store, backup), Optional.empty()),
-                readable(() -> List.copyOf(store.pins(backup)), List.of()))));
+                bootTest,
+                pins,
+                errors.stream().findFirst().map(ErrorText::message))));
   }
 
   private interface Reading<T> {
@@ -115,9 +124,19 @@ final class DatastoreFiles implements StoredFiles {
 
   /** An unreadable annotation hides neither its backup nor the others. */
   private static <T> T readable(Reading<T> reading, T otherwise) {
+    return readable(reading, otherwise, new ArrayList<>());
+  }
+
+  /**
+   * @param errors gets a failure that may be transient
+   */
+  private static <T> T readable(Reading<T> reading, T otherwise, List<IOException> errors) {
     try {
       return reading.get();
+    } catch (DamagedData lasting) {
+      return otherwise;
     } catch (IOException unreadable) {
+      errors.add(unreadable);
       return otherwise;
     }
   }

@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.quorate.datastore.BackupId;
 import org.quorate.datastore.Datastore;
 import org.quorate.datastore.StoredBackup;
@@ -16,6 +16,7 @@ import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
 import org.quorate.model.config.StorageTrait;
+import org.quorate.model.io.ExplainedIOException;
 import org.quorate.model.process.Fsync;
 import org.quorate.storage.BackupDetails;
 import org.quorate.storage.Content;
@@ -23,6 +24,7 @@ import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.StoredFile;
 import org.quorate.storage.StoredFiles;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.key.ConfigurationTargets;
 import org.quorate.storage.key.KeyRing;
 import org.quorate.storage.mount.Mounts;
 
@@ -64,6 +66,10 @@ public final class Datastores {
 
   public KeyRing keys() {
     return keys;
+  }
+
+  public ConfigurationTargets configurationTargets() {
+    return new ConfigurationTargets(keys.etcPve());
   }
 
   public boolean isUsableHere(StorageDefinition storage) {
@@ -162,13 +168,19 @@ public final class Datastores {
     }
   }
 
-  /** The keys of the readable backups; an empty text stands for unencrypted ones. */
+  /** The keys of the backups with an intact manifest; an empty text stands for unencrypted ones. */
   public Set<String> fingerprints(StorageDefinition storage) throws IOException {
-    return files(storage).list(Content.BACKUP).stream()
-        .map(StoredFile::details)
-        .filter(one -> !one.isDamaged() || !one.fingerprint().isEmpty())
-        .map(BackupDetails::fingerprint)
-        .collect(Collectors.toSet());
+    Set<String> keysInUse = new HashSet<>();
+    for (StoredFile file : files(storage).list(Content.BACKUP)) {
+      BackupDetails details = file.details();
+      if (details.fingerprint().isEmpty() && details.unreadable().isPresent()) {
+        throw new ExplainedIOException(details.unreadable().get());
+      }
+      if (!details.isDamaged() || !details.fingerprint().isEmpty()) {
+        keysInUse.add(details.fingerprint());
+      }
+    }
+    return keysInUse;
   }
 
   StoredFiles files(StorageDefinition storage) throws IOException {
