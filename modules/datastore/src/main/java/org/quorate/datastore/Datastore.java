@@ -129,6 +129,11 @@ public final class Datastore {
     }
   }
 
+  /** Refuses a mount on which no backup may be written, and no garbage collected. */
+  public void requireCoherentMount() throws IOException {
+    ClientCache.requireCloseToOpen(root);
+  }
+
   /** Random, and the same on all nodes that see this directory. */
   public String identity() throws IOException {
     requireWritable();

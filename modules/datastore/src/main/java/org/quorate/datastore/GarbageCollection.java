@@ -94,7 +94,7 @@ public final class GarbageCollection {
   /** Needs no key. */
   public static Result run(Datastore store, Consumer<String> log) throws IOException {
     store.requireWritable();
-    ClientCache.requireCloseToOpen(store.root());
+    store.requireCoherentMount();
     try (BlobCodec codec = new BlobCodec(Optional.empty())) {
       Result result = new GarbageCollection(store, new Progress(log), codec).collect();
       FreeSpace.reserve(store.root());

@@ -113,15 +113,21 @@ public final class DatastoreMaintenance {
   }
 
   private Optional<Message> copy(DatastoreSync sync, Progress log) throws IOException {
-    sync.run(storages, log);
-    var unused = survey(instance(sync.target()));
-    return Optional.empty();
+    DatastoreInstance target = instance(sync.target());
+    try {
+      sync.run(storages, log);
+      return Optional.empty();
+    } finally {
+      if (!Thread.currentThread().isInterrupted()) {
+        var unused = survey(target);
+      }
+    }
   }
 
-  /** Not before the first survey, which finds out whether the datastore is read-only. */
+  /** Not before this node's first survey, which finds out whether it can write to the datastore. */
   void startIfDue(Tasks tasks, DatastoreState state, MaintenanceJob job) throws IOException {
     StorageId id = state.instance().id();
-    if (state.record().survey().isEmpty()
+    if (state.record().accessOf(node).isEmpty()
         || !state.isDueOn(node, job)
         || running.contains(new Slot(id, job))) {
       return;
@@ -217,6 +223,10 @@ public final class DatastoreMaintenance {
 
   /** Returns whether the datastore could be read. If not, the last survey stands. */
   boolean survey(DatastoreInstance instance) {
+    DatastoreRecord.Access access = access(instance.id());
+    if (!Thread.currentThread().isInterrupted()) {
+      record(instance, "access", record -> record.with(node, access));
+    }
     try {
       DatastoreSurvey found =
           DatastoreSurvey.of(
@@ -231,6 +241,18 @@ public final class DatastoreMaintenance {
         record(instance, "unreadable", record -> record.notRead(reason));
       }
       return false;
+    }
+  }
+
+  private DatastoreRecord.Access access(StorageId id) {
+    try {
+      if (storages.datastores().isReadOnly(id)) {
+        return DatastoreRecord.Access.READ_ONLY;
+      }
+      storages.datastores().openWithoutKey(id).requireCoherentMount();
+      return DatastoreRecord.Access.WRITABLE;
+    } catch (IOException | UncheckedIOException | InvalidInput | Refused unusable) {
+      return DatastoreRecord.Access.UNUSABLE;
     }
   }
 

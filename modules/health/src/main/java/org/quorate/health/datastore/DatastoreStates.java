@@ -8,11 +8,13 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.quorate.cluster.status.ReportedStorage;
 import org.quorate.model.NodeName;
 import org.quorate.model.tree.Tree;
 import org.quorate.storage.StorageConfig;
+import org.quorate.storage.StorageDefinition;
 
 /**
  * Reads the state of the datastores from replicated data.
@@ -27,9 +29,11 @@ public record DatastoreStates(
     Supplier<List<ReportedStorage>> storages,
     InstantSource clock) {
   List<DatastoreInstance> instances() throws IOException {
-    return DatastoreInstance.all(
-        tree.file(StorageConfig.PATH).map(StorageConfig::parse).orElseGet(StorageConfig::absent),
-        nodes.get());
+    return DatastoreInstance.all(config(), nodes.get());
+  }
+
+  private StorageConfig config() throws IOException {
+    return tree.file(StorageConfig.PATH).map(StorageConfig::parse).orElseGet(StorageConfig::absent);
   }
 
   public List<DatastoreState> enabled() throws IOException {
@@ -50,6 +54,7 @@ public record DatastoreStates(
         .filter(ReportedStorage::available)
         .forEach(row -> available.put(row.node() + "/" + row.storage(), row));
     List<NodeName> online = working.get();
+    List<StorageDefinition> defined = List.copyOf(config().storages());
     Instant now = clock.instant();
     List<DatastoreState> states = new ArrayList<>();
     for (DatastoreInstance instance : instances) {
@@ -60,14 +65,25 @@ public record DatastoreStates(
                       instance.isUsableOn(node)
                           && available.containsKey(node + "/" + instance.id()))
               .toList();
+      DatastoreRecord record = records.of(instance, now);
+      Optional<StorageDefinition> target =
+          defined.stream()
+              .filter(one -> instance.syncTarget().equals(Optional.of(one.id().value())))
+              .findFirst();
       states.add(
           new DatastoreState(
               instance,
-              records.of(instance, now),
+              record,
               able,
               able.stream()
+                  .filter(record::isWritableOn)
                   .filter(
-                      node -> available.containsKey(node + "/" + instance.syncTarget().orElse("")))
+                      node ->
+                          target
+                              .filter(one -> available.containsKey(node + "/" + one.id()))
+                              .map(one -> records.of(DatastoreInstance.on(node, one), now))
+                              .filter(other -> other.isWritableOn(node))
+                              .isPresent())
                   .toList(),
               able.stream().findFirst().map(node -> available.get(node + "/" + instance.id())),
               now));

@@ -47,7 +47,7 @@ public record DatastoreStatus(
         state.instance().id().value(),
         state.space().map(ReportedStorage::totalBytes),
         state.space().map(ReportedStorage::usedBytes),
-        record.readOnly(),
+        state.readOnly(),
         record.survey().map(DatastoreSurvey::backups),
         examined.map(DatastoreSurvey::damaged),
         examined.map(DatastoreSurvey::unverified),
@@ -59,7 +59,7 @@ public record DatastoreStatus(
                 job ->
                     new MaintenanceStatus(
                         job,
-                        record.schedule(state.instance(), job).map(CalendarEvent::toString),
+                        job.schedule(state.instance().storage()).map(CalendarEvent::toString),
                         state.next(job).map(Instant::getEpochSecond),
                         state.runner(job),
                         state.running(job).map(JobHistory.Begun::upid),

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -97,12 +98,21 @@ public final class MaintenanceRounds {
 
   private void surveyIfDue(DatastoreState state) {
     StorageId id = state.instance().id();
-    Object inputs = List.of(changes.get(), state.instance(), state.record().survey().isPresent());
+    Object inputs =
+        List.of(
+            changes.get(),
+            state.instance(),
+            state.record().survey().isPresent(),
+            state.record().accessOf(node).isPresent());
+    boolean periodic =
+        state.runner(MaintenanceJob.GC).equals(Optional.of(node))
+            || !state.record().isWritableOn(node)
+            || state.record().unreadable().isPresent();
     Surveyed last = surveyed.get(id);
     boolean due =
         last == null
             || !last.inputs().equals(inputs)
-            || ((state.nodes().getFirst().equals(node) || state.record().unreadable().isPresent())
+            || (periodic
                 && Duration.between(last.at(), state.now()).abs().compareTo(last.lifetime()) >= 0);
     if (due && surveying.add(id)) {
       threads.execute(

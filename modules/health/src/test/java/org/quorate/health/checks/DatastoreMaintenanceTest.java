@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -51,6 +52,7 @@ import org.quorate.model.io.ErrorText;
 import org.quorate.operations.tasks.CurrentTask;
 import org.quorate.operations.tasks.TaskBody;
 import org.quorate.operations.tasks.Tasks;
+import org.quorate.storage.key.ConfigurationTargets;
 import org.quorate.storage.key.KeyRing;
 import org.quorate.storage.key.KeyText;
 import org.quorate.storage.node.Storages;
@@ -279,6 +281,40 @@ class DatastoreMaintenanceTest {
     assertThat(after(Duration.ofMinutes(5))).containsExactly("node3 datastore-gc main");
   }
 
+  /** Only the first node sees the datastore as read-only during the action. */
+  private void readOnlyOnFirst(String storage, Callable<?> action) throws Exception {
+    Path identity = dir.resolve(storage + "/.quorate-datastore");
+    Path hidden = Files.move(identity, dir.resolve("hidden"));
+    action.call();
+    Files.move(hidden, identity);
+  }
+
+  @Test
+  void anotherNodeRunsTheJobsOfANodeWithAReadOnlyMount() throws Exception {
+    define(ONLY_GC + "\tsync-to copy\n", NO_JOBS);
+    Daemon first = Objects.requireNonNull(daemons.remove(1));
+    changes++;
+    readOnlyOnFirst("copy", first.rounds()::run);
+    assertThat(after(DAY)).containsExactly("node2 datastore-sync main");
+    assertThat(finish()).containsExactly("OK");
+
+    changes++;
+    readOnlyOnFirst("main", first.rounds()::run);
+    assertThat(node(3).maintenance().status(MAIN).readOnly()).isFalse();
+    assertThat(after(Duration.ZERO)).containsExactly("node2 datastore-gc main");
+  }
+
+  @Test
+  void aRunThatFailsOnAReadOnlyMountIsRepeatedOnAnotherNode() throws Exception {
+    define(ONLY_GC, NO_JOBS);
+    assertThat(after(DAY)).containsExactly("node1 datastore-gc main");
+    readOnlyOnFirst("main", this::finish);
+    assertThat(after(Duration.ofMinutes(11))).containsExactly("node2 datastore-gc main");
+    assertThat(finish()).containsExactly("OK");
+    assertThat(after(Duration.ofMinutes(11))).isEmpty();
+    assertThat(findings()).isEmpty();
+  }
+
   @Test
   void aRunThatDiedWithItsDaemonIsRepeatedAfterAPause() throws Exception {
     define(ONLY_GC, NO_JOBS);
@@ -408,11 +444,14 @@ class DatastoreMaintenanceTest {
     assertThat(lines).anyMatch(line -> line.contains("'pvesm sync main copy' as root@pam"));
     assertThat(store(COPY).list()).isEqualTo(kept);
     assertThat(store(MAIN).list()).hasSize(3);
+    ConfigurationTargets guarded = new ConfigurationTargets(cluster.tree.root());
+    assertThat(guarded.contains(COPY)).isFalse();
     node(2)
         .maintenance()
         .sync(node(2).tasks(), UserId.ROOT, new DatastoreSync(MAIN, COPY, false, true));
     finish();
     assertThat(store(COPY).list()).hasSize(4).contains(secrets);
+    assertThat(guarded.contains(COPY)).isTrue();
   }
 
   @Test
