@@ -80,7 +80,7 @@ public final class Verification {
   private final BlobCodec codec;
   private final boolean writable;
 
-  /** The chunks that had a marker at the start. */
+  /** The chunks that had a marker at the start, or have got one for an I/O error. */
   private final Set<Digest> marked;
 
   // What this run has found so far.
@@ -279,13 +279,20 @@ public final class Verification {
     try {
       chunks++;
       bytes += store.chunks().encoded(digest, codec, decode).remaining();
-
     } catch (DamagedData damage) {
       // A removed backup's chunk may have been collected, and written again for another.
       if (store.contains(user)) {
         foundBad(digest, damage);
       }
       throw damage;
+    } catch (IOException unreadable) {
+      // A bad sector, or a wrong checksum on ZFS or Btrfs: backups must not keep reusing the file.
+      // Without the key, the marker would count as damage, and could not be refuted.
+      Progress.checkInterrupt();
+      if (writable && decode && marked.add(digest)) {
+        Directories.attempt(() -> store.chunks().markDamaged(digest));
+      }
+      throw unreadable;
     }
     good.add(digest);
     if (marked.remove(digest)) {

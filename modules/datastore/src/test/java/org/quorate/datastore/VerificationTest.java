@@ -137,7 +137,7 @@ class VerificationTest {
   }
 
   @Test
-  void anIoErrorIsNotDamage() throws IOException {
+  void anIoErrorIsNotDamageButTheNextBackupReplacesTheChunk() throws IOException {
     Path unreadable = chunk(2);
     var result =
         verify(
@@ -151,6 +151,10 @@ class VerificationTest {
     assertThat(result.unreadable()).hasSize(2);
     assertThat(result.ok()).isFalse();
     assertThat(states()).containsExactly("none", "none", "OK");
+    try (BackupWriter writer = store.begin()) {
+      Samples.stage(writer, 2);
+      assertThat(writer.storedBytes()).isPositive();
+    }
     assertThat(store.chunks().damaged()).isEmpty();
   }
 
