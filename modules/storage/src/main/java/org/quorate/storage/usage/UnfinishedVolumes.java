@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.model.GuestType;
@@ -57,15 +56,12 @@ public final class UnfinishedVolumes {
 
   private static void require(Path nodes, VmId owner, String volume, Identity same)
       throws IOException {
-    for (Path node : Mount.list(nodes)) {
-      Path directory = node.resolve(GuestType.VM.directory());
-      String name = owner + ".conf";
-      // Only a listing tolerates a stray file in place of a node's directory.
-      Optional<FileText> file =
-          Mount.listNames(directory).contains(name)
-              ? Mount.file(directory.resolve(name))
-              : Optional.empty();
-      for (VolumeId unfinished : in(file.map(FileText::text).orElse(""))) {
+    List<FileText> files = configurations(nodes, owner);
+    if (files.isEmpty()) {
+      files = configurations(nodes, owner); // it may have moved to a node that was already passed
+    }
+    for (FileText file : files) {
+      for (VolumeId unfinished : in(file.text())) {
         if (same.matches(unfinished)) {
           throw new Refused(
               Message.of(
@@ -76,6 +72,24 @@ public final class UnfinishedVolumes {
         }
       }
     }
+  }
+
+  /** One lookup for each node. A listing is long, and not cached while guests are moving. */
+  private static List<FileText> configurations(Path nodes, VmId owner) throws IOException {
+    List<FileText> files = new ArrayList<>();
+    String name = owner + ".conf";
+    for (Path node : Mount.list(nodes)) {
+      Path directory = node.resolve(GuestType.VM.directory());
+      try {
+        Mount.file(directory.resolve(name)).ifPresent(files::add);
+      } catch (IOException failed) {
+        // Only a listing tolerates a stray file in place of a node's directory.
+        if (Mount.listNames(directory).contains(name)) {
+          throw failed;
+        }
+      }
+    }
+    return files;
   }
 
   private static List<VolumeId> in(String config) {
