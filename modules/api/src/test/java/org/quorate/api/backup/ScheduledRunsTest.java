@@ -631,6 +631,9 @@ class ScheduledRunsTest {
 
     assertThat(saved).containsExactly("demo node1", "demo node2");
     assertThat(store.list()).hasSize(1);
+    assertThat(List.of(one, two))
+        .allSatisfy(
+            node -> assertThat(node.reports).singleElement().matches(report -> !report.failed()));
   }
 
   @Test

@@ -122,6 +122,9 @@ public record BackupNotifications(
     if (!report.error().isEmpty()) {
       return subject + " failed: " + report.error();
     }
+    if (report.guests().isEmpty()) {
+      return subject + " succeeded for the cluster configuration";
+    }
     List<VmId> failed =
         report.guests().stream()
             .filter(BackupReport.GuestResult::failed)

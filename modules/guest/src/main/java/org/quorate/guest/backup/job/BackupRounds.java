@@ -70,6 +70,10 @@ final class BackupRounds {
     return List.copyOf(reported);
   }
 
+  boolean savedConfiguration() {
+    return configuration.isSaved();
+  }
+
   void run() throws IOException, InterruptedException {
     backUpGuests();
     if (configuration.isDue()) {

@@ -365,7 +365,7 @@ public final class BackupRunner {
     } finally {
       place.close();
       BackupReport result = report.end(request.recipients(), rounds.reported());
-      if (!result.guests().isEmpty() || result.failed()) {
+      if (!result.guests().isEmpty() || result.failed() || rounds.savedConfiguration()) {
         listener.finished(result.dueAt(following.claims().due()), log);
       }
     }

@@ -21,6 +21,9 @@ final class ConfigurationBackup {
   /** Set by the first attempt. */
   private boolean attempted;
 
+  /** Set when that attempt has succeeded. */
+  private boolean saved;
+
   /** Set if that attempt fails. */
   private Optional<Message> failure = Optional.empty();
 
@@ -40,6 +43,7 @@ final class ConfigurationBackup {
     attempted = true;
     try {
       save(run.request());
+      saved = true;
     } catch (IOException | InvalidInput | Refused reason) {
       failure =
           Optional.of(
@@ -61,6 +65,10 @@ final class ConfigurationBackup {
     run.annotate(files, id, "", "cluster configuration");
     run.report().line("INFO: the cluster configuration is in '" + id + "'");
     RunRetention.apply(run, files, id, run.report());
+  }
+
+  boolean isSaved() {
+    return saved;
   }
 
   void requireSuccess() throws IOException {
