@@ -8,8 +8,11 @@ import org.quorate.api.Verb;
 import org.quorate.api.local.CommandSession;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
+import org.quorate.cli.schema.Options;
+import org.quorate.cli.schema.TaskFollower;
 import org.quorate.guest.liverestore.RestoreStatus;
 import org.quorate.health.Words;
+import org.quorate.model.Upid;
 import org.quorate.model.json.JsonData;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
@@ -17,6 +20,9 @@ import picocli.CommandLine.ParseResult;
 /** {@code qm live-restore}. */
 final class LiveRestoreCommands {
   private static final String PATH = "/nodes/{node}/qemu/{vmid}/quorate/live-restore";
+
+  /** As for {@code pvesm verify}: neither a success nor a failure that a retry would cure. */
+  private static final int INCOMPLETE = 3;
 
   private LiveRestoreCommands() {}
 
@@ -36,6 +42,7 @@ final class LiveRestoreCommands {
             .example("qm live-restore status 100"),
         ApiCommand.of("resume", Verb.POST, PATH)
             .arguments("vmid")
+            .show(LiveRestoreCommands::follow)
             .example("qm live-restore resume 100 --bwlimit 0")
             .example("qm live-restore resume 100 --storage offsite"),
         ApiCommand.of("abort", Verb.DELETE, PATH)
@@ -56,5 +63,11 @@ final class LiveRestoreCommands {
     }
     status.error().ifPresent(error -> out.println("error: " + error));
     return 0;
+  }
+
+  private static int follow(CommandSession session, @Nullable Object task, ParseResult parsed)
+      throws InterruptedException {
+    boolean skipping = Options.isOn(parsed, "skip-damaged", false);
+    return TaskFollower.show(session, Upid.parse(String.valueOf(task)), skipping ? INCOMPLETE : 0);
   }
 }

@@ -51,6 +51,13 @@ public final class TaskFollower {
     return verdict(await(session, upid, session.out()));
   }
 
+  /** As {@link #show}, for a task whose warnings have an exit code of their own. */
+  public static int show(CommandSession session, Upid upid, int afterWarnings)
+      throws InterruptedException {
+    String status = await(session, upid, session.out());
+    return status.startsWith("WARNINGS:") ? afterWarnings : verdict(status);
+  }
+
   /** Waits for a task without printing its log, and fails if the task does. */
   public static int quietly(CommandSession session, Upid upid) throws InterruptedException {
     return verdict(
