@@ -95,6 +95,27 @@ class NfsGuestTest extends ReplicatedGuest {
   }
 
   @Test
+  void aResizeThatFailsNamesTheDisk() throws Exception {
+    Volume disk = filer.allocate(new VmId(202), DiskFormat.QCOW2, DiskSize.parse("4M"));
+    String address = filer.address(disk.id());
+    try {
+      for (List<String> obstacle :
+          List.of(
+              // With such small clusters, the tables cannot cover the new size.
+              List.of("qemu-img", "create", "-f", "qcow2", "-o", "cluster_size=512", address, "4M"),
+              // An unknown feature in the header already fails the search for bitmaps.
+              List.of("qemu-io", "-f", "raw", "-c", "write -P 128 72 1", address))) {
+        ProgramRunner.REAL.run(obstacle);
+        assertThatThrownBy(() -> filer.grow(disk.id(), DiskSize.parse("100T"), false))
+            .hasMessageStartingWith("qemu-img could not enlarge '" + disk.id() + "'");
+        assertThat(filer.find(disk.id())).contains(disk);
+      }
+    } finally {
+      filer.free(disk.id());
+    }
+  }
+
+  @Test
   void aDiskIsMadeReadyForAStartWithOneMount() throws Exception {
     assumeTrue(NfsStorage.isNeeded(DEFINITION), "this kernel mounts NFS: see bin/test-storages");
     Storages storages = new Storages(Files.writeString(dir.resolve("nfs.cfg"), FILER), NODE1);

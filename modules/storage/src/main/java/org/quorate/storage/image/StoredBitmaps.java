@@ -34,10 +34,15 @@ public record StoredBitmaps(String file) {
                         .valueStream()
                         .anyMatch(flag -> flag.asString("").equals("in-use")));
       } catch (IOException failed) {
-        throw new IOException(
-            "qemu-img could not enlarge '" + id + "': " + ErrorText.describe(failed), failed);
+        throw notEnlarged(id, failed);
       }
     }
+  }
+
+  /** The error of any step of a resize. */
+  public static IOException notEnlarged(VolumeId id, IOException cause) {
+    return new IOException(
+        "qemu-img could not enlarge '" + id + "': " + ErrorText.describe(cause), cause);
   }
 
   private void remove(Predicate<JsonNode> which) throws IOException {

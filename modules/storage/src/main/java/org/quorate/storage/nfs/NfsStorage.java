@@ -282,7 +282,11 @@ public final class NfsStorage implements ImageStorage {
       return new Volume(volume, now.format(), size);
     }
     StoredBitmaps.beforeResize(volume, new Image(address(volume), now.format()));
-    return sized("resize", volume, size);
+    try {
+      return sized("resize", volume, size);
+    } catch (IOException failed) {
+      throw StoredBitmaps.notEnlarged(volume, failed);
+    }
   }
 
   @Override
