@@ -66,7 +66,7 @@ final class DatastoreOperations {
             .collect(Collectors.groupingBy(Store.Backup::group))
             .values()
             .stream()
-            .flatMap(group -> group.reversed().stream().skip(keep))
+            .flatMap(group -> expired(c, group.reversed(), keep).stream())
             .toList();
     Plan plan =
         pvesm(
@@ -77,6 +77,20 @@ final class DatastoreOperations {
             "/prunebackups",
             options("prune-backups", "keep-last=" + keep));
     return old.isEmpty() ? Optional.empty() : removing(c, old, plan).planned();
+  }
+
+  /** A backup that a verification or a restore has found damaged displaces no other. */
+  private static List<Store.Backup> expired(Context c, List<Store.Backup> newestFirst, int keep) {
+    List<Store.Backup> keptInstead =
+        newestFirst.stream()
+            .filter(one -> !verification(c.seen(), one).equals("failed"))
+            .limit(keep)
+            .toList();
+    return newestFirst.stream().skip(keep).filter(one -> !keptInstead.contains(one)).toList();
+  }
+
+  private static String verification(Observation seen, Store.Backup backup) {
+    return seen.listed().get(backup).path("verification").path("state").asString("");
   }
 
   /** An interruption may leave any of them, but only as a whole. */
@@ -161,8 +175,7 @@ final class DatastoreOperations {
         .ensures(
             (seen, statistics) -> {
               for (Store.Backup backup : backups) {
-                String state =
-                    seen.listed().get(backup).path("verification").path("state").asString("");
+                String state = verification(seen, backup);
                 String expected = damaged.contains(backup) ? "failed" : "ok";
                 statistics.require(
                     Invariant.DAMAGE_REPORTED,
