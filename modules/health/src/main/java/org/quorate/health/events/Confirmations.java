@@ -19,7 +19,7 @@ final class Confirmations {
   private final Consumer<String> expire;
   private final LongSupplier nanos;
 
-  /** When each check was made due; removed when no message waits for it. */
+  /** When each check was made due; removed when it has a result and no message waits. */
   private final Map<String, Long> requestedNs = new HashMap<>();
 
   /**
@@ -33,13 +33,20 @@ final class Confirmations {
   Alerts.Step step(Alerts before, HealthReport report, long nowMs) {
     Alerts.Step step =
         before.step(report, check -> report.check(check).map(this::isRecent).orElse(true), nowMs);
-    requestedNs.keySet().retainAll(step.unconfirmed());
+    requestedNs
+        .keySet()
+        .removeIf(check -> !step.unconfirmed().contains(check) && hasResult(report, check));
     for (String check : step.unconfirmed()) {
       if (requestedNs.putIfAbsent(check, nanos.getAsLong()) == null) {
         expire.accept(check);
       }
     }
     return step;
+  }
+
+  /** A check that runs for long has none meanwhile, and its request must outlast that. */
+  private static boolean hasResult(HealthReport report, String check) {
+    return report.check(check).filter(entry -> entry.outcome().failed()).isEmpty();
   }
 
   /** A slow check never has a young result, so any run since the request counts. */

@@ -19,6 +19,9 @@ class ConfirmationsTest {
   private static final List<Finding> FULL =
       List.of(Finding.warning("space/root", Message.verbatim("full"), Message.EMPTY));
 
+  /** The monitor reports a check that runs for longer as unknown. */
+  private static final int HUNG_SECONDS = 15;
+
   private final List<String> messages = new ArrayList<>();
   private Alerts state = Alerts.NONE;
   private long seconds = 1_800_000_000;
@@ -32,12 +35,12 @@ class ConfirmationsTest {
 
   private long beganSeconds;
 
-  /** The check has just found this, and a minute of rounds follows in which the other is true. */
-  private void minute(List<Finding> found, List<Finding> actual, int runSeconds) {
+  /** The check has just found this, and two minutes follow in which the other is true. */
+  private void phase(List<Finding> found, List<Finding> actual, int runSeconds) {
     cached = found;
     beganSeconds = seconds;
     long runningSince = 0;
-    for (int round = 0; round < 12; round++, seconds += 5) {
+    for (int round = 0; round < 24; round++, seconds += 5) {
       if (due && runningSince == 0) {
         due = false;
         runningSince = seconds;
@@ -49,10 +52,12 @@ class ConfirmationsTest {
         runningSince = 0;
       }
       HealthReport.Entry entry =
-          new HealthReport.Entry(
-              "space",
-              CheckOutcome.of(Message.EMPTY, cached),
-              Duration.ofSeconds(seconds - beganSeconds));
+          runningSince != 0 && seconds - runningSince > HUNG_SECONDS
+              ? new HealthReport.Entry("space", CheckOutcome.unknown(Message.EMPTY), Duration.ZERO)
+              : new HealthReport.Entry(
+                  "space",
+                  CheckOutcome.of(Message.EMPTY, cached),
+                  Duration.ofSeconds(seconds - beganSeconds));
       Alerts.Step step =
           confirmations.step(state, new HealthReport(List.of(entry)), seconds * 1000);
       step.raised().forEach(_ -> messages.add("raised"));
@@ -62,16 +67,16 @@ class ConfirmationsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {0, 12})
+  @ValueSource(ints = {0, 12, 22})
   void aMessageIsSentOnlyIfANewRunOfItsCheckAgrees(int runSeconds) {
-    minute(FULL, List.of(), runSeconds);
+    phase(FULL, List.of(), runSeconds);
     assertThat(messages).isEmpty();
-    minute(List.of(), List.of(), runSeconds);
-    minute(FULL, FULL, runSeconds);
+    phase(List.of(), List.of(), runSeconds);
+    phase(FULL, FULL, runSeconds);
     assertThat(messages).containsExactly("raised");
-    minute(List.of(), FULL, runSeconds);
+    phase(List.of(), FULL, runSeconds);
     assertThat(messages).containsExactly("raised");
-    minute(List.of(), List.of(), runSeconds);
+    phase(List.of(), List.of(), runSeconds);
     assertThat(messages).containsExactly("raised", "resolved");
     assertThat(runs).isEqualTo(4);
   }
