@@ -167,6 +167,9 @@ public final class Sync {
     } else {
       String origin = from.annotation(backup.id(), ORIGIN).orElse("");
       if (!again && (known || origin.contains(to.identity()))) {
+        if (to.contains(backup.id())) {
+          var notOurDamagedCopy = StoredBackup.read(to, backup.id());
+        }
         return false;
       }
       copied = copy(backup, origin + from.identity() + "\n");

@@ -121,6 +121,13 @@ class SyncTest {
   }
 
   @Test
+  void aCopyWithADamagedManifestIsNotCountedAsSkipped() throws IOException {
+    sync(from, to);
+    Files.writeString(to.directory(id(0)).resolve("index.json.blob"), "damaged");
+    assertThat(sync(from, to).failed()).singleElement().asString().contains("index.json.blob");
+  }
+
+  @Test
   void aDatastoreIsNotItsOwnTarget() {
     assertThatThrownBy(() -> sync(from, from)).hasMessageContaining("same datastore");
   }

@@ -236,7 +236,10 @@ public final class DatastoreMaintenance {
       record(instance, "survey", record -> record.with(found));
       return true;
     } catch (IOException | UncheckedIOException | InvalidInput | Refused unreadable) {
-      Message reason = ErrorText.message(unreadable).shortened(DatastoreSurvey.MAX_REASON_CHARS);
+      Message reason =
+          ErrorText.message(unreadable)
+              .about(node.value())
+              .shortened(DatastoreSurvey.MAX_REASON_CHARS);
       if (!Thread.currentThread().isInterrupted()) {
         record(instance, "unreadable", record -> record.notRead(reason));
       }

@@ -1,15 +1,18 @@
 package org.quorate.health.datastore;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
+import org.quorate.datastore.BackupFailure;
 import org.quorate.datastore.BackupId;
 import org.quorate.datastore.Datastore;
 import org.quorate.datastore.Sync;
@@ -19,6 +22,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
+import org.quorate.model.io.ErrorText;
 import org.quorate.model.io.ExplainedIOException;
 import org.quorate.storage.Retention;
 import org.quorate.storage.StoredFile;
@@ -47,19 +51,24 @@ public record DatastoreSync(StorageId source, StorageId target, boolean again, b
     Datastore from = storages.datastores().open(source);
     Datastore to = storages.datastores().openForWriting(target);
     Set<BackupId> chosen = new HashSet<>();
+    List<BackupFailure> failed = new ArrayList<>();
     int withheld = 0;
     boolean withSecrets = false;
     for (BackupId id : from.list()) {
       if (isSavedByAnotherNode(id, from, to)) {
         continue;
       }
-      if (isWithoutSecrets(id, from)) {
-        chosen.add(id);
-      } else if (byRoot) {
-        withSecrets = true;
-        chosen.add(id);
-      } else if (!to.contains(id)) {
-        withheld++;
+      try {
+        if (isWithoutSecrets(id, from)) {
+          chosen.add(id);
+        } else if (byRoot) {
+          withSecrets = true;
+          chosen.add(id);
+        } else if (!to.contains(id)) {
+          withheld++;
+        }
+      } catch (IOException unreadable) {
+        failed.add(new BackupFailure(id.toString(), ErrorText.message(unreadable)));
       }
     }
     if (withSecrets) {
@@ -79,24 +88,24 @@ public record DatastoreSync(StorageId source, StorageId target, boolean again, b
           "the key of '%s' cannot restore the copies, which keep the key of '%s': give both the same key"
               .formatted(target, source));
     }
-    Sync.Result result = Sync.run(from, to, chosen::contains, again, log::line);
+    failed.addAll(Sync.run(from, to, chosen::contains, again, log::line).failed());
     prune(storages, from, to, chosen, log);
-    if (!result.failed().isEmpty()) {
+    if (!failed.isEmpty()) {
       throw new ExplainedIOException(
           Message.of(
               "maintenance.not-copied",
               "{count} {count|backup|backups} could not be copied; '{backup}': {reason}",
-              result.failed().size(),
-              result.failed().getFirst().backup(),
-              result.failed().getFirst().reason()));
+              failed.size(),
+              failed.getFirst().backup(),
+              failed.getFirst().reason()));
     }
   }
 
   /** The cluster's secrets must not become readable by whoever controls the target's directory. */
-  private static boolean isWithoutSecrets(BackupId id, Datastore from) {
+  private static boolean isWithoutSecrets(BackupId id, Datastore from) throws IOException {
     try {
       return !id.type().equals(BackupId.HOST) || from.backup(id).manifest().encrypted();
-    } catch (IOException | InvalidInput unreadableOrRemoved) {
+    } catch (DamagedData | InvalidInput damagedOrRemoved) {
       return false;
     }
   }
