@@ -81,7 +81,7 @@ public final class DatastoreMaintenance {
         user,
         new Slot(id, MaintenanceJob.GC),
         log -> {
-          Datastore store = storages.datastores().openWithoutKey(id);
+          Datastore store = storages.datastores().openForCollection(id);
           if (abortedWriter.isPresent()) {
             store.abortWriter(abortedWriter.get());
           }

@@ -150,6 +150,13 @@ public final class Datastores {
     return open(storages.definition(id), Optional.empty());
   }
 
+  /** For removing chunks, which needs no key: refuses a read-only datastore. */
+  public Datastore openForCollection(StorageId id) throws IOException {
+    Datastore store = openWithoutKey(id);
+    requireWritable(id, store);
+    return store;
+  }
+
   /** Whether it is Proxmox Backup Server's, or on a file system that this node cannot write to. */
   public boolean isReadOnly(StorageId id) throws IOException {
     Datastore store = openWithoutKey(id);
