@@ -90,7 +90,7 @@ public record DatastoreKeys(Storages storages, StorageFile file) {
         throw new Refused(
             Message.of(
                 "datastore.key.exists",
-                "storage '{storage}' already has the key {fingerprint}, which its backups need. To change to another key, add --force 1",
+                "storage '{storage}' already has the key {fingerprint}, which its backups may need. To change to another key, add --force 1",
                 storage.id(),
                 before.orElseThrow()));
       }

@@ -361,7 +361,7 @@ public record BackupRequest(
       throw new InvalidInput(
           Message.of(
               "backup.target.unusable",
-              "cannot back up to storage '{storage}': {why}. Use an enabled directory, NFS, CIFS or CephFS storage with content 'backup'",
+              "cannot back up to storage '{storage}': {why}. Use an enabled datastore, directory, NFS, CIFS or CephFS storage with content 'backup'",
               storage,
               why));
     }
