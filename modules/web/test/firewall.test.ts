@@ -16,7 +16,7 @@ test('a guest is green only if all its devices have its current rules', () => {
   assert.match(guest({ filtered: 0, enable: 0 }), /^off .*not filtered .*options of this guest\.$/);
   assert.match(guest({ devices: [...GUEST.devices, { name: 'net1', firewall: 0 }] }), /^warn .*net0 is filtered .*off for net1\.$/);
   assert.match(guest({ problems: [{ file: 'firewall/100.fw', line: 4, text: 'unknown macro' } as FirewallFinding] }), /^warn .*100\.fw, line 4: unknown macro$/);
-  assert.match(guest({ bypassed: 1, problems: [{ text: 'net1 has no bridge' }] }), /^warn \| A network device bypasses the firewall \| Net1/);
+  assert.match(guest({ bypassed: 1, problems: [{ text: 'net1 has no bridge' }] }), /^warn \| A network device bypasses the firewall \| net1/);
   assert.match(guest({ state: 'unknown' }), /^warn \| It is unknown/);
 });
 
