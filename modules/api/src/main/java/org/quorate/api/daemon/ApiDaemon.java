@@ -220,7 +220,7 @@ public final class ApiDaemon implements AutoCloseable {
     metrics.schedule();
     replication.schedule();
     ha.scheduleRearming(node.scheduler(), node.members()::isFirst);
-    backup.schedule(this::dispatch);
+    backup.schedule(this::dispatch, health.module().cluster().datastores()::writers);
     datastores.schedule(guests.liveRestores());
     health.module().schedule(node.scheduler(), publisher::awaitFirst);
     Consumer<ClusterEvent> updates = update.schedule();

@@ -129,7 +129,8 @@ final class BackupWiring {
                 node.clock()));
   }
 
-  void schedule(Function<Request, @Nullable Object> api) {
+  void schedule(Function<Request, @Nullable Object> api, BackupRunner.DatastoreWriters writers) {
+    runner.withWriters(writers);
     node.scheduler()
         .until(
             "scratch-cleanup",

@@ -82,6 +82,7 @@ class ScheduledRunsTest {
   @TempDir Path dir;
   private volatile LocalDateTime now = START;
   private final Set<NodeName> online = ConcurrentHashMap.newKeySet();
+  private final List<NodeName> writers = new CopyOnWriteArrayList<>();
   private final List<String> saved = new CopyOnWriteArrayList<>();
   private final List<Node> nodes = new ArrayList<>();
 
@@ -149,6 +150,7 @@ class ScheduledRunsTest {
               () -> BackupDefaults.NONE,
               (report, _) -> reports.add(report));
       runner.withConfiguration((storage, _) -> store(storage, BackupId.HOST, "demo"));
+      runner.withWriters(_ -> writers);
       Function<Caller, BackupPeers> peers =
           caller -> new RemoteBackups(ScheduledRunsTest.this::send, caller);
       jobs =
@@ -634,6 +636,16 @@ class ScheduledRunsTest {
     assertThat(List.of(one, two))
         .allSatisfy(
             node -> assertThat(node.reports).singleElement().matches(report -> !report.failed()));
+  }
+
+  @Test
+  void theConfigurationIsSavedByANodeThatCanWriteToTheDatastore() throws Exception {
+    datastore("shared 1");
+    writers.add(two.name);
+    due("storage ds;cluster-config 1", one, two);
+    finish(one, two);
+
+    assertThat(saved).containsExactly("demo node2");
   }
 
   @Test

@@ -30,7 +30,7 @@ public record DatastoreState(
         .findFirst();
   }
 
-  private List<NodeName> writers() {
+  List<NodeName> writers() {
     return nodes.stream().filter(record::isWritableOn).toList();
   }
 

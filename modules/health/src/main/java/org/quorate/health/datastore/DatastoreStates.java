@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.quorate.cluster.status.ReportedStorage;
 import org.quorate.model.NodeName;
+import org.quorate.model.StorageId;
 import org.quorate.model.tree.Tree;
 import org.quorate.storage.StorageConfig;
 import org.quorate.storage.StorageDefinition;
@@ -38,6 +39,13 @@ public record DatastoreStates(
 
   public List<DatastoreState> enabled() throws IOException {
     return of(instances().stream().filter(instance -> !instance.storage().disabled()).toList());
+  }
+
+  /** The online nodes that have last found a datastore writable, by name. */
+  public List<NodeName> writers(StorageId id) throws IOException {
+    return of(instances().stream().filter(instance -> instance.id().equals(id)).toList()).stream()
+        .flatMap(state -> state.writers().stream())
+        .toList();
   }
 
   DatastoreState of(DatastoreInstance instance) throws IOException {

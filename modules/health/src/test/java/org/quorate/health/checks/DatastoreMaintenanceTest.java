@@ -301,6 +301,9 @@ class DatastoreMaintenanceTest {
     changes++;
     readOnlyOnFirst("main", first.rounds()::run);
     assertThat(node(3).maintenance().status(MAIN).readOnly()).isFalse();
+    assertThat(cluster.module.cluster().datastores().writers(MAIN))
+        .map(NodeName::value)
+        .containsExactly("node2", "node3");
     assertThat(after(Duration.ZERO)).containsExactly("node2 datastore-gc main");
   }
 

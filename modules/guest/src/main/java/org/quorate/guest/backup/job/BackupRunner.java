@@ -6,6 +6,7 @@ import java.time.InstantSource;
 import java.time.LocalDateTime;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -54,6 +55,11 @@ public final class BackupRunner {
     VolumeId take(StorageId storage, Progress progress) throws IOException, InterruptedException;
   }
 
+  /** The nodes that are known to be able to write to a shared datastore. */
+  public interface DatastoreWriters {
+    List<NodeName> of(StorageId datastore) throws IOException;
+  }
+
   /** The guests of one type, and what archives them. */
   public record Source(GuestDriver driver, Archiver archiver, Optional<BootTester> tester) {
     public Source(GuestDriver driver, Archiver archiver) {
@@ -87,6 +93,9 @@ public final class BackupRunner {
 
   /** Set once, by {@link #withConfiguration}. */
   private volatile Optional<ConfigurationArchiver> configuration = Optional.empty();
+
+  /** Replaced once, by {@link #withWriters}. */
+  private volatile DatastoreWriters writers = _ -> List.of();
 
   /** For a node without vzdump.conf. */
   public BackupRunner(
@@ -145,6 +154,11 @@ public final class BackupRunner {
     configuration = Optional.of(archiver);
   }
 
+  /** Lets the nodes pass over one that cannot write a job's configuration backup. */
+  public void withWriters(DatastoreWriters known) {
+    writers = known;
+  }
+
   /** Whether the request includes the cluster configuration. */
   public boolean savesConfiguration(BackupRequest request) throws IOException {
     return request.savesConfiguration(storages.config());
@@ -152,7 +166,8 @@ public final class BackupRunner {
 
   /**
    * Whether this node saves the configuration if these nodes run the job: each does to a local
-   * datastore, and the first to a shared one.
+   * datastore, and to a shared one the first that can write to it. If none can, the first tries, so
+   * that its error says why.
    */
   boolean isConfigurationNode(BackupRequest request, Set<NodeName> running) throws IOException {
     StorageDefinition target = storages.config().storage(request.storage()).orElse(null);
@@ -160,9 +175,13 @@ public final class BackupRunner {
       return true; // the run reports it
     }
     Predicate<NodeName> allowed = one -> target.nodes().isEmpty() || target.nodes().contains(one);
-    return allowed.test(node)
-        && (!target.shared()
-            || running.stream().filter(allowed).noneMatch(other -> other.compareTo(node) < 0));
+    if (!allowed.test(node) || !target.shared()) {
+      return allowed.test(node);
+    }
+    List<NodeName> able = writers.of(target.id()).stream().filter(running::contains).toList();
+    return able.isEmpty()
+        ? running.stream().filter(allowed).noneMatch(other -> other.compareTo(node) < 0)
+        : Collections.min(able).equals(node);
   }
 
   /** This node's defaults. */
