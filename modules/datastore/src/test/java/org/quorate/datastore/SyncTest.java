@@ -128,6 +128,16 @@ class SyncTest {
   }
 
   @Test
+  void aBackupWithADamagedIndexIsReplacedFromItsCopy() throws IOException {
+    sync(from, to);
+    Files.writeString(from.directory(id(0)).resolve(Samples.DISK), "damaged");
+    from.remove(id(0));
+    assertThat(Sync.run(to, from, _ -> true, true, _ -> {}).copied())
+        .containsExactly(id(0).toString());
+    assertRestores(from, id(0));
+  }
+
+  @Test
   void aDatastoreIsNotItsOwnTarget() {
     assertThatThrownBy(() -> sync(from, from)).hasMessageContaining("same datastore");
   }

@@ -22,6 +22,7 @@ import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.clusterfs.client.status.PublishedStatus;
@@ -56,6 +57,7 @@ import org.quorate.storage.key.ConfigurationTargets;
 import org.quorate.storage.key.KeyRing;
 import org.quorate.storage.key.KeyText;
 import org.quorate.storage.node.Storages;
+import org.quorate.testing.Suite;
 
 /** Three nodes maintain real datastores. A task runs when the test says so, or never. */
 class DatastoreMaintenanceTest {
@@ -305,6 +307,20 @@ class DatastoreMaintenanceTest {
         .map(NodeName::value)
         .containsExactly("node2", "node3");
     assertThat(after(Duration.ZERO)).containsExactly("node2 datastore-gc main");
+  }
+
+  @Test
+  @Tag(Suite.DATASTORE)
+  void aCollectionFailsOnARealReadOnlyMount() throws Exception {
+    define(ONLY_GC, NO_JOBS);
+    assertThat(after(DAY)).containsExactly("node1 datastore-gc main");
+    String root = dir.resolve("main").toString();
+    assertThat(new ProcessBuilder("mount", "-o", "bind,ro", root, root).start().waitFor()).isZero();
+    try {
+      assertThat(finish()).singleElement().asString().contains("read-only on this node");
+    } finally {
+      new ProcessBuilder("umount", root).start().waitFor();
+    }
   }
 
   @Test
