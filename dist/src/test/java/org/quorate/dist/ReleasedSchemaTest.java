@@ -51,6 +51,10 @@ class ReleasedSchemaTest {
                       method + "encryption-key has another maxLength"))
           .toList();
 
+  /** Applies only to a datastore and the storage that holds it; 0.3.0 has no datastores. */
+  private static final String DATASTORE_REMOVAL =
+      "delete /storage/{storage}: needed [/storage, Datastore.Allocate], needs [/storage, Datastore.Allocate, root@pam]";
+
   private static JsonNode current;
 
   @BeforeAll
@@ -92,6 +96,7 @@ class ReleasedSchemaTest {
       }
     }
     found.removeAll(FORMERLY_REFUSED);
+    found.remove(DATASTORE_REMOVAL);
     return found;
   }
 
