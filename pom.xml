@@ -30,6 +30,7 @@
     <module>modules/storage</module>
     <module>modules/ceph</module>
     <module>modules/firewall</module>
+    <module>modules/remote</module>
     <module>modules/guest</module>
     <module>modules/access</module>
     <module>modules/host</module>
@@ -101,6 +102,7 @@
       <dependency><groupId>org.quorate</groupId><artifactId>storage</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.quorate</groupId><artifactId>ceph</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.quorate</groupId><artifactId>firewall</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>org.quorate</groupId><artifactId>remote</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.quorate</groupId><artifactId>guest</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.quorate</groupId><artifactId>operations</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.quorate</groupId><artifactId>access</artifactId><version>${project.version}</version></dependency>

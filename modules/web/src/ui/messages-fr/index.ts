@@ -16,6 +16,14 @@ import ha from './ha.json';
 import health from './health.json';
 import host from './host.json';
 import nftables from './nftables.json';
+import remotePairing from './remote-pairing.json';
+import remoteOwnership from './remote-ownership.json';
+import remoteMigration from './remote-migration.json';
+import remoteLive from './remote-live.json';
+import remoteSyncs from './remote-syncs.json';
+import remoteReplicas from './remote-replicas.json';
+import remotePlans from './remote-plans.json';
+import remoteProtection from './remote-protection.json';
 import storage from './storage.json';
 import datastoreStorage from './datastore-storage.json';
 import update from './update.json';
@@ -38,6 +46,14 @@ export default {
   ...health,
   ...host,
   ...nftables,
+  ...remotePairing,
+  ...remoteOwnership,
+  ...remoteMigration,
+  ...remoteLive,
+  ...remoteSyncs,
+  ...remoteReplicas,
+  ...remotePlans,
+  ...remoteProtection,
   ...storage,
   ...datastoreStorage,
   ...update,

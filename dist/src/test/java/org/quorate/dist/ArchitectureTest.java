@@ -50,11 +50,13 @@ class ArchitectureTest {
           Map.entry("host", List.of("model", "clusterfs", "storage", "operations")),
           Map.entry("datastore", List.of("model", "operations")),
           Map.entry("firewall", List.of("model", "operations")),
+          Map.entry("remote", List.of("model", "operations")),
           Map.entry("metrics", List.of("model", "operations")),
           Map.entry("notifications", List.of("model", "operations")),
           Map.entry(
               "health",
               List.of(
+                  "remote",
                   "datastore",
                   "firewall",
                   "model",
@@ -82,6 +84,7 @@ class ArchitectureTest {
           Map.entry(
               "api",
               List.of(
+                  "remote",
                   "datastore",
                   "firewall",
                   "model",
@@ -106,6 +109,7 @@ class ArchitectureTest {
           Map.entry(
               "cli",
               List.of(
+                  "remote",
                   "datastore",
                   "firewall",
                   "model",

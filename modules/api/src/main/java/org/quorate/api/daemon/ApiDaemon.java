@@ -116,6 +116,9 @@ public final class ApiDaemon implements AutoCloseable {
                 guests.migrationConditions(), guests.containers().migrationConditions(), machines));
     guest.enforce(ha.requests());
     ReplicationWiring replication = new ReplicationWiring(node, guests, configs, ha);
+    RemoteWiring remote =
+        new RemoteWiring(
+            new RemoteWiring.Context(node, access, storage, guest, ha, this::dispatch));
     SettingsAudit audit = new SettingsAudit(node.tree(), configs, Roles.BUILT_IN.keySet());
     CephDelegation ceph = new CephDelegation(storage.ceph(), () -> node.cluster().info().storing());
     health =
@@ -184,6 +187,7 @@ public final class ApiDaemon implements AutoCloseable {
     methods.addAll(backup.methods(cluster.resources(), configs, this::dispatch));
     methods.add(datastores.methods());
     methods.addAll(replication.methods());
+    methods.addAll(remote.methods());
     methods.addAll(bulk.methods(this::dispatch));
     table =
         new MethodTable(
@@ -219,6 +223,7 @@ public final class ApiDaemon implements AutoCloseable {
     acme.schedule(health.module().queue());
     metrics.schedule();
     replication.schedule();
+    remote.schedule();
     ha.scheduleRearming(node.scheduler(), node.members()::isFirst);
     backup.schedule(this::dispatch, health.module().cluster().datastores()::writers);
     datastores.schedule(guests.liveRestores());

@@ -1,0 +1,37 @@
+package org.quorate.api.daemon;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.quorate.api.MethodSet;
+import org.quorate.api.Request;
+
+/** Builds the capabilities between this cluster and others, each after those that it uses. */
+final class RemoteWiring {
+  private final List<MethodSet> methods = new ArrayList<>();
+  private final List<Runnable> schedules = new ArrayList<>();
+
+  /**
+   * What they are built on.
+   *
+   * @param dispatch calls a method of any node; usable once the daemon has started
+   */
+  record Context(
+      NodeContext node,
+      AccessWiring access,
+      StorageWiring storage,
+      GuestWiring guest,
+      HaWiring ha,
+      Function<Request, @Nullable Object> dispatch) {}
+
+  RemoteWiring(Context context) {}
+
+  List<MethodSet> methods() {
+    return List.copyOf(methods);
+  }
+
+  void schedule() {
+    schedules.forEach(Runnable::run);
+  }
+}

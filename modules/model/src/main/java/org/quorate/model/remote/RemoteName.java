@@ -1,0 +1,28 @@
+package org.quorate.model.remote;
+
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
+import org.quorate.model.Quoted;
+
+/** This cluster's name for another cluster. */
+public record RemoteName(String value) implements Comparable<RemoteName> {
+  public RemoteName {
+    if (!value.matches("[A-Za-z][A-Za-z0-9_-]{0,39}")) {
+      throw new InvalidInput(
+          Message.of(
+              "remote.invalid-name",
+              "'{value}' is not a valid name for a remote: use a letter, then up to 39 letters, digits, '-' or '_'",
+              Quoted.of(value)));
+    }
+  }
+
+  @Override
+  public int compareTo(RemoteName other) {
+    return value.compareTo(other.value);
+  }
+
+  @Override
+  public String toString() {
+    return value;
+  }
+}

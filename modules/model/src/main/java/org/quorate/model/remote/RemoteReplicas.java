@@ -1,0 +1,68 @@
+package org.quorate.model.remote;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import org.quorate.model.GuestType;
+import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.VmId;
+
+/** The replicas that this cluster keeps for other clusters. It can be used on any node. */
+public interface RemoteReplicas {
+  /**
+   * @param id unique, regardless of clocks
+   * @param taken on this cluster's clock, and never later than the moment that it shows
+   * @param last whether the guest was stopped when it was taken
+   */
+  record Point(String id, Instant taken, boolean last) {}
+
+  /**
+   * @param sourceId the guest's ID in the other cluster
+   * @param vmid its ID here
+   * @param points the complete ones, the newest first
+   */
+  record Replica(
+      GuestIdentity identity,
+      RemoteName from,
+      GuestType type,
+      VmId sourceId,
+      VmId vmid,
+      String name,
+      NodeName node,
+      List<Point> points) {
+    public Replica {
+      points = List.copyOf(points);
+    }
+  }
+
+  /** From {@code /etc/pve}; it asks no node. */
+  List<Replica> all() throws IOException;
+
+  /** Refuses if {@link #activate} would, apart from ownership; it changes nothing. */
+  void requireUsable(GuestIdentity guest, String point, NameMapping bridges)
+      throws IOException, InterruptedException;
+
+  /**
+   * Makes a recovery point the stopped guest, under its ID here, with its firewall file. This
+   * cluster must own the guest. All recovery points stay. It can be repeated after a failure.
+   *
+   * @param bridges applied to the bridges that the replica has here
+   * @return the guest as it is now defined
+   */
+  GuestDefinition activate(
+      GuestIdentity guest, String point, NameMapping bridges, Progress progress)
+      throws IOException, InterruptedException;
+
+  /**
+   * Creates a stopped guest on the replica's node, with writable copies of a recovery point's
+   * disks. It has no {@code onboot}, hook script, host device or bind mount. Syncs continue
+   * meanwhile. The caller destroys it like any guest.
+   *
+   * @param bridge replaces that of every network device
+   * @param marker becomes a tag of the copy from its first moment, by which the caller finds it
+   *     after a crash
+   */
+  VmId copy(GuestIdentity guest, String point, String bridge, String marker, Progress progress)
+      throws IOException, InterruptedException;
+}
