@@ -2,6 +2,7 @@ package org.quorate.guest.blocks;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.quorate.guest.qmp.QmpException;
 import org.quorate.model.io.ErrorText;
@@ -62,6 +63,14 @@ public final class Exports {
   /** As {@link #add(String, String)}; a write is answered only when it is durable. */
   public void addWriteThrough(String name, String node) throws IOException, InterruptedException {
     add(name, node, true);
+  }
+
+  /** Exports a node read-only, with those of its dirty bitmaps, which must not be recording. */
+  public void addReadOnly(String name, String node, List<String> bitmaps)
+      throws IOException, InterruptedException {
+    blocks.execute(
+        "block-export-add",
+        Map.of("type", "nbd", "id", name, "node-name", node, "name", name, "bitmaps", bitmaps));
   }
 
   private void add(String name, String node, boolean writeThrough)

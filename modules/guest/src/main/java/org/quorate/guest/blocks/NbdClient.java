@@ -95,12 +95,7 @@ public final class NbdClient implements ImageWriters.Writer, Closeable {
       }
       int error = reply.getInt();
       if (error != 0) {
-        throw new IOException(
-            switch (error) {
-              case NbdSocket.EIO -> "Input/output error";
-              case NbdSocket.ENOSPC -> "No space left on device";
-              default -> "QEMU reports the NBD error " + error;
-            });
+        throw NbdSocket.failure(error);
       }
     }
   }

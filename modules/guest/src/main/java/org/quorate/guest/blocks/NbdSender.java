@@ -16,7 +16,6 @@ final class NbdSender {
   private static final int ALLOCATION_ID = 1;
   private static final int HOLE_OF_ZEROS = 3;
 
-  private static final int CHUNK_MAGIC = 0x668e33ef;
   private static final int CHUNK_HEADER_BYTES = 20;
   private static final short LAST_CHUNK = 1;
   private static final short CHUNK_DATA = 1;
@@ -158,7 +157,7 @@ final class NbdSender {
   private static ByteBuffer chunk(
       NbdSocket.Request request, short type, int fieldBytes, int dataBytes) {
     return ByteBuffer.allocate(CHUNK_HEADER_BYTES + fieldBytes)
-        .putInt(CHUNK_MAGIC)
+        .putInt(NbdSocket.CHUNK_MAGIC)
         .putShort(LAST_CHUNK)
         .putShort(type)
         .putLong(request.cookie())

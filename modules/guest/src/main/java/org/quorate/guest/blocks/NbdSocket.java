@@ -26,6 +26,7 @@ record NbdSocket(SocketChannel channel) implements Closeable {
   static final int BLOCK_STATUS = 7;
 
   static final int REPLY_MAGIC = 0x67446698;
+  static final int CHUNK_MAGIC = 0x668e33ef;
   static final int REPLY_BYTES = 16;
   static final int EPERM = 1;
   static final int EIO = 5;
@@ -77,6 +78,16 @@ record NbdSocket(SocketChannel channel) implements Closeable {
         throw new IOException("QEMU has closed the connection to the disk");
       }
     }
+  }
+
+  /** The error of a reply. */
+  static IOException failure(int error) {
+    return new IOException(
+        switch (error) {
+          case EIO -> "Input/output error";
+          case ENOSPC -> "No space left on device";
+          default -> "QEMU reports the NBD error " + error;
+        });
   }
 
   static IOException unexpected() {

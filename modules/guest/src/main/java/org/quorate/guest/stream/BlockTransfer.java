@@ -4,19 +4,27 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
 import java.util.function.IntConsumer;
-import org.jspecify.annotations.Nullable;
 import org.quorate.model.Quoted;
 
 /**
- * Copies a raw image. The receiver first says what it has. If that is an earlier state, it sends
- * the digests of its blocks, window by window, and gets only the blocks that differ: the kernel
- * keeps no dirty bitmap for a container's volume. A block is its index, followed by its data unless
- * that is all zeros.
+ * Copies an image without a dirty bitmap. The receiver first says what it has. If that is an
+ * earlier state, it sends the digests of its blocks, window by window, and gets only the blocks
+ * that differ. A block is its index, followed by its data unless that is all zeros.
+ *
+ * <p>A transfer closes only the readers and writers that it has opened itself.
  */
 public final class BlockTransfer {
+  public static final int BLOCK_BYTES = ImageBlocks.BLOCK_BYTES;
+
   /** The digests of a window fit into one message. */
   private static final int WINDOW_BLOCKS = 1024;
+
+  /** Hides the round trip; fewer than the messages that the sender's connection reads ahead. */
+  private static final int WINDOWS_IN_FLIGHT = 12;
 
   /** What the receiver's image holds before the transfer. */
   public enum Base {
@@ -27,31 +35,61 @@ public final class BlockTransfer {
 
   private BlockTransfer() {}
 
-  /** Sends an image that nothing writes to. */
+  /** The indexes of all blocks of an image. */
+  public static BitSet allBlocks(long bytes) {
+    BitSet all = new BitSet();
+    all.set(0, ImageBlocks.count(bytes));
+    return all;
+  }
+
+  /** Sends a raw image that nothing writes to. */
   public static Transfer sender(Path image, long bytes, IntConsumer percent) {
     return connection -> {
-      Base base = base(connection.receiveText(), bytes);
-      int count = ImageBlocks.count(bytes);
-      ByteBuffer message = ByteBuffer.allocate(Integer.BYTES + ImageBlocks.BLOCK_BYTES);
-      try (ImageBlocks blocks = new ImageBlocks(image, bytes)) {
-        for (int first = 0; first < count; first += WINDOW_BLOCKS) {
-          int end = Math.min(count, first + WINDOW_BLOCKS);
-          byte[] digests = connection.receive();
-          for (int index = first; index < end; index++) {
-            blocks.read(index);
-            if (isNeeded(base, blocks, digests, index - first)) {
-              message.clear().putInt(index);
-              if (!blocks.isZero()) {
-                message.put(blocks.data());
-              }
-              connection.send(message.array(), message.position());
-            }
-            percent.accept((int) (100L * (index + 1) / count));
-          }
-          connection.send(Connection.END);
-        }
+      try (BlockReader reader = BlockReader.of(image)) {
+        sender(reader, bytes, percent).run(connection);
       }
     };
+  }
+
+  /** Sends an image that nothing writes to. */
+  public static Transfer sender(BlockReader image, long bytes, IntConsumer percent) {
+    return sender(image, bytes, allBlocks(bytes), percent);
+  }
+
+  /**
+   * Sends part of an image.
+   *
+   * @param selected the indexes of the blocks; the receiver must have the same ones
+   */
+  public static Transfer sender(
+      BlockReader image, long bytes, BitSet selected, IntConsumer percent) {
+    return connection -> {
+      Base base = base(connection.receiveText(), bytes);
+      ImageBlocks blocks = new ImageBlocks(image, bytes, selected);
+      int count = selected.cardinality();
+      int index = -1;
+      try (Outbox outbox = new Outbox(connection)) {
+        for (int first = 0; first < count; first += WINDOW_BLOCKS) {
+          byte[] digests = connection.receive();
+          for (int done = first; done < Math.min(count, first + WINDOW_BLOCKS); done++) {
+            outbox.check();
+            index = selected.nextSetBit(index + 1);
+            blocks.read(index);
+            if (isNeeded(base, blocks, digests, done - first)) {
+              outbox.send(message(index, blocks));
+            }
+            percent.accept((int) (100L * (done + 1) / count));
+          }
+          outbox.send(Connection.END);
+        }
+        outbox.finish();
+      }
+    };
+  }
+
+  private static byte[] message(int index, ImageBlocks block) {
+    ByteBuffer data = block.isZero() ? ByteBuffer.allocate(0) : block.data();
+    return ByteBuffer.allocate(Integer.BYTES + data.remaining()).putInt(index).put(data).array();
   }
 
   private static Base base(String greeting, long bytes) throws IOException {
@@ -75,15 +113,21 @@ public final class BlockTransfer {
       case UNKNOWN -> true;
       case EARLIER_STATE ->
           to > digests.length
-              || !Arrays.equals(block.digest(), 0, ImageBlocks.DIGEST_BYTES, digests, from, to);
+              || (ImageBlocks.isZero(digests, from, ImageBlocks.DIGEST_BYTES)
+                  ? !block.isZero()
+                  : !Arrays.equals(block.digest(), 0, ImageBlocks.DIGEST_BYTES, digests, from, to));
     };
   }
 
-  /** Writes into an existing file or an active device. */
+  /** Writes into an existing raw file or an active device. */
   public static Transfer receiver(Path image, long bytes, Base base) {
     return connection -> {
       try (BlockWriter writer = BlockWriter.to(image)) {
-        receive(connection, image, bytes, base, writer);
+        if (base == Base.EARLIER_STATE) {
+          receiveChanges(connection, image, writer, bytes);
+        } else {
+          receiver(writer, bytes, base).run(connection);
+        }
       }
     };
   }
@@ -92,57 +136,106 @@ public final class BlockTransfer {
   public static Transfer receiver(Path earlier, long bytes, BlockLog changes) {
     return connection -> {
       try (BlockWriter writer = changes.create()) {
-        receive(connection, earlier, bytes, Base.EARLIER_STATE, writer);
+        receiveChanges(connection, earlier, writer, bytes);
       }
     };
   }
 
-  private static void receive(
-      Connection connection, Path image, long bytes, Base base, BlockWriter writer)
+  private static void receiveChanges(
+      Connection connection, Path earlier, BlockWriter writer, long bytes)
       throws IOException, InterruptedException {
-    int count = ImageBlocks.count(bytes);
-    connection.send(greeting(base, bytes));
-    try (ImageBlocks earlier = base == Base.EARLIER_STATE ? new ImageBlocks(image, bytes) : null) {
-      announce(connection, earlier, 0, count);
+    try (BlockReader reader = BlockReader.of(earlier)) {
+      receiver(reader, writer, bytes, allBlocks(bytes)).run(connection);
+    }
+  }
+
+  /**
+   * Fills a new image.
+   *
+   * @param base {@link Base#ZEROS} or {@link Base#UNKNOWN}
+   */
+  public static Transfer receiver(BlockWriter image, long bytes, Base base) {
+    return connection -> {
+      connection.send(greeting(base, bytes));
+      receive(connection, Optional.empty(), image, bytes, allBlocks(bytes));
+    };
+  }
+
+  /**
+   * Writes the selected blocks that differ from an earlier state.
+   *
+   * @param earlier read on another thread, each block before it is written
+   */
+  public static Transfer receiver(
+      BlockReader earlier, BlockWriter changes, long bytes, BitSet selected) {
+    return connection -> {
+      connection.send(greeting(Base.EARLIER_STATE, bytes));
+      ImageBlocks blocks = new ImageBlocks(earlier, bytes, selected);
+      receive(connection, Optional.of(blocks), changes, bytes, selected);
+    };
+  }
+
+  private static void receive(
+      Connection connection,
+      Optional<ImageBlocks> earlier,
+      BlockWriter writer,
+      long bytes,
+      BitSet selected)
+      throws IOException, InterruptedException {
+    Semaphore windows = new Semaphore(WINDOWS_IN_FLIGHT);
+    int count = selected.cardinality();
+    try (Announcer announcer =
+        new Announcer(connection, open -> announce(open, earlier, selected, windows))) {
+      int last = -1;
       for (int first = 0; first < count; first += WINDOW_BLOCKS) {
-        announce(connection, earlier, first + WINDOW_BLOCKS, count); // while the sender reads
-        for (byte[] message = connection.receive();
+        for (byte[] message = announcer.receive();
             message.length > 0;
-            message = connection.receive()) {
-          store(ByteBuffer.wrap(message), bytes, writer);
+            message = announcer.receive()) {
+          last = store(ByteBuffer.wrap(message), last, bytes, writer);
         }
+        windows.release();
       }
+      announcer.finish();
     }
     writer.confirm();
   }
 
-  /** Requests the window that begins at this block, if there is one. */
+  /** Requests each window. */
   private static void announce(
-      Connection connection, @Nullable ImageBlocks earlier, int first, int count)
+      Connection connection, Optional<ImageBlocks> earlier, BitSet selected, Semaphore windows)
       throws IOException, InterruptedException {
-    if (first < count) {
+    for (int index = selected.nextSetBit(0); index >= 0; ) {
+      windows.acquire();
       ByteBuffer digests = ByteBuffer.allocate(WINDOW_BLOCKS * ImageBlocks.DIGEST_BYTES);
-      for (int index = first;
-          earlier != null && index < Math.min(count, first + WINDOW_BLOCKS);
-          index++) {
-        earlier.read(index);
-        digests.put(earlier.digest());
+      for (int done = 0; done < WINDOW_BLOCKS && index >= 0; done++) {
+        if (earlier.isPresent()) {
+          connection.requireOpen();
+          earlier.get().read(index);
+          digests.put(earlier.get().digest());
+        }
+        index = selected.nextSetBit(index + 1);
       }
       connection.send(digests.array(), digests.position());
     }
   }
 
-  private static void store(ByteBuffer message, long bytes, BlockWriter writer) throws IOException {
+  /** Returns the block's index. Blocks ascend, which limits what a sender can make a log hold. */
+  private static int store(ByteBuffer message, int last, long bytes, BlockWriter writer)
+      throws IOException {
     int index = message.remaining() < Integer.BYTES ? -1 : message.getInt();
     if (index < 0 || index >= ImageBlocks.count(bytes)) {
       throw new IOException("received a block outside the volume");
+    } else if (index <= last) {
+      throw new IOException("received a block out of order");
     }
     int length = ImageBlocks.length(index, bytes);
-    if (message.hasRemaining() && message.remaining() != length) {
+    if (!message.hasRemaining()) {
+      writer.writeZeros(ImageBlocks.offset(index), length);
+    } else if (message.remaining() == length) {
+      writer.write(ImageBlocks.offset(index), message.slice());
+    } else {
       throw new IOException("received a block of the wrong length");
     }
-    writer.write(
-        (long) index * ImageBlocks.BLOCK_BYTES,
-        message.hasRemaining() ? message : ByteBuffer.allocate(length));
+    return index;
   }
 }

@@ -1,10 +1,13 @@
 package org.quorate.guest.stream;
 
 import java.io.BufferedOutputStream;
+import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -12,26 +15,35 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import jdk.net.ExtendedSocketOptions;
 import org.jspecify.annotations.Nullable;
 import org.quorate.guest.blocks.SendRateLimiter;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.remote.Tunnel;
 
 /**
  * Messages between two nodes. Each is its length in four bytes and its content; a negative length
  * announces the reason for a failure instead. A thread reads ahead, so that a failure of the peer
- * also ends a write that is blocked.
+ * also ends a write that is blocked. Between two clusters, whose tunnel may lead through proxies,
+ * both ends also send heartbeats.
  */
 public final class Connection implements AutoCloseable {
   /** A block of an image with its offset fits. */
-  static final int MAX_MESSAGE_BYTES = 256 << 10;
+  public static final int MAX_MESSAGE_BYTES = 256 << 10;
 
   /** Ends a sequence of messages, and acknowledges a volume. */
   static final byte[] END = {};
 
   private static final int READ_AHEAD = 16;
+
+  /** So much arrives within the limit of silence, even on a very slow link. */
+  private static final int READ_BYTES = 64 << 10;
+
   private static final int MAX_REASON_CHARS = 2000;
   private static final Duration POLL = Duration.ofMillis(100);
 
@@ -43,7 +55,18 @@ public final class Connection implements AutoCloseable {
 
   private static final int PROBES = 3;
 
-  private final Socket plain;
+  /** Takes the place of a length. */
+  private static final int HEARTBEAT = Integer.MIN_VALUE;
+
+  private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(5);
+
+  /** A link that delivers not even heartbeats for this long is broken. */
+  private static final Duration SILENCE_LIMIT = Duration.ofMinutes(1);
+
+  /** A peer that only sends heartbeats for this long is blocked on its storage. */
+  private static final Duration IDLE_LIMIT = Duration.ofHours(1);
+
+  private final Closeable plain;
   private final DataInputStream in;
   private final DataOutputStream out;
   private final Optional<SendRateLimiter> pace;
@@ -56,19 +79,26 @@ public final class Connection implements AutoCloseable {
   /** The program that the data streams through now; it is killed with the connection. */
   private volatile @Nullable StreamProgram program;
 
+  /** When the reader began to wait for the peer; null while it waits for room in the queue. */
+  private volatile @Nullable Long waitingSince;
+
+  /** When the last message was sent or received. */
+  private volatile long lastMessage = System.nanoTime();
+
+  private final AtomicLong sentBytes = new AtomicLong();
+
   /**
    * @param plain the socket beneath {@code secured}, whose closing never blocks
    * @param bytesPerSecond the limit for sending; 0 for none
    */
   Connection(Socket plain, Socket secured, long bytesPerSecond) throws IOException {
+    this(withKeepAlive(plain), secured.getInputStream(), secured.getOutputStream(), bytesPerSecond);
+  }
+
+  private Connection(Closeable plain, InputStream input, OutputStream output, long bytesPerSecond) {
     this.plain = plain;
-    plain.setTcpNoDelay(true);
-    plain.setKeepAlive(true);
-    plain.setOption(ExtendedSocketOptions.TCP_KEEPIDLE, PROBE_SECONDS);
-    plain.setOption(ExtendedSocketOptions.TCP_KEEPINTERVAL, PROBE_SECONDS);
-    plain.setOption(ExtendedSocketOptions.TCP_KEEPCOUNT, PROBES);
-    in = new DataInputStream(secured.getInputStream());
-    out = new DataOutputStream(new BufferedOutputStream(secured.getOutputStream()));
+    in = new DataInputStream(input);
+    out = new DataOutputStream(new BufferedOutputStream(output, Integer.BYTES + MAX_MESSAGE_BYTES));
     pace =
         bytesPerSecond > 0
             ? Optional.of(new SendRateLimiter(bytesPerSecond, System.nanoTime()))
@@ -76,17 +106,72 @@ public final class Connection implements AutoCloseable {
     reader = Thread.ofPlatform().daemon().name("volume-stream-reader").start(this::readAhead);
   }
 
+  private static Socket withKeepAlive(Socket plain) throws IOException {
+    plain.setTcpNoDelay(true);
+    plain.setKeepAlive(true);
+    plain.setOption(ExtendedSocketOptions.TCP_KEEPIDLE, PROBE_SECONDS);
+    plain.setOption(ExtendedSocketOptions.TCP_KEEPINTERVAL, PROBE_SECONDS);
+    plain.setOption(ExtendedSocketOptions.TCP_KEEPCOUNT, PROBES);
+    return plain;
+  }
+
+  /**
+   * A connection to another cluster; closing it closes the tunnel.
+   *
+   * @param bytesPerSecond the limit for sending; 0 for none
+   */
+  public static Connection over(Tunnel tunnel, long bytesPerSecond) {
+    Connection connection = new Connection(tunnel, tunnel.input(), tunnel.output(), bytesPerSecond);
+    Thread.ofPlatform().daemon().name("volume-stream-heartbeat").start(connection::sendHeartbeats);
+    Thread.ofVirtual().name("volume-stream-timeout").start(connection::enforceLimits);
+    return connection;
+  }
+
+  private void sendHeartbeats() {
+    try {
+      while (!reader.join(HEARTBEAT_INTERVAL)) {
+        write(HEARTBEAT, END, 0);
+      }
+    } catch (IOException | InterruptedException lost) {
+      // The reader notices it too.
+    }
+  }
+
+  private void enforceLimits() {
+    try {
+      while (!reader.join(HEARTBEAT_INTERVAL)) {
+        Long since = waitingSince;
+        if (since != null && System.nanoTime() - since > SILENCE_LIMIT.toNanos()) {
+          abort("the other node has not answered for " + SILENCE_LIMIT.toSeconds() + " seconds");
+        } else if (System.nanoTime() - lastMessage > IDLE_LIMIT.toNanos()) {
+          abort("the transfer has made no progress for " + IDLE_LIMIT.toMinutes() + " minutes");
+        }
+      }
+    } catch (InterruptedException stopped) {
+      close();
+    }
+  }
+
   private void readAhead() {
     try {
       while (true) {
+        waitingSince = System.nanoTime();
         int length = in.readInt();
+        if (length == HEARTBEAT) {
+          continue;
+        }
         if (length > MAX_MESSAGE_BYTES || length < -MAX_MESSAGE_BYTES) {
           throw new IOException("invalid message length " + length);
         }
         byte[] message = new byte[Math.abs(length)];
-        in.readFully(message);
+        for (int at = 0; at < message.length; at += READ_BYTES) {
+          waitingSince = System.nanoTime();
+          in.readFully(message, at, Math.min(READ_BYTES, message.length - at));
+        }
+        waitingSince = null;
+        lastMessage = System.nanoTime();
         if (length < 0) {
-          abort(new String(message, StandardCharsets.UTF_8));
+          abort(shortened(new String(message, StandardCharsets.UTF_8)).replaceAll("\\p{Cc}", " "));
           return;
         }
         while (!received.offer(message, POLL.toMillis(), TimeUnit.MILLISECONDS)) {
@@ -102,11 +187,11 @@ public final class Connection implements AutoCloseable {
     }
   }
 
-  void send(byte[] message) throws IOException, InterruptedException {
+  public void send(byte[] message) throws IOException, InterruptedException {
     send(message, message.length);
   }
 
-  void send(String text) throws IOException, InterruptedException {
+  public void send(String text) throws IOException, InterruptedException {
     send(text.getBytes(StandardCharsets.UTF_8));
   }
 
@@ -118,30 +203,57 @@ public final class Connection implements AutoCloseable {
       TimeUnit.NANOSECONDS.sleep(Math.min(left, POLL.toNanos()));
     }
     try {
-      out.writeInt(length);
-      out.write(message, 0, length);
-      out.flush();
+      write(length, message, length);
+      sentBytes.addAndGet(length);
+      lastMessage = System.nanoTime();
     } catch (IOException lost) {
       var unused = reader.join(POLL); // it may be reading the reason
       throw explained(lost);
     }
   }
 
+  private void write(int header, byte[] content, int length) throws IOException {
+    synchronized (out) {
+      out.writeInt(header);
+      out.write(content, 0, length);
+      out.flush();
+    }
+  }
+
+  /** The size of all messages sent so far. */
+  public long sentBytes() {
+    return sentBytes.get();
+  }
+
   /** The next message; those that arrived before the connection ended are still delivered. */
-  byte[] receive() throws IOException, InterruptedException {
+  public byte[] receive() throws IOException, InterruptedException {
     while (true) {
-      String why = ended.get();
-      byte[] message = received.poll(why == null ? POLL.toMillis() : 0, TimeUnit.MILLISECONDS);
-      if (message != null) {
-        return message;
-      }
-      if (why != null) {
-        throw new IOException(why);
+      Optional<byte[]> message = poll();
+      if (message.isPresent()) {
+        return message.get();
       }
     }
   }
 
-  String receiveText() throws IOException, InterruptedException {
+  /** As {@link #receive}, but it waits only for a moment. */
+  Optional<byte[]> poll() throws IOException, InterruptedException {
+    String why = ended.get();
+    byte[] message = received.poll(why == null ? POLL.toMillis() : 0, TimeUnit.MILLISECONDS);
+    if (message == null && why != null) {
+      throw new IOException(why);
+    }
+    return Optional.ofNullable(message);
+  }
+
+  /** Throws the reason if the connection has ended. */
+  void requireOpen() throws IOException {
+    String why = ended.get();
+    if (why != null) {
+      throw new IOException(why);
+    }
+  }
+
+  public String receiveText() throws IOException, InterruptedException {
     return new String(receive(), StandardCharsets.UTF_8);
   }
 
@@ -186,23 +298,58 @@ public final class Connection implements AutoCloseable {
   }
 
   /** Tells the peer why this side gives up. Closing at once could discard the message. */
-  void fail(String reason) throws InterruptedException {
-    byte[] text =
-        reason
-            .substring(0, Math.min(reason.length(), MAX_REASON_CHARS))
-            .getBytes(StandardCharsets.UTF_8);
+  public void fail(String reason) throws InterruptedException {
+    byte[] text = shortened(reason).getBytes(StandardCharsets.UTF_8);
     try {
-      out.writeInt(-text.length);
-      out.write(text);
-      out.flush();
+      write(-text.length, text, text.length);
       awaitClose();
     } catch (IOException gone) {
       // The peer sees the end of the connection.
     }
   }
 
+  private static String shortened(String reason) {
+    return reason.substring(0, Math.min(reason.length(), MAX_REASON_CHARS));
+  }
+
+  /**
+   * Runs a transfer, and cuts the connection if the thread is interrupted or the condition fails.
+   *
+   * @param goOn polled ten times a second, on another thread
+   */
+  public void run(Transfer transfer, BooleanSupplier goOn)
+      throws IOException, InterruptedException {
+    Thread caller = Thread.currentThread();
+    CountDownLatch done = new CountDownLatch(1);
+    Thread.ofVirtual().name("volume-stream-watch").start(() -> watch(caller, goOn, done));
+    try {
+      transfer.run(this);
+    } catch (IOException failed) {
+      if (Thread.interrupted()) {
+        throw new InterruptedException();
+      }
+      throw failed;
+    } finally {
+      done.countDown();
+    }
+  }
+
+  /** An interrupt does not end a write to a socket or a read from a pipe. */
+  private void watch(Thread caller, BooleanSupplier goOn, CountDownLatch done) {
+    try {
+      while (!done.await(POLL.toMillis(), TimeUnit.MILLISECONDS)) {
+        if (caller.isInterrupted() || !goOn.getAsBoolean()) {
+          abort("the other node went offline, or the transfer was cancelled");
+          return;
+        }
+      }
+    } catch (InterruptedException stopped) {
+      close();
+    }
+  }
+
   /** Discards messages until the peer closes the connection. */
-  void awaitClose() throws InterruptedException {
+  public void awaitClose() throws InterruptedException {
     long end = System.nanoTime() + FAREWELL.toNanos();
     while (!reader.join(Duration.ofMillis(5)) && System.nanoTime() < end) {
       received.clear();
@@ -210,7 +357,7 @@ public final class Connection implements AutoCloseable {
   }
 
   /** Makes every call fail with this reason. Any thread may call it. */
-  void abort(String reason) {
+  public void abort(String reason) {
     ended.compareAndSet(null, reason);
     try {
       plain.close();

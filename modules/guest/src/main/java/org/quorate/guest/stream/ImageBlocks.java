@@ -2,68 +2,44 @@ package org.quorate.guest.stream;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.BitSet;
-import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.apache.commons.codec.digest.DigestUtils;
-import org.quorate.model.process.Program;
 
-/** Reads a raw image or a device in blocks, without reading the holes of a sparse file. */
-final class ImageBlocks implements AutoCloseable {
+/** Reads an image in blocks, without reading its holes. */
+final class ImageBlocks {
   static final int BLOCK_BYTES = 128 << 10;
   static final int DIGEST_BYTES = 32;
 
+  /** Blocks per read, which hides the latency of network storage. */
+  private static final int RUN_BLOCKS = 8;
+
   private static final byte[] ZEROS = new byte[BLOCK_BYTES];
-  private static final Duration MAP_LIMIT = Duration.ofMinutes(2);
-  private static final Pattern HOLE =
-      Pattern.compile(
-          "\"start\": ([0-9]+), \"length\": ([0-9]+),.* \"zero\": true, \"data\": false");
 
-  private final FileChannel file;
+  private final BlockReader image;
   private final long bytes;
-  private final BitSet holes;
-  private final byte[] block = new byte[BLOCK_BYTES];
+  private final BitSet wanted;
+  private final byte[] run = new byte[RUN_BLOCKS * BLOCK_BYTES];
 
-  /** The length of the block that was read last. */
-  private int length;
+  /** The first block in {@link #run}. */
+  private int runStart;
 
-  /** Whether the block that was read last has only zeros. */
+  /** The block after the last one in {@link #run}. */
+  private int runEnd;
+
+  /** The block that was read last. */
+  private int current;
+
+  /** Whether that block has only zeros. */
   private boolean zero;
 
   /**
-   * @param bytes how much is read; beyond the end of the file there are zeros
+   * @param wanted the blocks that will be read; no others are read ahead
    */
-  ImageBlocks(Path path, long bytes) throws IOException, InterruptedException {
+  ImageBlocks(BlockReader image, long bytes, BitSet wanted) {
+    this.image = image;
     this.bytes = bytes;
-    holes = Files.isRegularFile(path) ? holes(path) : new BitSet();
-    file = FileChannel.open(path, StandardOpenOption.READ);
-  }
-
-  private static BitSet holes(Path path) throws InterruptedException {
-    BitSet holes = new BitSet();
-    try {
-      List<String> map =
-          List.of("qemu-img", "map", "-U", "--output=json", "-f", "raw", path.toString());
-      Matcher hole = HOLE.matcher(Program.of(map).endWithDaemon().run(MAP_LIMIT).output());
-      while (hole.find()) {
-        long start = Long.parseLong(hole.group(1));
-        int first = count(start);
-        holes.set(
-            first,
-            Math.max(
-                first, Math.toIntExact((start + Long.parseLong(hole.group(2))) / BLOCK_BYTES)));
-      }
-    } catch (IOException unknown) {
-      // The holes are read like data.
-    }
-    return holes;
+    this.wanted = wanted;
   }
 
   /** The number of blocks in an image of this size. */
@@ -73,30 +49,48 @@ final class ImageBlocks implements AutoCloseable {
 
   /** The length of a block; only the last one is shorter. */
   static int length(int index, long bytes) {
-    return (int) Math.min(BLOCK_BYTES, bytes - (long) index * BLOCK_BYTES);
+    return (int) Math.min(BLOCK_BYTES, bytes - offset(index));
+  }
+
+  static long offset(int index) {
+    return (long) index * BLOCK_BYTES;
+  }
+
+  static boolean isZero(byte[] data, int from, int length) {
+    return Arrays.equals(data, from, from + length, ZEROS, 0, length);
   }
 
   /** Reads a block, to which the other methods then refer. */
   void read(int index) throws IOException {
-    length = length(index, bytes);
-    zero = holes.get(index);
-    if (!zero) {
-      ByteBuffer rest = ByteBuffer.wrap(block, 0, length);
-      while (rest.hasRemaining()
-          && file.read(rest, (long) index * BLOCK_BYTES + rest.position()) >= 0) {
-        continue;
+    current = index;
+    if (index < runStart || index >= runEnd) {
+      if (isHole(index)) {
+        zero = true;
+        return;
       }
-      Arrays.fill(block, rest.position(), length, (byte) 0);
-      zero = Arrays.equals(block, 0, length, ZEROS, 0, length);
+      int end = index + 1;
+      while (end < index + RUN_BLOCKS && wanted.get(end) && !isHole(end)) {
+        end++;
+      }
+      int length = (int) (Math.min(bytes, offset(end)) - offset(index));
+      image.read(offset(index), ByteBuffer.wrap(run, 0, length));
+      runStart = index;
+      runEnd = end;
     }
+    zero = isZero(run, (index - runStart) * BLOCK_BYTES, length(index, bytes));
+  }
+
+  private boolean isHole(int index) throws IOException {
+    return image.isHole(offset(index), length(index, bytes));
   }
 
   boolean isZero() {
     return zero;
   }
 
+  /** Of a block that is not all zeros. */
   ByteBuffer data() {
-    return ByteBuffer.wrap(block, 0, length);
+    return ByteBuffer.wrap(run, (current - runStart) * BLOCK_BYTES, length(current, bytes));
   }
 
   /** SHA-256; all zeros for a block of zeros. */
@@ -104,10 +98,5 @@ final class ImageBlocks implements AutoCloseable {
     return zero
         ? new byte[DIGEST_BYTES]
         : DigestUtils.digest(DigestUtils.getSha256Digest(), data());
-  }
-
-  @Override
-  public void close() throws IOException {
-    file.close();
   }
 }
