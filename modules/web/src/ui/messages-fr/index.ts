@@ -1,5 +1,6 @@
 // French for the API's messages, by code.
 import access from './access.json';
+import acme from './acme.json';
 import api from './api.json';
 import backup from './backup.json';
 import liveRestore from './live-restore.json';
@@ -7,6 +8,7 @@ import ceph from './ceph.json';
 import cluster from './cluster.json';
 import containers from './containers.json';
 import datastoreCore from './datastore-core.json';
+import datastoreMaintenance from './datastore-maintenance.json';
 import fileRestore from './file-restore.json';
 import firewallSteps from './firewall-steps.json';
 import firewallFiles from './firewall-files.json';
@@ -30,6 +32,7 @@ import update from './update.json';
 
 export default {
   ...access,
+  ...acme,
   ...api,
   ...backup,
   ...ceph,
@@ -37,6 +40,7 @@ export default {
   ...cluster,
   ...containers,
   ...datastoreCore,
+  ...datastoreMaintenance,
   ...fileRestore,
   ...firewallSteps,
   ...firewallFiles,

@@ -46,6 +46,16 @@ class MessageCodesTest {
   private static final Pattern CODE = Pattern.compile("[a-z0-9-]+(\\.[a-z0-9-]+)+");
 
   @Test
+  void theConsoleLoadsEveryFileOfTranslations() throws IOException {
+    String index = Files.readString(FRENCH.resolve("index.ts"));
+    try (var files = Files.newDirectoryStream(FRENCH, "*.json")) {
+      for (Path file : files) {
+        assertThat(index).contains("'./" + file.getFileName() + "'");
+      }
+    }
+  }
+
+  @Test
   void messagesAndTranslationsAgree() throws IOException {
     Catalogue catalogue = new Catalogue();
     catalogue.read(
