@@ -83,7 +83,7 @@ public final class Dispatcher {
   private @Nullable Object answered(Request request) {
     MethodTable.Found found = named(table.find(request.verb(), request.path()));
     Caller caller = request.caller();
-    Method.Wait waits = found.method().waits();
+    Method.Wait waits = found.method().waits().apply(request.parameters());
     if (found.method().target() == Target.NAMED_NODE) {
       // A request that is answered locally is checked together with its parameters.
       var unused = table.check(found, caller, request.parameters());

@@ -1,5 +1,9 @@
 package org.quorate.api;
 
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
 /**
  * One row of the method table.
  *
@@ -20,7 +24,7 @@ public record Method(
     Handler handler,
     Growth growth,
     ChangeScope changes,
-    Wait waits) {
+    Function<Map<String, String>, Wait> waits) {
   /** Which calls create a guest configuration, or can add more than a few lines to one. */
   public enum Growth {
     NEVER,
@@ -40,7 +44,9 @@ public record Method(
     /** The files in a backup. Another node waits for {@link Download#PREPARATION}. */
     BACKUP_FILES,
     /** The same for a {@link Download}, which is not forwarded over a Corosync link. */
-    DOWNLOAD
+    DOWNLOAD,
+    /** The import, formatting or conversion of volumes, which can take hours. */
+    VOLUMES
   }
 
   /** A method that needs no free space. */
@@ -62,7 +68,7 @@ public record Method(
         handler,
         Growth.NEVER,
         ChangeScope.NONE,
-        Wait.NOTHING);
+        _ -> Wait.NOTHING);
   }
 
   /**
@@ -96,7 +102,21 @@ public record Method(
   }
 
   public Method waitingFor(Wait what) {
+    return waitingFor(what, _ -> true);
+  }
+
+  /** For a method that waits only with certain parameters. */
+  public Method waitingFor(Wait what, Predicate<Map<String, String>> when) {
     return new Method(
-        verb, path, description, parameters, permission, target, handler, growth, changes, what);
+        verb,
+        path,
+        description,
+        parameters,
+        permission,
+        target,
+        handler,
+        growth,
+        changes,
+        given -> when.test(given) ? what : Wait.NOTHING);
   }
 }

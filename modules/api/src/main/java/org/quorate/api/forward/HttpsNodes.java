@@ -202,27 +202,13 @@ public final class HttpsNodes implements NodeForwarder {
         : URLEncoder.encode(ticket, StandardCharsets.UTF_8);
   }
 
-  /** How long to wait for the answer. A PUT with {@code import-from} answers after its copy. */
+  /** How long to wait for the answer. */
   static Duration timeout(Request request) {
-    if (request.waits() == Method.Wait.BACKUP_FILES || request.waits() == Method.Wait.DOWNLOAD) {
-      return Download.PREPARATION;
-    }
-    boolean imports =
-        request.verb() == Verb.PUT
-            && request.path().matches(".*/qemu/[0-9]+/config/?")
-            && request.parameters().values().stream()
-                .anyMatch(value -> value.contains("import-from="));
-    return imports || waitsForVolumes(request) || request.upload() != null
-        ? TRANSFER_TIMEOUT
-        : ANSWER_TIMEOUT;
-  }
-
-  /** These calls of a container answer when its volumes are formatted or converted. */
-  private static boolean waitsForVolumes(Request request) {
-    if (request.verb() == Verb.PUT && request.path().matches(".*/lxc/[0-9]+/config/?")) {
-      return request.parameters().keySet().stream().anyMatch(key -> key.matches("mp[0-9]+"));
-    }
-    return request.verb() == Verb.POST && request.path().matches(".*/lxc/[0-9]+/template/?");
+    return switch (request.waits()) {
+      case BACKUP_FILES, DOWNLOAD -> Download.PREPARATION;
+      case VOLUMES -> TRANSFER_TIMEOUT;
+      case NOTHING, STORAGE -> request.upload() == null ? ANSWER_TIMEOUT : TRANSFER_TIMEOUT;
+    };
   }
 
   private static HttpRequest http(Address address, Request request) {

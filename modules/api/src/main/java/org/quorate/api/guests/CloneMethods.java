@@ -64,20 +64,21 @@ public record CloneMethods<C extends EditableConfig<C>>(
                 this::copy)
             .growing(Method.Growth.ALWAYS),
         new Method(
-            Verb.POST,
-            path + "/template",
-            "Convert the " + guest + " to a template, which can be cloned but not started.",
-            isVm()
-                ? Parameters.builder()
-                    .notHere(
-                        Message.of(
-                            "unsupported.template-disk",
-                            "all disks of the VM are converted together"),
-                        "disk")
-                    .build()
-                : Parameters.none(),
-            Permission.on("/vms/{vmid}", "VM.Allocate"),
-            this::template),
+                Verb.POST,
+                path + "/template",
+                "Convert the " + guest + " to a template, which can be cloned but not started.",
+                isVm()
+                    ? Parameters.builder()
+                        .notHere(
+                            Message.of(
+                                "unsupported.template-disk",
+                                "all disks of the VM are converted together"),
+                            "disk")
+                        .build()
+                    : Parameters.none(),
+                Permission.on("/vms/{vmid}", "VM.Allocate"),
+                this::template)
+            .waitingFor(isVm() ? Method.Wait.NOTHING : Method.Wait.VOLUMES),
         new Method(
             Verb.GET,
             path + "/feature",

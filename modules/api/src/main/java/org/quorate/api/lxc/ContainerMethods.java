@@ -176,6 +176,9 @@ public final class ContainerMethods implements MethodSet {
                         "VM.Config.Options")
                     .and(SKIPLOCK, mayChangeOptions()),
                 this::change)
+            .waitingFor(
+                Method.Wait.VOLUMES,
+                given -> given.keySet().stream().anyMatch(key -> key.matches("mp[0-9]+")))
             .changing(ChangeScope.CONTAINER)
             .growing(Method.Growth.WHEN_SETTING),
         new Method(

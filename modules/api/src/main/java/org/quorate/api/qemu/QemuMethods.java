@@ -252,6 +252,9 @@ public final class QemuMethods implements MethodSet {
                 change().build(),
                 new GuestRights(guests).change(),
                 this::changeNow)
+            .waitingFor(
+                Method.Wait.VOLUMES,
+                given -> given.values().stream().anyMatch(value -> value.contains("import-from=")))
             .changing(ChangeScope.VM)
             .growing(Method.Growth.WHEN_SETTING),
         new Method(

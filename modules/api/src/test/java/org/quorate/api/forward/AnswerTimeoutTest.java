@@ -2,21 +2,56 @@ package org.quorate.api.forward;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.quorate.api.Caller;
 import org.quorate.api.Download;
 import org.quorate.api.Method;
+import org.quorate.api.MethodTable;
 import org.quorate.api.Request;
 import org.quorate.api.Verb;
+import org.quorate.api.daemon.ApiDaemon;
+import org.quorate.api.daemon.ApiSettings;
+import org.quorate.model.NodeName;
 
 /** How long a node waits for the answer to a request that it forwards. */
 class AnswerTimeoutTest {
+  private static List<Method> methods = List.of();
+
+  @BeforeAll
+  static void readTheDaemonsMethods(@TempDir Path directory) throws IOException {
+    try (ApiDaemon daemon =
+        new ApiDaemon(
+            new ApiSettings(
+                new NodeName("node1"),
+                "127.0.0.1",
+                0,
+                directory.resolve("pve"),
+                directory.resolve("clusterfs.sock"),
+                directory.resolve("api.sock"),
+                directory.resolve("run"),
+                directory.resolve("tasks"),
+                directory.resolve("state"),
+                directory.resolve("pam.d"),
+                "quorate"))) {
+      methods = daemon.methods();
+    }
+  }
+
   private static Duration timeout(Verb verb, String drive) {
+    return timeout(verb, "/nodes/node2/qemu/100/config", Map.of("scsi0", drive));
+  }
+
+  private static Duration timeout(Verb verb, String path, Map<String, String> parameters) {
+    Method.Wait waits = MethodTable.find(methods, verb, path).method().waits().apply(parameters);
     return HttpsNodes.timeout(
-        new Request(
-            verb, "/nodes/node2/qemu/100/config", Map.of("scsi0", drive), Caller.LOCAL_ROOT));
+        new Request(verb, path, parameters, Caller.LOCAL_ROOT).waitingFor(waits));
   }
 
   @Test
@@ -49,7 +84,6 @@ class AnswerTimeoutTest {
   }
 
   private static Duration ofContainer(Verb verb, String method, Map<String, String> parameters) {
-    return HttpsNodes.timeout(
-        new Request(verb, "/nodes/node2/lxc/200/" + method, parameters, Caller.LOCAL_ROOT));
+    return timeout(verb, "/nodes/node2/lxc/200/" + method, parameters);
   }
 }
