@@ -129,6 +129,11 @@ public final class Datastore {
     }
   }
 
+  /** Whether it is foreign, or on a file system that this node cannot write to. */
+  public boolean isReadOnly() throws IOException {
+    return isForeign() || !Files.isWritable(root);
+  }
+
   /** Refuses a mount on which no backup may be written, and no garbage collected. */
   public void requireCoherentMount() throws IOException {
     ClientCache.requireCloseToOpen(root);

@@ -27,7 +27,7 @@ import org.quorate.model.io.ErrorText;
 /**
  * Reads backups and records whether they are intact. Each chunk is read once. A damaged one marks
  * every backup that uses it, and the next backup that has its content writes it again. Nothing is
- * recorded in a foreign datastore.
+ * recorded in a read-only datastore.
  */
 public final class Verification {
   private static final String JOB = "verify";
@@ -102,7 +102,7 @@ public final class Verification {
     this.store = store;
     this.progress = progress;
     this.codec = codec;
-    writable = !store.isForeign();
+    writable = !store.isReadOnly();
     marked = writable ? store.chunks().damaged() : new HashSet<>();
   }
 

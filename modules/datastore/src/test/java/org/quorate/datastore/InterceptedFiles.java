@@ -207,8 +207,8 @@ final class InterceptedFiles extends FileSystemProvider {
   }
 
   @Override
-  public void checkAccess(Path path, AccessMode... modes) {
-    throw new UnsupportedOperationException();
+  public void checkAccess(Path path, AccessMode... modes) throws IOException {
+    real(path).getFileSystem().provider().checkAccess(real(path), modes);
   }
 
   @Override

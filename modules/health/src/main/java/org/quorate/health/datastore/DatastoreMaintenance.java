@@ -97,7 +97,7 @@ public final class DatastoreMaintenance {
         new Slot(id, MaintenanceJob.VERIFY),
         log ->
             VerificationVerdict.of(
-                Verification.all(storages.datastores().open(id), log::line), log));
+                Verification.all(storages.datastores().openForVerification(id), log::line), log));
   }
 
   public Upid sync(Tasks tasks, UserId user, DatastoreSync sync) throws IOException {
@@ -223,19 +223,21 @@ public final class DatastoreMaintenance {
 
   /** Returns whether the datastore could be read. If not, the last survey stands. */
   boolean survey(DatastoreInstance instance) {
-    DatastoreRecord.Access access = access(instance.id());
-    if (!Thread.currentThread().isInterrupted()) {
-      record(instance, "access", record -> record.with(node, access));
-    }
+    boolean opened = false;
     try {
+      Datastore store = storages.datastores().openWithoutKey(instance.id());
+      DatastoreRecord.Access access = access(store);
+      opened = true;
+      recordAccess(instance, access);
       DatastoreSurvey found =
           DatastoreSurvey.of(
-              storages.datastores().openWithoutKey(instance.id()),
-              storages.datastores().isReadOnly(instance.id()),
-              states.clock().instant());
+              store, access == DatastoreRecord.Access.READ_ONLY, states.clock().instant());
       record(instance, "survey", record -> record.with(found));
       return true;
     } catch (IOException | UncheckedIOException | InvalidInput | Refused unreadable) {
+      if (!opened) {
+        recordAccess(instance, DatastoreRecord.Access.UNUSABLE);
+      }
       Message reason =
           ErrorText.message(unreadable)
               .about(node.value())
@@ -247,12 +249,18 @@ public final class DatastoreMaintenance {
     }
   }
 
-  private DatastoreRecord.Access access(StorageId id) {
+  private void recordAccess(DatastoreInstance instance, DatastoreRecord.Access access) {
+    if (!Thread.currentThread().isInterrupted()) {
+      record(instance, "access", record -> record.with(node, access));
+    }
+  }
+
+  private static DatastoreRecord.Access access(Datastore store) {
     try {
-      if (storages.datastores().isReadOnly(id)) {
+      if (store.isReadOnly()) {
         return DatastoreRecord.Access.READ_ONLY;
       }
-      storages.datastores().openWithoutKey(id).requireCoherentMount();
+      store.requireCoherentMount();
       return DatastoreRecord.Access.WRITABLE;
     } catch (IOException | UncheckedIOException | InvalidInput | Refused unusable) {
       return DatastoreRecord.Access.UNUSABLE;

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.quorate.cluster.status.ReportedStorage;
 import org.quorate.model.NodeName;
@@ -38,21 +39,27 @@ public record DatastoreStates(
   }
 
   public List<DatastoreState> enabled() throws IOException {
-    return of(instances().stream().filter(instance -> !instance.storage().disabled()).toList());
+    return matching(instance -> !instance.storage().disabled());
   }
 
   /** The online nodes that have last found a datastore writable, by name. */
   public List<NodeName> writers(StorageId id) throws IOException {
-    return of(instances().stream().filter(instance -> instance.id().equals(id)).toList()).stream()
+    return matching(instance -> instance.id().equals(id)).stream()
         .flatMap(state -> state.writers().stream())
         .toList();
   }
 
   DatastoreState of(DatastoreInstance instance) throws IOException {
-    return of(List.of(instance)).getFirst();
+    return of(config(), List.of(instance)).getFirst();
   }
 
-  private List<DatastoreState> of(List<DatastoreInstance> instances) throws IOException {
+  private List<DatastoreState> matching(Predicate<DatastoreInstance> wanted) throws IOException {
+    StorageConfig config = config();
+    return of(config, DatastoreInstance.all(config, nodes.get()).stream().filter(wanted).toList());
+  }
+
+  private List<DatastoreState> of(StorageConfig config, List<DatastoreInstance> instances)
+      throws IOException {
     if (instances.isEmpty()) {
       return List.of();
     }
@@ -62,7 +69,7 @@ public record DatastoreStates(
         .filter(ReportedStorage::available)
         .forEach(row -> available.put(row.node() + "/" + row.storage(), row));
     List<NodeName> online = working.get();
-    List<StorageDefinition> defined = List.copyOf(config().storages());
+    List<StorageDefinition> defined = List.copyOf(config.storages());
     Instant now = clock.instant();
     List<DatastoreState> states = new ArrayList<>();
     for (DatastoreInstance instance : instances) {

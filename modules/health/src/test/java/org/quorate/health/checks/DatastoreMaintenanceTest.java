@@ -311,12 +311,14 @@ class DatastoreMaintenanceTest {
 
   @Test
   @Tag(Suite.DATASTORE)
-  void aCollectionFailsOnARealReadOnlyMount() throws Exception {
+  void aCollectionAndAVerificationFailOnARealReadOnlyMount() throws Exception {
     define(ONLY_GC, NO_JOBS);
     assertThat(after(DAY)).containsExactly("node1 datastore-gc main");
     String root = dir.resolve("main").toString();
     assertThat(new ProcessBuilder("mount", "-o", "bind,ro", root, root).start().waitFor()).isZero();
     try {
+      assertThat(finish()).singleElement().asString().contains("read-only on this node");
+      var started = node(1).maintenance().verify(node(1).tasks(), UserId.ROOT, MAIN);
       assertThat(finish()).singleElement().asString().contains("read-only on this node");
     } finally {
       new ProcessBuilder("umount", root).start().waitFor();

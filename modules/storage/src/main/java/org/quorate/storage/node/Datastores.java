@@ -157,10 +157,21 @@ public final class Datastores {
     return store;
   }
 
-  /** Whether it is Proxmox Backup Server's, or on a file system that this node cannot write to. */
+  /** As {@link Datastore#isReadOnly}. */
   public boolean isReadOnly(StorageId id) throws IOException {
-    Datastore store = openWithoutKey(id);
-    return store.isForeign() || !Files.isWritable(store.root());
+    return openWithoutKey(id).isReadOnly();
+  }
+
+  /**
+   * For verifying all backups: refuses a mount that could not store the results, unless no node
+   * can.
+   */
+  public Datastore openForVerification(StorageId id) throws IOException {
+    Datastore store = open(id);
+    if (!store.isForeign()) {
+      requireWritable(id, store);
+    }
+    return store;
   }
 
   static void requireWritable(StorageId id, Datastore store) throws IOException {
