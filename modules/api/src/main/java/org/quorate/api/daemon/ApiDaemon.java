@@ -145,7 +145,8 @@ public final class ApiDaemon implements AutoCloseable {
             storage.storages(),
             access.users(),
             ha.requests(),
-            health.module()::backupFinished);
+            health.module()::backupFinished,
+            health.module().cluster().datastores()::writers);
     DatastoreWiring datastores =
         new DatastoreWiring(node, storage.storages(), health.module().cluster());
     UpdateWiring update =
@@ -225,7 +226,7 @@ public final class ApiDaemon implements AutoCloseable {
     replication.schedule();
     remote.schedule();
     ha.scheduleRearming(node.scheduler(), node.members()::isFirst);
-    backup.schedule(this::dispatch, health.module().cluster().datastores()::writers);
+    backup.schedule(this::dispatch);
     datastores.schedule(guests.liveRestores());
     health.module().schedule(node.scheduler(), publisher::awaitFirst);
     Consumer<ClusterEvent> updates = update.schedule();

@@ -58,7 +58,8 @@ final class BackupWiring {
       Storages storages,
       AccessStore users,
       HaRequests ha,
-      BackupReport.Listener listener) {
+      BackupReport.Listener listener,
+      BackupRunner.DatastoreWriters writers) {
     this.node = node;
     this.guests = guests;
     this.storages = storages;
@@ -90,7 +91,7 @@ final class BackupWiring {
             node.clock(),
             defaults,
             listener);
-    runner.withConfiguration(ClusterWiring.configBackups(node, storages)::take);
+    runner.withConfiguration(ClusterWiring.configBackups(node, storages)::take, writers);
   }
 
   static BackupCoverage coverage(NodeContext node, AccessStore users) throws IOException {
@@ -129,8 +130,7 @@ final class BackupWiring {
                 node.clock()));
   }
 
-  void schedule(Function<Request, @Nullable Object> api, BackupRunner.DatastoreWriters writers) {
-    runner.withWriters(writers);
+  void schedule(Function<Request, @Nullable Object> api) {
     node.scheduler()
         .until(
             "scratch-cleanup",

@@ -149,8 +149,7 @@ class ScheduledRunsTest {
               clock,
               () -> BackupDefaults.NONE,
               (report, _) -> reports.add(report));
-      runner.withConfiguration((storage, _) -> store(storage, BackupId.HOST, "demo"));
-      runner.withWriters(_ -> writers);
+      runner.withConfiguration((storage, _) -> store(storage, BackupId.HOST, "demo"), _ -> writers);
       Function<Caller, BackupPeers> peers =
           caller -> new RemoteBackups(ScheduledRunsTest.this::send, caller);
       jobs =

@@ -6,7 +6,6 @@ import java.time.InstantSource;
 import java.time.LocalDateTime;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,6 +15,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.quorate.datastore.BootTest;
 import org.quorate.guest.BackupOptions;
 import org.quorate.guest.GuestDriver;
@@ -94,7 +94,7 @@ public final class BackupRunner {
   /** Set once, by {@link #withConfiguration}. */
   private volatile Optional<ConfigurationArchiver> configuration = Optional.empty();
 
-  /** Replaced once, by {@link #withWriters}. */
+  /** Replaced once, by {@link #withConfiguration}. */
   private volatile DatastoreWriters writers = _ -> List.of();
 
   /** For a node without vzdump.conf. */
@@ -149,13 +149,13 @@ public final class BackupRunner {
     this.clock = clock;
   }
 
-  /** Supplies the option {@code cluster-config}, whose backups fail without it. */
-  public void withConfiguration(ConfigurationArchiver archiver) {
+  /**
+   * Supplies the option {@code cluster-config}, whose backups fail without it.
+   *
+   * @param known lets the nodes pass over one that cannot write a job's configuration backup
+   */
+  public void withConfiguration(ConfigurationArchiver archiver, DatastoreWriters known) {
     configuration = Optional.of(archiver);
-  }
-
-  /** Lets the nodes pass over one that cannot write a job's configuration backup. */
-  public void withWriters(DatastoreWriters known) {
     writers = known;
   }
 
@@ -179,9 +179,11 @@ public final class BackupRunner {
       return allowed.test(node);
     }
     List<NodeName> able = writers.of(target.id()).stream().filter(running::contains).toList();
-    return able.isEmpty()
-        ? running.stream().filter(allowed).noneMatch(other -> other.compareTo(node) < 0)
-        : Collections.min(able).equals(node);
+    return (able.isEmpty()
+            ? Stream.concat(running.stream(), Stream.of(node)).filter(allowed)
+            : able.stream())
+        .min(Comparator.naturalOrder())
+        .equals(Optional.of(node));
   }
 
   /** This node's defaults. */
