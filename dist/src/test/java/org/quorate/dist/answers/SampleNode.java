@@ -22,6 +22,7 @@ import org.quorate.api.daemon.ApiDaemon;
 import org.quorate.datastore.BackupId;
 import org.quorate.datastore.BackupWriter;
 import org.quorate.datastore.Datastore;
+import org.quorate.datastore.StallGuard;
 import org.quorate.dist.Product;
 import org.quorate.guest.lxc.config.IdMap;
 import org.quorate.guest.lxc.rootfs.TreeWalk;
@@ -74,7 +75,7 @@ final class SampleNode implements Closeable {
     TreeWalk.Scope all =
         new TreeWalk.Scope(root, IdMap.PRIVILEGED, List.of(), List.of(), directory);
     try (BackupWriter writer = store.begin()) {
-      TreeBackup tree = new TreeBackup(store, writer, id, Progress.SILENT);
+      TreeBackup tree = new TreeBackup(store, writer, StallGuard.NONE, id, Progress.SILENT);
       Uninterruptible.run(() -> tree.pass(all, id.time(), 0, () -> {}, Progress.SILENT));
       tree.commit();
     }

@@ -101,8 +101,8 @@ public final class BackupWriter implements AutoCloseable {
   }
 
   /** Reads chunks that have passed {@link #put} or {@link #reuse}. */
-  public IndexReader reader(Index index) {
-    return new IndexReader(store, index, new BlobCodec(store.key()), (_, _) -> {});
+  public IndexReader reader(Index index, StallGuard guard) {
+    return new IndexReader(store, index, new BlobCodec(store.key()), (_, _) -> {}, guard);
   }
 
   /** Stores the remaining bytes as a chunk, unless it exists. They are not consumed. */

@@ -17,6 +17,7 @@ public final class IndexReader implements AutoCloseable {
   private final Index index;
   private final BlobCodec codec;
   private final BiConsumer<Digest, DamagedData> onDamage;
+  private final StallGuard guard;
 
   /** The chunk that was read last; its content is in the codec's buffers. */
   private @Nullable Loaded last;
@@ -27,7 +28,12 @@ public final class IndexReader implements AutoCloseable {
   private record Loaded(Digest digest, ByteBuffer content) {}
 
   IndexReader(
-      Datastore store, Index index, BlobCodec codec, BiConsumer<Digest, DamagedData> onDamage) {
+      Datastore store,
+      Index index,
+      BlobCodec codec,
+      BiConsumer<Digest, DamagedData> onDamage,
+      StallGuard guard) {
+    this.guard = guard;
     this.store = store;
     this.index = index;
     this.codec = codec;
@@ -52,7 +58,10 @@ public final class IndexReader implements AutoCloseable {
     if (last == null || !last.digest().equals(digest)) {
       last = null;
       try {
-        last = new Loaded(digest, store.chunks().content(digest, codec, index.length(chunk)));
+        last =
+            new Loaded(
+                digest,
+                guard.call(() -> store.chunks().content(digest, codec, index.length(chunk))));
       } catch (DamagedData damage) {
         onDamage.accept(digest, damage);
         throw damage;
@@ -98,6 +107,6 @@ public final class IndexReader implements AutoCloseable {
 
   @Override
   public void close() {
-    codec.close();
+    guard.release(codec::close);
   }
 }

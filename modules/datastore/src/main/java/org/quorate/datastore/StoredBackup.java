@@ -198,7 +198,8 @@ public final class StoredBackup {
         store,
         index,
         new BlobCodec(requireKey()),
-        (chunk, damage) -> Verification.recordDamage(store, id, chunk, damage));
+        (chunk, damage) -> Verification.recordDamage(store, id, chunk, damage),
+        StallGuard.NONE);
   }
 
   private Manifest.Entry entry(String name) throws DamagedData {

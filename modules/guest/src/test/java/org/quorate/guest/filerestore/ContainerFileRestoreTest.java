@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.datastore.BackupId;
 import org.quorate.datastore.BackupWriter;
+import org.quorate.datastore.StallGuard;
 import org.quorate.guest.lxc.config.IdMap;
 import org.quorate.guest.lxc.rootfs.TreeWalk;
 import org.quorate.guest.lxc.stored.TreeBackup;
@@ -53,7 +54,12 @@ class ContainerFileRestoreTest {
     Instant time = Instant.ofEpochSecond(1_700_000_000);
     try (BackupWriter writer = host.store.begin()) {
       TreeBackup tree =
-          new TreeBackup(host.store, writer, new BackupId("ct", "200", time), Progress.SILENT);
+          new TreeBackup(
+              host.store,
+              writer,
+              StallGuard.NONE,
+              new BackupId("ct", "200", time),
+              Progress.SILENT);
       tree.pass(
           new TreeWalk.Scope(
               directory.resolve("root"), IdMap.PRIVILEGED, List.of(), List.of(), directory),

@@ -32,15 +32,12 @@ import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.image.Image;
 import org.quorate.storage.node.Storages;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One backup of a VM into a datastore: decides what is read of each disk. Closing it before {@link
  * #commit} aborts it. See docs/internals/design/0028-changed-chunks.md.
  */
 public final class ChunkedBackup implements AutoCloseable {
-  private static final Logger log = LoggerFactory.getLogger(ChunkedBackup.class);
 
   /**
    * The manifest attribute with the keys of the disks whose bitmaps missed a write. It is an
@@ -91,9 +88,6 @@ public final class ChunkedBackup implements AutoCloseable {
   /** The keys for {@link #MISMATCH}, as they are found. */
   private final Set<String> mismatches = new TreeSet<>();
 
-  /** Set by a worker in {@link #begin}, possibly after the task has stopped waiting. */
-  private volatile @Nullable BackupWriter writer;
-
   /** Set by {@link #begin}. */
   private @Nullable Destination destination;
 
@@ -113,8 +107,7 @@ public final class ChunkedBackup implements AutoCloseable {
 
   private Destination open() throws IOException {
     Datastore store = storages.datastores().openForWriting(options.storage());
-    BackupWriter begun = store.begin();
-    writer = begun;
+    BackupWriter begun = workers.begin(store);
     String prefix = BackupBitmap.prefix(store.identity());
     List<BackupId> earlier = store.list(BackupId.VM, vmid.toString());
     String reason = "the datastore has no backup of this VM";
@@ -319,19 +312,6 @@ public final class ChunkedBackup implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    workers.close(
-        () -> {
-          BackupWriter begun = writer;
-          try {
-            if (begun != null) {
-              begun.close();
-            }
-          } catch (IOException left) {
-            log.warn(
-                "cannot remove the temporary files of a backup of VM {}: {}",
-                vmid,
-                ErrorText.describe(left));
-          }
-        });
+    workers.close();
   }
 }

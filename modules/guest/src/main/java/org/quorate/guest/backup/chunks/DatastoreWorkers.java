@@ -1,6 +1,8 @@
 package org.quorate.guest.backup.chunks;
 
+import java.io.Closeable;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -12,17 +14,24 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.quorate.datastore.BackupWriter;
+import org.quorate.datastore.Datastore;
+import org.quorate.datastore.StallGuard;
 import org.quorate.datastore.format.Index;
 import org.quorate.model.StorageId;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.io.ExplainedIOException;
 import org.quorate.model.process.Uninterruptible;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The threads through which one backup uses its datastore. They hash and compress in parallel, and
  * a hung file system blocks only them: the task can still be stopped, and release the guest.
  */
-final class DatastoreWorkers {
+public final class DatastoreWorkers implements Closeable {
+  private static final Logger log = LoggerFactory.getLogger(DatastoreWorkers.class);
+
   /** More than the cores, because each waits for its flush; each takes up to 16 MiB. */
   static final int THREADS = Math.min(8, Runtime.getRuntime().availableProcessors() + 4);
 
@@ -42,13 +51,16 @@ final class DatastoreWorkers {
 
   private final Arena memory = Arena.ofShared();
 
+  /** Cleanups that wait for the threads to end. */
+  private final Queue<Runnable> deferred = new ConcurrentLinkedQueue<>();
+
   /** The submitted work that has not ended; guarded by this object. */
   private int pending;
 
   /** The first failure of submitted work; guarded by this object. */
   private @Nullable Throwable failure;
 
-  DatastoreWorkers(StorageId storage) {
+  public DatastoreWorkers(StorageId storage) {
     this.storage = storage;
   }
 
@@ -68,6 +80,34 @@ final class DatastoreWorkers {
     submit(task::run);
     awaitBacklog(0);
     return Uninterruptible.resultOf(task);
+  }
+
+  /** For a backup that makes one access at a time. */
+  public StallGuard guard() {
+    return new StallGuard() {
+      @Override
+      public <T> T call(Access<T> access) throws IOException {
+        try {
+          return DatastoreWorkers.this.call(access::run);
+        } catch (InterruptedException stopped) {
+          Thread.currentThread().interrupt();
+          throw new InterruptedIOException("interrupted");
+        }
+      }
+
+      @Override
+      public void release(Runnable cleanup) {
+        if (isIdle()) {
+          cleanup.run();
+        } else {
+          deferred.add(cleanup);
+        }
+      }
+    };
+  }
+
+  private synchronized boolean isIdle() {
+    return pending == 0;
   }
 
   /** A failure is thrown by the next wait. */
@@ -118,8 +158,26 @@ final class DatastoreWorkers {
     return pending <= most;
   }
 
-  /** Stops the threads, and runs the cleanup when the last one has ended. */
-  void close(Runnable cleanup) throws IOException {
+  /** Begins a backup, which {@link #close} ends. */
+  public BackupWriter begin(Datastore store) throws IOException {
+    BackupWriter begun = store.begin();
+    deferred.add(
+        () -> {
+          try {
+            begun.close();
+          } catch (IOException left) {
+            log.warn(
+                "cannot remove the temporary files of a backup in datastore '{}': {}",
+                storage,
+                ErrorText.describe(left));
+          }
+        });
+    return begun;
+  }
+
+  /** Stops the threads, and cleans up when the last one has ended. */
+  @Override
+  public void close() throws IOException {
     threads.shutdownNow();
     Thread closing =
         Thread.ofPlatform()
@@ -129,7 +187,7 @@ final class DatastoreWorkers {
                 () -> {
                   threads.close();
                   memory.close();
-                  cleanup.run();
+                  deferred.forEach(Runnable::run);
                 });
     Uninterruptible.run(() -> closing.join(CLOSE_TIMEOUT.toMillis()));
   }

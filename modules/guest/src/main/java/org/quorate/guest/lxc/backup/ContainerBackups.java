@@ -15,10 +15,12 @@ import java.util.TreeMap;
 import org.quorate.datastore.BackupId;
 import org.quorate.datastore.BackupWriter;
 import org.quorate.datastore.Datastore;
+import org.quorate.datastore.StallGuard;
 import org.quorate.guest.BackupOptions;
 import org.quorate.guest.ConfigLock;
 import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
+import org.quorate.guest.backup.chunks.DatastoreWorkers;
 import org.quorate.guest.backup.job.BackupRunner;
 import org.quorate.guest.blocks.DurableWrites;
 import org.quorate.guest.lxc.config.ContainerConfig;
@@ -122,21 +124,24 @@ public record ContainerBackups(
   private VolumeId deduplicate(
       VmId vmid, BackupOptions options, LocalDateTime now, Progress progress)
       throws IOException, InterruptedException {
-    Datastore datastore = storages.datastores().openForWriting(options.storage());
     BackupId name =
         new BackupId(
             BackupId.CONTAINER,
             vmid.toString(),
             now.withNano(0).atZone(ZoneId.systemDefault()).toInstant());
-    try (BackupWriter writer = datastore.begin()) {
+    try (DatastoreWorkers workers = new DatastoreWorkers(options.storage())) {
+      StallGuard guard = workers.guard();
+      Datastore datastore =
+          guard.call(() -> storages.datastores().openForWriting(options.storage()));
+      BackupWriter writer = guard.call(() -> workers.begin(datastore));
       progress.line("creating backup '" + VolumeId.of(options.storage(), name) + "'");
-      TreeBackup tree = new TreeBackup(datastore, writer, name, progress);
+      TreeBackup tree = new TreeBackup(datastore, writer, guard, name, progress);
       saveLocked(
           vmid,
           (saved, rules) -> {
-            writer.addBlob(ContainerBackup.Stored.CONFIG, saved.bytes());
+            guard.run(() -> writer.addBlob(ContainerBackup.Stored.CONFIG, saved.bytes()));
             if (rules.isPresent()) {
-              writer.addBlob(ContainerBackup.Stored.FIREWALL, rules.get().bytes());
+              guard.run(() -> writer.addBlob(ContainerBackup.Stored.FIREWALL, rules.get().bytes()));
             }
             return new ChunkOutput(saved, options, tree, Instant.now());
           },

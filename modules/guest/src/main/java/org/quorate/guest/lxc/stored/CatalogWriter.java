@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.zip.CRC32C;
 import org.quorate.datastore.BackupWriter;
 import org.quorate.datastore.Chunker;
+import org.quorate.datastore.StallGuard;
 import org.quorate.datastore.format.Digest;
 import org.quorate.datastore.format.Index;
 import org.quorate.guest.lxc.stored.CatalogEntry.Piece;
@@ -40,6 +41,7 @@ final class CatalogWriter {
   private record Waiting(ByteBuffer entry, boolean packed) {}
 
   private final BackupWriter writer;
+  private final StallGuard guard;
   private final Index.Dynamic catalog = new Index.Dynamic();
   private final Index.Dynamic data = new Index.Dynamic();
   private final Chunker catalogChunker;
@@ -54,15 +56,17 @@ final class CatalogWriter {
   private long catalogBytes;
   private long lastOffset;
 
-  CatalogWriter(BackupWriter writer) {
+  CatalogWriter(BackupWriter writer, StallGuard guard) {
+    this.guard = guard;
     this.writer = writer;
     catalogChunker =
         new Chunker(
-            Chunker.METADATA_BYTES, chunk -> catalog.add(writer.put(chunk), chunk.remaining()));
+            Chunker.METADATA_BYTES,
+            chunk -> catalog.add(guard.call(() -> writer.put(chunk)), chunk.remaining()));
   }
 
   Piece put(ByteBuffer chunk) throws IOException {
-    Digest digest = writer.put(chunk);
+    Digest digest = guard.call(() -> writer.put(chunk));
     keep(digest, chunk.remaining());
     return new Piece(digest, 0, chunk.remaining());
   }

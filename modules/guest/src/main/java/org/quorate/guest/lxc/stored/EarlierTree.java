@@ -10,7 +10,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.quorate.datastore.BackupWriter;
 import org.quorate.datastore.IndexReader;
+import org.quorate.datastore.StallGuard;
 import org.quorate.datastore.format.DamagedData;
+import org.quorate.datastore.format.Digest;
 import org.quorate.datastore.format.Index;
 import org.quorate.guest.lxc.rootfs.FileSource;
 import org.quorate.guest.lxc.rootfs.TreeFile;
@@ -23,6 +25,7 @@ final class EarlierTree implements AutoCloseable {
   private static final int MAX_SAMPLE = 64;
 
   private final BackupWriter writer;
+  private final StallGuard guard;
   private final IndexReader catalog;
   private final IndexReader data;
   private final DataChunks chunks;
@@ -40,11 +43,13 @@ final class EarlierTree implements AutoCloseable {
   /**
    * @param settled a file with this or a later ctime may have changed again without a new one
    */
-  EarlierTree(BackupWriter writer, Index catalogIndex, Index dataIndex, Instant settled) {
+  EarlierTree(
+      BackupWriter writer, StallGuard guard, Index catalogIndex, Index dataIndex, Instant settled) {
+    this.guard = guard;
     this.writer = writer;
     this.settled = settled;
-    catalog = writer.reader(catalogIndex);
-    data = writer.reader(dataIndex);
+    catalog = writer.reader(catalogIndex, guard);
+    data = writer.reader(dataIndex, guard);
     chunks = new DataChunks(data);
   }
 
@@ -63,9 +68,10 @@ final class EarlierTree implements AutoCloseable {
     }
     for (int chunk = 0; chunk < used.length; chunk++) {
       meter.check();
+      Digest digest = index.digest(chunk);
       if (2 * used[chunk] < index.length(chunk)) {
         wasteful.set(chunk);
-      } else if (!writer.reuse(index.digest(chunk))) {
+      } else if (!guard.call(() -> writer.reuse(digest))) {
         lost.set(chunk);
       }
     }
@@ -85,9 +91,13 @@ final class EarlierTree implements AutoCloseable {
       try {
         catalog.chunk(chunk);
       } catch (DamagedData damaged) {
-        writer.markDamaged(catalog.index().digest(chunk));
+        markDamaged(catalog.index().digest(chunk));
       }
     }
+  }
+
+  private void markDamaged(Digest chunk) throws IOException {
+    guard.run(() -> writer.markDamaged(chunk));
   }
 
   /** The file's earlier entry, if its content is the same. Call it in the order of the walk. */
@@ -115,7 +125,7 @@ final class EarlierTree implements AutoCloseable {
     try {
       return sampled.get(chunk) ? Optional.of(chunks.read(piece)) : Optional.empty();
     } catch (DamagedData damaged) {
-      writer.markDamaged(piece.chunk());
+      markDamaged(piece.chunk());
       sampled.clear(chunk);
       lost.set(chunk);
       if (kept.get(chunk)) {

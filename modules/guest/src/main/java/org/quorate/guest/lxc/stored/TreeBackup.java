@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.datastore.BackupId;
 import org.quorate.datastore.BackupWriter;
 import org.quorate.datastore.Datastore;
+import org.quorate.datastore.StallGuard;
 import org.quorate.datastore.StoredBackup;
 import org.quorate.datastore.format.DamagedData;
 import org.quorate.guest.backup.chunks.ChunkedBackup;
@@ -36,13 +37,16 @@ public final class TreeBackup {
 
   private final Datastore store;
   private final BackupWriter writer;
+  private final StallGuard guard;
   private final BackupId name;
   private final Progress progress;
 
   /** Replaced by each pass. */
   private @Nullable Pass last;
 
-  public TreeBackup(Datastore store, BackupWriter writer, BackupId name, Progress progress) {
+  public TreeBackup(
+      Datastore store, BackupWriter writer, StallGuard guard, BackupId name, Progress progress) {
+    this.guard = guard;
     this.store = store;
     this.writer = writer;
     this.name = name;
@@ -70,7 +74,8 @@ public final class TreeBackup {
     try (EarlierTree earlier =
         last == null
             ? previous(meter)
-            : new EarlierTree(writer, last.tree().catalog(), last.tree().data(), last.settled())) {
+            : new EarlierTree(
+                writer, guard, last.tree().catalog(), last.tree().data(), last.settled())) {
       tree = walk(scope, Optional.ofNullable(earlier), meter, skipped);
       if (earlier != null && earlier.lostChunks() > 0) {
         progress.warn(
@@ -90,14 +95,14 @@ public final class TreeBackup {
   private CatalogWriter.Written walk(
       TreeWalk.Scope scope, Optional<EarlierTree> earlier, PassMeter meter, Progress skipped)
       throws IOException, InterruptedException {
-    CatalogWriter catalog = new CatalogWriter(writer);
+    CatalogWriter catalog = new CatalogWriter(writer, guard);
     TreeWalk.run(scope, new TreePass(catalog, earlier, meter), meter.goOn(), skipped);
     meter.report();
     return catalog.finish();
   }
 
   private @Nullable EarlierTree previous(PassMeter meter) throws IOException, InterruptedException {
-    List<BackupId> group = store.list(name.type(), name.id());
+    List<BackupId> group = guard.call(() -> store.list(name.type(), name.id()));
     if (group.isEmpty()) {
       progress.line("reading all files: there is no previous backup");
       return null;
@@ -109,7 +114,7 @@ public final class TreeBackup {
             .findFirst()
             .orElse(group.getLast());
     try {
-      StoredBackup backup = store.backup(id);
+      StoredBackup backup = guard.call(() -> store.backup(id));
       if (backup.hasCurrentKey()) {
         return examined(backup, meter);
       }
@@ -126,7 +131,11 @@ public final class TreeBackup {
     Instant settled = Instant.parse(backup.manifest().attributes().getOrDefault(SETTLED, ""));
     EarlierTree tree =
         new EarlierTree(
-            writer, backup.index(StoredTree.CATALOG), backup.index(StoredTree.DATA), settled);
+            writer,
+            guard,
+            guard.call(() -> backup.index(StoredTree.CATALOG)),
+            guard.call(() -> backup.index(StoredTree.DATA)),
+            settled);
     try {
       tree.examine(meter);
       progress.line("reading the files that have changed since '" + backup.id() + "'");
@@ -137,10 +146,10 @@ public final class TreeBackup {
     }
   }
 
-  /** Makes the last pass the backup. */
+  /** Makes the last pass the backup. This cannot be given up, so release the container first. */
   public BackupId commit() throws IOException {
     Pass pass = Objects.requireNonNull(last);
-    pass.tree().addTo(writer);
+    guard.run(() -> pass.tree().addTo(writer));
     writer.attribute(SETTLED, pass.settled().toString());
     return writer.commit(name);
   }

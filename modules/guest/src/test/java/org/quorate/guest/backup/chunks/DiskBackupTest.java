@@ -90,7 +90,7 @@ class DiskBackupTest {
                     ByteBuffer.wrap(content, (int) index.start(chunk), index.length(chunk))));
       }
     } finally {
-      workers.close(() -> {});
+      workers.close();
     }
   }
 }

@@ -26,6 +26,7 @@ import org.quorate.datastore.BackupId;
 import org.quorate.datastore.BackupWriter;
 import org.quorate.datastore.Datastore;
 import org.quorate.datastore.IndexReader;
+import org.quorate.datastore.StallGuard;
 import org.quorate.datastore.StoredBackup;
 import org.quorate.datastore.format.DamagedData;
 import org.quorate.datastore.format.DatastoreKey;
@@ -91,7 +92,8 @@ class TreeBackupTest {
     log.clear();
     now = now.plusSeconds(1);
     try (BackupWriter writer = store.begin()) {
-      TreeBackup tree = new TreeBackup(store, writer, new BackupId("ct", "200", now), progress);
+      TreeBackup tree =
+          new TreeBackup(store, writer, StallGuard.NONE, new BackupId("ct", "200", now), progress);
       TreeWalk.Scope scope =
           new TreeWalk.Scope(root, IdMap.PRIVILEGED, List.of(), excludes, directory);
       tree.pass(scope, now, 0, () -> {}, progress);
@@ -224,7 +226,7 @@ cp large tail; truncate -s 8M tail; echo end >>tail
     try (BackupWriter writer = store.begin();
         IndexReader reader = first.reader(first.index(StoredTree.CATALOG))) {
       CatalogCursor cursor = new CatalogCursor(reader, 0);
-      CatalogWriter other = new CatalogWriter(writer);
+      CatalogWriter other = new CatalogWriter(writer, StallGuard.NONE);
       other.add(cursor.current().orElseThrow());
       other.addPacked(cursor.advanceTo("/a").orElseThrow(), ByteBuffer.allocate(4));
       other.finish().addTo(writer);
@@ -324,7 +326,7 @@ cp large tail; truncate -s 8M tail; echo end >>tail
   @CsvSource({"/a,/a/below-a-link", "/b,/a", "/a,/a", "/a,/no/parent"})
   void aCatalogThatIsNoTreeIsRefused(String first, String second) throws Exception {
     try (BackupWriter writer = store.begin()) {
-      CatalogWriter catalog = new CatalogWriter(writer);
+      CatalogWriter catalog = new CatalogWriter(writer, StallGuard.NONE);
       for (String path : List.of("/", first, second)) {
         TreeFile.Kind kind = path.equals("/") ? TreeFile.Kind.DIRECTORY : TreeFile.Kind.SYMLINK;
         catalog.add(
