@@ -1,5 +1,7 @@
 package org.quorate.model.remote;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.Quoted;
@@ -9,7 +11,8 @@ import org.quorate.model.Quoted;
  * replica catalog had when it was first sent to the other cluster, and stays the same through
  * failovers and failbacks.
  */
-public record GuestIdentity(String value) implements Comparable<GuestIdentity> {
+public record GuestIdentity(@JsonValue String value) implements Comparable<GuestIdentity> {
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   public GuestIdentity {
     if (!value.matches("[0-9a-f]{16}")) {
       throw new InvalidInput(

@@ -1,11 +1,14 @@
 package org.quorate.model.remote;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 
 /** This cluster's name for another cluster. */
-public record RemoteName(String value) implements Comparable<RemoteName> {
+public record RemoteName(@JsonValue String value) implements Comparable<RemoteName> {
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   public RemoteName {
     if (!value.matches("[A-Za-z][A-Za-z0-9_-]{0,39}")) {
       throw new InvalidInput(

@@ -1,0 +1,92 @@
+package org.quorate.remote.plan;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import org.quorate.model.remote.GuestIdentity;
+
+/** Each plan's last result of each kind, and its last successful test. */
+public final class RunResults {
+  private static final String SUFFIX = ".results";
+
+  private final RecoveryFiles files;
+
+  record Stored(List<RunResult> results) {
+    Stored {
+      results = List.copyOf(results);
+    }
+  }
+
+  /**
+   * A guest's part in a run.
+   *
+   * @param when the run began
+   */
+  public record GuestRun(PlanName plan, RunKind kind, Instant when, GuestResult result) {}
+
+  public RunResults(RecoveryFiles files) {
+    this.files = files;
+  }
+
+  /** The newest first. */
+  public List<RunResult> of(PlanName plan) throws IOException {
+    return files.readIfValid(plan + SUFFIX, Stored.class).map(Stored::results).orElse(List.of());
+  }
+
+  /** The stored runs of all plans for each guest, the newest first. */
+  public Map<GuestIdentity, List<GuestRun>> byGuest() throws IOException {
+    Map<GuestIdentity, List<GuestRun>> runs = new TreeMap<>();
+    for (PlanName plan : files.plans(SUFFIX)) {
+      for (RunResult run : of(plan)) {
+        for (GuestResult guest : run.guests()) {
+          runs.computeIfAbsent(guest.identity(), _ -> new ArrayList<>())
+              .add(new GuestRun(plan, run.kind(), Instant.ofEpochSecond(run.started()), guest));
+        }
+      }
+    }
+    runs.values().forEach(all -> all.sort(Comparator.comparing(GuestRun::when).reversed()));
+    return runs;
+  }
+
+  /** A run that is already stored is replaced only if its outcome was unknown. */
+  public void add(PlanName plan, RunResult result) throws IOException {
+    files.edit(
+        plan + SUFFIX,
+        Stored.class,
+        before ->
+            Optional.of(new Stored(with(before.map(Stored::results).orElse(List.of()), result))));
+  }
+
+  private static List<RunResult> with(List<RunResult> before, RunResult result) {
+    List<RunResult> all = new ArrayList<>(before);
+    if (result.outcome() != RunResult.Outcome.UNKNOWN) {
+      all.removeIf(
+          old -> old.id().equals(result.id()) && old.outcome() == RunResult.Outcome.UNKNOWN);
+    }
+    if (all.stream().noneMatch(old -> old.id().equals(result.id()))) {
+      all.addFirst(result);
+    }
+    all.sort(Comparator.comparingLong(RunResult::started).reversed());
+    Set<RunKind> kinds = EnumSet.noneOf(RunKind.class);
+    Optional<RunResult> passed =
+        all.stream().filter(run -> run.kind() == RunKind.TEST && run.passed()).findFirst();
+    List<RunResult> kept = new ArrayList<>();
+    for (RunResult run : all) {
+      if (kinds.add(run.kind()) || passed.equals(Optional.of(run))) {
+        kept.add(run);
+      }
+    }
+    return kept;
+  }
+
+  public void remove(PlanName plan) throws IOException {
+    files.edit(plan + SUFFIX, Stored.class, _ -> Optional.empty());
+  }
+}

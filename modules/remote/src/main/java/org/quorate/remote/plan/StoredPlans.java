@@ -1,0 +1,54 @@
+package org.quorate.remote.plan;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.quorate.model.Message;
+import org.quorate.model.Refused;
+import org.quorate.model.remote.Peer;
+
+/** The resolved plans of this cluster and of its remotes. They share one namespace. */
+public final class StoredPlans {
+  private static final String SUFFIX = ".plan";
+
+  private final RecoveryFiles files;
+
+  public StoredPlans(RecoveryFiles files) {
+    this.files = files;
+  }
+
+  /** A damaged file is left out, until the defining cluster replaces it. */
+  public List<StoredPlan> all() throws IOException {
+    List<StoredPlan> plans = new ArrayList<>();
+    for (PlanName name : files.plans(SUFFIX)) {
+      find(name).ifPresent(plans::add);
+    }
+    return plans;
+  }
+
+  public Optional<StoredPlan> find(PlanName name) throws IOException {
+    return files.readIfValid(name + SUFFIX, StoredPlan.class);
+  }
+
+  public StoredPlan get(PlanName name) throws IOException {
+    return files.read(name + SUFFIX, StoredPlan.class).orElseThrow(() -> missing(name));
+  }
+
+  /** Another remote's plan counts as missing. */
+  public StoredPlan get(PlanName name, Peer peer) throws IOException {
+    return find(name)
+        .filter(plan -> plan.remote().equals(peer.name()))
+        .orElseThrow(() -> missing(name));
+  }
+
+  public void edit(PlanName name, UnaryOperator<Optional<StoredPlan>> change) throws IOException {
+    files.edit(name + SUFFIX, StoredPlan.class, change);
+  }
+
+  static Refused missing(PlanName name) {
+    return Refused.missing(
+        Message.of("recovery.missing", "recovery plan '{plan}' does not exist", name));
+  }
+}
