@@ -60,6 +60,17 @@ public final class Dispatcher {
   }
 
   /**
+   * Checks only the caller's privileges, for a connection that outlives its request.
+   *
+   * @throws ApiException status 401 or 403 if the caller has lost them
+   */
+  public void requireAdmitted(Request request) {
+    var unused =
+        table.check(
+            table.find(request.verb(), request.path()), request.caller(), request.parameters());
+  }
+
+  /**
    * Answers one request.
    *
    * @return the data, or a {@link Page}

@@ -80,6 +80,7 @@ public final class ApiDaemon implements AutoCloseable {
   private final StorageWiring storage;
   private final FirewallWiring firewall;
   private final MetricsWiring metrics;
+  private final RemoteWiring remote;
   private final MethodTable table;
   private final Dispatcher dispatcher;
   private final StatusPublisher publisher;
@@ -116,7 +117,7 @@ public final class ApiDaemon implements AutoCloseable {
                 guests.migrationConditions(), guests.containers().migrationConditions(), machines));
     guest.enforce(ha.requests());
     ReplicationWiring replication = new ReplicationWiring(node, guests, configs, ha);
-    RemoteWiring remote =
+    remote =
         new RemoteWiring(
             new RemoteWiring.Context(node, access, storage, guest, ha, this::dispatch));
     SettingsAudit audit = new SettingsAudit(node.tree(), configs, Roles.BUILT_IN.keySet());
@@ -267,7 +268,7 @@ public final class ApiDaemon implements AutoCloseable {
    * @throws IOException when the port is in use
    */
   public void serve() throws IOException, InterruptedException {
-    node.https().keepOpen(() -> dispatcher, access.sessions(), consoles);
+    node.https().keepOpen(() -> dispatcher, access.sessions(), consoles, remote.tunnels());
   }
 
   MethodTable table() {
@@ -345,6 +346,7 @@ public final class ApiDaemon implements AutoCloseable {
     node.scheduler().close();
     node.journal().close();
     health.close();
+    remote.close();
     watch.close();
     firewall.close();
     metrics.close();

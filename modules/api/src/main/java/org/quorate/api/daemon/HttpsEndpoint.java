@@ -20,6 +20,9 @@ import org.quorate.api.console.ConsoleTickets;
 import org.quorate.api.console.NodeConsoles;
 import org.quorate.api.forward.HttpsNodes;
 import org.quorate.api.forward.PublishedTopology;
+import org.quorate.api.remote.link.FramedTunnel;
+import org.quorate.api.remote.link.NodeTunnels;
+import org.quorate.api.remote.link.TunnelOffers;
 import org.quorate.api.rest.RestServer;
 import org.quorate.cluster.pki.CertificateAuthorityRenewal;
 import org.quorate.cluster.pki.ClusterKeys;
@@ -35,6 +38,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
+import org.quorate.model.Secret;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.tree.Mount;
 import org.quorate.model.tree.Tree;
@@ -126,12 +130,16 @@ final class HttpsEndpoint implements NodeForwarder, AutoCloseable {
    *
    * @throws IOException if the port is in use, which is fatal
    */
-  void keepOpen(Supplier<Dispatcher> dispatcher, Sessions sessions, ConsoleTickets consoles)
+  void keepOpen(
+      Supplier<Dispatcher> dispatcher,
+      Sessions sessions,
+      ConsoleTickets consoles,
+      TunnelOffers tunnels)
       throws IOException, InterruptedException {
     while (true) {
       trouble(refresh());
       if (server == null && tls != null) {
-        server = open(tls, dispatcher.get(), sessions, consoles);
+        server = open(tls, dispatcher.get(), sessions, consoles, tunnels);
       }
       Duration pause = complete && isWatched() ? LOOK_WHILE_WATCHED : LOOK_EVERY;
       if (changed.tryAcquire(pause.toMillis(), TimeUnit.MILLISECONDS)) {
@@ -265,8 +273,20 @@ final class HttpsEndpoint implements NodeForwarder, AutoCloseable {
     return nodes.console(node, request);
   }
 
+  private FramedTunnel tunnel(NodeName node, Request request, Secret ticket) throws IOException {
+    HttpsNodes nodes = others;
+    if (nodes == null) {
+      throw new IOException("this node has no certificate yet");
+    }
+    return nodes.tunnel(node, request, ticket);
+  }
+
   private RestServer open(
-      NodeTls tls, Dispatcher dispatcher, Sessions sessions, ConsoleTickets consoles)
+      NodeTls tls,
+      Dispatcher dispatcher,
+      Sessions sessions,
+      ConsoleTickets consoles,
+      TunnelOffers tunnels)
       throws IOException {
     RestServer.Listen listen =
         new RestServer.Listen(
@@ -279,7 +299,8 @@ final class HttpsEndpoint implements NodeForwarder, AutoCloseable {
             tls,
             dispatcher,
             sessions,
-            new NodeConsoles(settings.node(), consoles, this::console));
+            new NodeConsoles(settings.node(), consoles, this::console),
+            new NodeTunnels(settings.node(), tunnels, this::tunnel));
     LOG.info("listening on port {}", opened.port());
     return opened;
   }

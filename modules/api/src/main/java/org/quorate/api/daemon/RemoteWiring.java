@@ -6,11 +6,13 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.MethodSet;
 import org.quorate.api.Request;
+import org.quorate.api.remote.link.TunnelOffers;
 
 /** Builds the capabilities between this cluster and others, each after those that it uses. */
 final class RemoteWiring {
   private final List<MethodSet> methods = new ArrayList<>();
   private final List<Runnable> schedules = new ArrayList<>();
+  private final RemotePairingWiring pairing;
 
   /**
    * What they are built on.
@@ -25,7 +27,18 @@ final class RemoteWiring {
       HaWiring ha,
       Function<Request, @Nullable Object> dispatch) {}
 
-  RemoteWiring(Context context) {}
+  RemoteWiring(Context context) {
+    pairing = new RemotePairingWiring(context);
+    methods.addAll(pairing.methods());
+  }
+
+  TunnelOffers tunnels() {
+    return pairing.tunnels();
+  }
+
+  void close() {
+    pairing.close();
+  }
 
   List<MethodSet> methods() {
     return List.copyOf(methods);

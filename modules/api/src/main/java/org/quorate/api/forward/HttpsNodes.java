@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.ApiException;
@@ -35,6 +36,8 @@ import org.quorate.api.Upload;
 import org.quorate.api.Verb;
 import org.quorate.api.WarningHeader;
 import org.quorate.api.console.ConsoleBackend;
+import org.quorate.api.remote.link.FramedTunnel;
+import org.quorate.api.remote.link.TunnelRequest;
 import org.quorate.cluster.pki.NodeTls;
 import org.quorate.cluster.route.NodeRoutes;
 import org.quorate.cluster.route.SharedNetwork;
@@ -173,6 +176,21 @@ public final class HttpsNodes implements NodeForwarder {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted", stop);
     }
+  }
+
+  /**
+   * Opens a tunnel that a node has offered to the request's user.
+   *
+   * @throws IOException when it refuses, or does not answer
+   */
+  public FramedTunnel tunnel(NodeName node, Request request, Secret ticket) throws IOException {
+    Address address =
+        addresses.apply(node).orElseThrow(() -> new IOException("no such node '" + node + "'"));
+    // No fallback network: it may be a Corosync link, which must not carry disks.
+    SSLContext context = tls.asking(node);
+    return TunnelRequest.connect(
+            address.host(), address.port(), context, context.getDefaultSSLParameters())
+        .upgrade(node, ticket, identity(request));
   }
 
   /** The identity headers: the original user, with the ticket if there is one. */

@@ -14,6 +14,7 @@ import java.time.Duration;
 import org.quorate.access.session.Sessions;
 import org.quorate.api.Dispatcher;
 import org.quorate.api.console.ConsoleOpener;
+import org.quorate.api.remote.link.TunnelOpener;
 import org.quorate.cluster.pki.NodeTls;
 import org.quorate.model.io.ErrorText;
 
@@ -69,13 +70,26 @@ public final class RestServer implements AutoCloseable {
   public static RestServer start(
       Listen listen, NodeTls tls, Dispatcher dispatcher, Sessions sessions, ConsoleOpener consoles)
       throws IOException {
+    return start(listen, tls, dispatcher, sessions, consoles, TunnelOpener.NONE);
+  }
+
+  /** A server that also accepts tunnels from other clusters. */
+  public static RestServer start(
+      Listen listen,
+      NodeTls tls,
+      Dispatcher dispatcher,
+      Sessions sessions,
+      ConsoleOpener consoles,
+      TunnelOpener tunnels)
+      throws IOException {
+    ClientConnections connections = new ClientConnections();
     requireFree(listen);
     RequestAuthenticator identification = new RequestAuthenticator(sessions, tls::isNode);
     RestHandler handler = new RestHandler(dispatcher, identification, listen.refusalDelay());
     WebConsoleFiles console = new WebConsoleFiles();
     ManualFiles manual = ManualFiles.installed();
     WebServer server =
-        ServerTls.configure(WebServer.builder(), tls.serving())
+        ServerTls.configure(WebServer.builder(), tls.serving(), connections)
             .address(listen.address())
             .port(listen.port())
             .maxTcpConnections(MAX_CONNECTIONS)
@@ -88,6 +102,8 @@ public final class RestServer implements AutoCloseable {
                 Http1ConnectionSelector.builder()
                     .config(Http1Config.builder().maxHeadersSize(MAX_HEADER_BYTES).build())
                     .addUpgrader(new ConsoleUpgrade(dispatcher, identification, consoles))
+                    .addUpgrader(
+                        new TunnelUpgrade(dispatcher, identification, connections, tunnels))
                     .build())
             .routing(
                 (HttpRouting.Builder routing) ->

@@ -33,17 +33,24 @@ public final class ServerTls {
   /** Sets the transport and the TLS context of {@code server}, and returns it. */
   public static WebServerConfig.Builder configure(
       WebServerConfig.Builder server, SSLContext context) {
+    return configure(server, context, new ClientConnections());
+  }
+
+  static WebServerConfig.Builder configure(
+      WebServerConfig.Builder server, SSLContext context, ClientConnections connections) {
     SSLContext corrected =
-        new SSLContext(new Context(context), context.getProvider(), context.getProtocol()) {};
+        new SSLContext(
+            new Context(context, connections), context.getProvider(), context.getProtocol()) {};
     return server.useNio(false).tls(Tls.builder().sslContext(corrected).build());
   }
 
   /** An initialized context with another socket factory. */
   private static final class Context extends SSLContextSpi {
     private final SSLContext delegate;
-    private final ClientConnections connections = new ClientConnections();
+    private final ClientConnections connections;
 
-    Context(SSLContext delegate) {
+    Context(SSLContext delegate, ClientConnections connections) {
+      this.connections = connections;
       this.delegate = delegate;
     }
 
@@ -99,7 +106,7 @@ public final class ServerTls {
       SSLSocket socket =
           (SSLSocket) delegate.createSocket(accepted, consumed, /* autoClose= */ true);
       socket.setWantClientAuth(true);
-      if (!connections.admit(accepted)) {
+      if (!connections.admit(accepted, socket)) {
         // Helidon then ends the connection like any other that its client has closed.
         accepted.shutdownInput();
       }

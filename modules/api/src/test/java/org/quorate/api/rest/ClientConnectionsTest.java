@@ -51,10 +51,11 @@ class ClientConnectionsTest {
   void theAddressesOfAnIpv6NetworkCountTogether() {
     ClientConnections connections = new ClientConnections();
     for (int i = 0; i < RestServer.MAX_CONNECTIONS / 2; i++) {
-      assertThat(connections.admit(from("2001:db8:0:1::" + Integer.toHexString(i)))).isTrue();
+      assertThat(connections.admit(from("2001:db8:0:1::" + Integer.toHexString(i)), new Socket()))
+          .isTrue();
     }
-    assertThat(connections.admit(from("2001:db8:0:1:ffff::1"))).isFalse();
-    assertThat(connections.admit(from("2001:db8:0:2::1"))).isTrue();
+    assertThat(connections.admit(from("2001:db8:0:1:ffff::1"), new Socket())).isFalse();
+    assertThat(connections.admit(from("2001:db8:0:2::1"), new Socket())).isTrue();
   }
 
   /** An unconnected socket that names a peer. */

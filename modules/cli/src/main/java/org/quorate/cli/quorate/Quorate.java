@@ -5,6 +5,7 @@ import org.quorate.api.Verb;
 import org.quorate.api.local.CommandSession;
 import org.quorate.cli.fence.FenceCommands;
 import org.quorate.cli.health.HealthCommands;
+import org.quorate.cli.quorate.remote.RemoteCommands;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.Program;
@@ -77,6 +78,7 @@ public final class Quorate implements Program {
             .show(OperationsText::show)
             .example("quorate operations")
             .example("quorate operations --output-format json"));
+    program.addSubcommand("remote", RemoteCommands.spec(session, arguments));
     program.addSubcommand("fence", FenceCommands.spec(session));
     program.addSubcommand("api", ApiCommands.spec(session));
     program.addSubcommand("completion", CompletionCommand.spec(session));

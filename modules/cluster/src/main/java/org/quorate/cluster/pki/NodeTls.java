@@ -15,9 +15,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import javax.net.ssl.ExtendedSSLSession;
 import javax.net.ssl.KeyManager;
+import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
@@ -37,6 +42,15 @@ public final class NodeTls {
 
   /** The custom certificate, for clients that request it. */
   private static final String OWN = "own";
+
+  /** The cluster's certificate with its CA. */
+  private static final String CHAIN = "chain";
+
+  /**
+   * The server name by which another cluster asks for the node's certificate from the cluster CA,
+   * followed by that CA, even if the node has a custom certificate.
+   */
+  public static final SNIHostName CLUSTER_IDENTITY = new SNIHostName("cluster.quorate.invalid");
 
   private record Identity(
       PrivateKey key,
@@ -194,24 +208,28 @@ public final class NodeTls {
 
     @Override
     public String[] getServerAliases(String keyType, Principal @Nullable [] issuers) {
-      return new String[] {ALIAS, OWN};
+      return new String[] {ALIAS, OWN, CHAIN};
     }
 
     @Override
     public @Nullable String chooseServerAlias(
         String keyType, Principal @Nullable [] issuers, @Nullable Socket socket) {
-      return serving(keyType);
+      return serving(keyType, socket instanceof SSLSocket tls ? tls.getHandshakeSession() : null);
     }
 
     @Override
     public @Nullable String chooseEngineServerAlias(
         String keyType, Principal @Nullable [] issuers, @Nullable SSLEngine engine) {
-      return serving(keyType);
+      return serving(keyType, engine == null ? null : engine.getHandshakeSession());
     }
 
     @Override
     public X509Certificate[] getCertificateChain(String alias) {
       Identity now = identity;
+      if (alias.equals(CHAIN)) {
+        return Stream.concat(Stream.of(now.certificate()), issuer(now.certificate()).stream())
+            .toArray(X509Certificate[]::new);
+      }
       return own(now, alias)
           .map(own -> own.chain().toArray(X509Certificate[]::new))
           .orElseGet(() -> new X509Certificate[] {now.certificate()});
@@ -227,8 +245,12 @@ public final class NodeTls {
       return now.own().filter(own -> alias.equals(OWN));
     }
 
-    private @Nullable String serving(String keyType) {
+    private @Nullable String serving(String keyType, @Nullable SSLSession handshake) {
       Identity now = identity;
+      if (handshake instanceof ExtendedSSLSession session
+          && session.getRequestedServerNames().contains(CLUSTER_IDENTITY)) {
+        return isOf(keyType, now.key()) ? CHAIN : null;
+      }
       if (now.own().isPresent()) {
         return isOf(keyType, now.own().get().key()) ? OWN : null;
       }

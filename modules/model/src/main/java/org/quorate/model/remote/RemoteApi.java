@@ -11,7 +11,8 @@ import tools.jackson.databind.JsonNode;
 /**
  * The client for another cluster's API. Its methods throw {@link Refused} if that cluster rejected
  * the call or was certainly not the pinned one, and {@link IOException} if the outcome is unknown.
- * Answers are untrusted.
+ * A method that failed there is {@link Refused} too, whatever it had changed by then; a cluster
+ * that is unreachable is an {@link IOException}. Answers are untrusted.
  */
 public interface RemoteApi {
   /**

@@ -6,11 +6,13 @@ import java.io.OutputStream;
 
 /**
  * A stream of bytes between two clusters, inside TLS on the API port. Closing it ends blocked reads
- * and writes.
+ * and writes; what was written before is still delivered. If the link is dead, they fail within a
+ * minute. They wait without limit for a peer that is alive.
  */
 public interface Tunnel extends Closeable {
+  /** It ends only if the other side has closed its output; a broken link is an exception. */
   InputStream input();
 
-  /** Unbuffered. */
+  /** Unbuffered: each write is sent at once. Closing it leaves the input open. */
   OutputStream output();
 }

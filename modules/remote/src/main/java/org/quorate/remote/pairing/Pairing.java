@@ -1,0 +1,148 @@
+package org.quorate.remote.pairing;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
+import org.quorate.model.Quoted;
+import org.quorate.model.Refused;
+import org.quorate.model.Secret;
+import org.quorate.model.UserId;
+import org.quorate.model.config.Section;
+import org.quorate.model.config.SectionConfig;
+import org.quorate.model.io.ErrorText;
+import org.quorate.model.remote.RemoteName;
+
+/** A remote's section in {@code remotes.cfg}. A value is checked when it is used. */
+public record Pairing(RemoteName name, Section section) {
+  public static final String FILE = "remotes.cfg";
+  static final String TYPE = "remote";
+
+  /** The API token that was issued to the remote. */
+  static final String ACCOUNT = "account";
+
+  /** The remote's random identity, once it is known. */
+  static final String CLUSTER = "cluster";
+
+  /** A section without options. */
+  static Pairing empty(RemoteName name) {
+    return new Pairing(name, Section.of(TYPE, name.value()));
+  }
+
+  /** The sections that have the right type and a valid name. */
+  static List<Pairing> in(SectionConfig file) {
+    List<Pairing> found = new ArrayList<>();
+    for (Section section : file.sections()) {
+      try {
+        if (section.type().equals(TYPE)) {
+          found.add(new Pairing(new RemoteName(section.id()), section));
+        }
+      } catch (InvalidInput reportedAsNotice) {
+        // It disables only itself.
+      }
+    }
+    return found;
+  }
+
+  /** Whether this cluster can call the remote. */
+  public boolean sends() {
+    return section.get(RemoteOptions.ADDRESSES).isPresent();
+  }
+
+  /** The API token with which the remote calls this cluster. */
+  public Optional<String> account() {
+    return section.get(ACCOUNT);
+  }
+
+  public Optional<String> cluster() {
+    return section.get(CLUSTER);
+  }
+
+  /**
+   * @throws Refused if the value is not valid
+   */
+  <T> Optional<T> value(String key, Function<String, T> parser) {
+    return checked(() -> section.get(key).map(parser));
+  }
+
+  Endpoint endpoint(Secret token) {
+    String addresses = section.get(RemoteOptions.ADDRESSES).orElse("");
+    return checked(
+        () ->
+            new Endpoint(
+                Address.parseAll(addresses, Address.DEFAULT_PORT),
+                Pin.of(section.properties()),
+                token));
+  }
+
+  private <T> T checked(Supplier<T> reader) {
+    try {
+      return reader.get();
+    } catch (InvalidInput invalid) {
+      throw new Refused(
+          Message.of(
+              "remote.invalid-section",
+              "cannot use remote '{remote}': {cause}. Correct it with 'quorate remote set {remote}'",
+              name,
+              ErrorText.message(invalid)),
+          invalid);
+    }
+  }
+
+  /**
+   * @throws Refused naming the parameter whose value is not valid
+   */
+  public Pairing withOptions(Map<String, String> given, List<String> deleted) {
+    Section changed = section;
+    for (String key : deleted) {
+      if (RemoteOptions.find(key).isEmpty() || key.equals(RemoteOptions.ADDRESSES)) {
+        throw Refused.parameter(
+            "delete",
+            Message.of(
+                "remote.not-deletable",
+                "'{key}' is not an option that can be deleted",
+                Quoted.of(key)));
+      }
+      changed = changed.without(key);
+    }
+    for (RemoteOption option : RemoteOptions.ALL) {
+      String value = given.get(option.key());
+      if (value != null) {
+        try {
+          option.check().accept(value);
+          changed = changed.with(option.key(), value);
+        } catch (InvalidInput invalid) {
+          throw Refused.parameter(option.key(), ErrorText.message(invalid));
+        }
+      }
+    }
+    return new Pairing(name, changed);
+  }
+
+  public Pairing withAccount(UserId token) {
+    return new Pairing(name, section.with(ACCOUNT, token.toString()));
+  }
+
+  public Pairing withCluster(String identity) {
+    return new Pairing(name, section.with(CLUSTER, identity));
+  }
+
+  /** With the endpoint's addresses and pin. */
+  public Pairing withEndpoint(Endpoint endpoint) {
+    Section changed =
+        section
+            .with(
+                RemoteOptions.ADDRESSES,
+                String.join(",", endpoint.addresses().stream().map(Address::toString).toList()))
+            .without(Pin.AUTHORITY_KEY)
+            .without(Pin.CERTIFICATE_KEY);
+    for (Map.Entry<String, String> pin : endpoint.pin().properties().entrySet()) {
+      changed = changed.with(pin.getKey(), pin.getValue());
+    }
+    return new Pairing(name, changed);
+  }
+}

@@ -1,0 +1,214 @@
+package org.quorate.remote.pairing;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.quorate.model.Message;
+import org.quorate.model.Refused;
+import org.quorate.model.Secret;
+import org.quorate.model.UserId;
+import org.quorate.model.VmId;
+import org.quorate.model.remote.Mappings;
+import org.quorate.model.remote.NameMapping;
+import org.quorate.model.remote.Peer;
+import org.quorate.model.remote.RemoteApi;
+import org.quorate.model.remote.RemoteName;
+import org.quorate.model.remote.Remotes;
+import org.quorate.model.tree.SectionFile;
+import org.quorate.model.tree.TextDigest;
+import org.quorate.model.tree.Tree;
+
+/** The remotes in {@code remotes.cfg}, and their tokens in {@code priv/remotes}. */
+public final class Pairings implements Remotes {
+  static final String SECRETS = "priv/remotes";
+
+  /** Begin the generated names of endpoints, and of peers without a pairing. */
+  static final String ENDPOINT_PREFIX = "endpoint-";
+
+  static final String TOKEN_PREFIX = "token-";
+
+  /** Makes the client for an endpoint. */
+  @FunctionalInterface
+  public interface Connector {
+    RemoteApi to(RemoteName remote, Endpoint endpoint);
+  }
+
+  private final SectionFile file;
+  private final Tree tree;
+  private final Connector connector;
+  private final List<RemoteUse> uses = new CopyOnWriteArrayList<>();
+
+  /**
+   * @param file {@link Pairing#FILE}
+   */
+  public Pairings(SectionFile file, Connector connector) {
+    this.file = file;
+    this.tree = file.tree();
+    this.connector = connector;
+  }
+
+  /** Prevents the removal of the remotes that {@code use} depends on. */
+  public void usedBy(RemoteUse use) {
+    uses.add(use);
+  }
+
+  List<Message> usesOf(RemoteName remote) throws IOException {
+    List<Message> found = new ArrayList<>();
+    for (RemoteUse use : uses) {
+      found.addAll(use.of(remote));
+    }
+    return found;
+  }
+
+  SectionFile file() {
+    return file;
+  }
+
+  public List<Pairing> all() throws IOException {
+    return Pairing.in(file.read());
+  }
+
+  public Optional<Pairing> find(RemoteName remote) throws IOException {
+    return all().stream().filter(pairing -> pairing.name().equals(remote)).findFirst();
+  }
+
+  /** Refuses an unknown name. */
+  public Pairing get(RemoteName remote) throws IOException {
+    return find(remote).orElseThrow(() -> unknown(remote));
+  }
+
+  static Refused unknown(RemoteName remote) {
+    return Refused.missing(
+        Message.of(
+            "remote.unknown",
+            "remote '{remote}' does not exist: see 'quorate remote list'",
+            remote));
+  }
+
+  /** A generated name has the default of every option. */
+  private Pairing settings(RemoteName remote) throws IOException {
+    return isGenerated(remote) ? Pairing.empty(remote) : get(remote);
+  }
+
+  static boolean isGenerated(RemoteName remote) {
+    return remote.value().startsWith(ENDPOINT_PREFIX) || remote.value().startsWith(TOKEN_PREFIX);
+  }
+
+  @Override
+  public List<RemoteName> names() throws IOException {
+    return all().stream().map(Pairing::name).toList();
+  }
+
+  @Override
+  public RemoteApi api(RemoteName remote) throws IOException {
+    return connector.to(remote, endpointOf(remote));
+  }
+
+  /** Refuses if this cluster has no token for the remote. */
+  public Endpoint endpointOf(RemoteName remote) throws IOException {
+    Optional<Secret> secret = tree.read(secretPath(remote)).map(text -> Secret.of(text.strip()));
+    if (isGenerated(remote)) {
+      return Endpoint.parse(secret.orElseThrow(() -> unknown(remote)));
+    }
+    Pairing pairing = get(remote);
+    if (secret.isEmpty() || !pairing.sends()) {
+      throw new Refused(
+          Message.of(
+              "remote.no-token",
+              "this cluster has no token for remote '{remote}': run 'quorate remote token' there, then 'quorate remote add {remote} TOKEN' here",
+              remote));
+    }
+    return pairing.endpoint(secret.get());
+  }
+
+  static String secretPath(RemoteName remote) {
+    return SECRETS + "/" + remote + ".token";
+  }
+
+  void keep(RemoteName remote, Secret secret) throws IOException {
+    tree.directories(SECRETS);
+    tree.write(secretPath(remote), secret.reveal() + "\n");
+  }
+
+  @Override
+  public Mappings mappings(RemoteName remote) throws IOException {
+    Pairing pairing = settings(remote);
+    return new Mappings(
+        pairing.value(RemoteOptions.STORAGE_MAP, NameMapping::parse).orElse(NameMapping.SAME),
+        pairing.value(RemoteOptions.BRIDGE_MAP, NameMapping::parse).orElse(NameMapping.SAME));
+  }
+
+  @Override
+  public VmId targetId(RemoteName remote, VmId guest) throws IOException {
+    return settings(remote)
+        .value(RemoteOptions.ID_MAP, text -> IdMapping.parse(text).of(guest))
+        .orElse(guest);
+  }
+
+  /** Refuses an ID outside the peer's option {@code ids}. */
+  public void requireAllowedId(Peer from, VmId here) throws IOException {
+    Pairing pairing = settings(from.name());
+    if (!pairing
+        .value(RemoteOptions.IDS, IdRanges::parse)
+        .map(ids -> ids.contains(here))
+        .orElse(true)) {
+      throw Refused.denied(
+          Message.of(
+              "remote.id-not-allowed",
+              "guests of remote '{remote}' may only have the IDs {ids}, not {vmid}: change the sender's --id-map, or the receiver's --ids",
+              from.name(),
+              pairing.section().get(RemoteOptions.IDS).orElse(""),
+              here));
+    }
+  }
+
+  @Override
+  public Optional<String> option(RemoteName remote, String key) throws IOException {
+    return settings(remote).section().get(key);
+  }
+
+  @Override
+  public Peer peer(String account) throws IOException {
+    for (Pairing pairing : all()) {
+      if (pairing.account().equals(Optional.of(account))) {
+        return peerOf(pairing).orElseThrow();
+      }
+    }
+    return new Peer(
+        new RemoteName(TOKEN_PREFIX + TextDigest.of(account).substring(0, 24)), account);
+  }
+
+  @Override
+  public Optional<Peer> incoming(RemoteName remote) throws IOException {
+    return peerOf(settings(remote));
+  }
+
+  private static Optional<Peer> peerOf(Pairing pairing) {
+    return pairing
+        .value(Pairing.ACCOUNT, UserId::parse)
+        .map(token -> new Peer(pairing.name(), token.toString(), token.owner().toString()));
+  }
+
+  @Override
+  public RemoteName endpoint(Secret endpoint) throws IOException {
+    String text = endpoint.reveal().strip();
+    // An endpoint has '=' or '.'. A UUID may be a token's secret, which an error must not show.
+    if (text.matches("[A-Za-z][A-Za-z0-9_-]{0,39}") && !text.matches("[0-9a-f-]{36}")) {
+      return get(new RemoteName(text)).name();
+    }
+    Endpoint parsed = Endpoint.parse(endpoint);
+    RemoteName name = new RemoteName(ENDPOINT_PREFIX + UUID.randomUUID().toString().substring(24));
+    keep(name, parsed.encoded());
+    return name;
+  }
+
+  @Override
+  public void forget(RemoteName remote) throws IOException {
+    if (isGenerated(remote)) {
+      tree.remove(secretPath(remote));
+    }
+  }
+}

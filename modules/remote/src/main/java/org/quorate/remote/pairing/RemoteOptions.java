@@ -1,0 +1,72 @@
+package org.quorate.remote.pairing;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
+import org.quorate.model.Quoted;
+import org.quorate.model.remote.NameMapping;
+import org.quorate.remote.pairing.RemoteOption.Half;
+
+/** The options of {@code remotes.cfg}, from which the methods' parameters are derived. */
+public final class RemoteOptions {
+  public static final String ADDRESSES = "addresses";
+  public static final String STORAGE_MAP = "storage-map";
+  public static final String BRIDGE_MAP = "bridge-map";
+  public static final String ID_MAP = "id-map";
+  public static final String POOL = "pool";
+  public static final String IDS = "ids";
+
+  /** In the order of the help. */
+  public static final List<RemoteOption> ALL =
+      List.of(
+          new RemoteOption(
+              ADDRESSES,
+              Half.SENDING,
+              "The addresses of the remote's nodes, as HOST[:PORT],... Default: those in the token.",
+              text -> Address.parseAll(text, Address.DEFAULT_PORT)),
+          new RemoteOption(
+              STORAGE_MAP,
+              Half.SENDING,
+              "The remote's storages for guests' disks: one storage for all, or SOURCE:TARGET,... Default: the same names.",
+              NameMapping::parse),
+          new RemoteOption(
+              BRIDGE_MAP,
+              Half.SENDING,
+              "The remote's bridges for guests: one bridge for all, or SOURCE:TARGET,... Default: the same names.",
+              NameMapping::parse),
+          new RemoteOption(
+              ID_MAP,
+              Half.SENDING,
+              "The guests' IDs in the remote: an offset such as +5000, pairs SOURCE:TARGET,..., or both. Default: the same IDs.",
+              IdMapping::parse),
+          new RemoteOption(
+              POOL, Half.RECEIVING, "The pool that the remote's guests are put into.", _ -> {}),
+          new RemoteOption(
+              IDS,
+              Half.RECEIVING,
+              "The IDs that the remote's guests may have here, such as 5000-5999,7000. Default: any free ID.",
+              IdRanges::parse),
+          new RemoteOption("comment", Half.BOTH, "A description of the remote.", _ -> {}));
+
+  private RemoteOptions() {}
+
+  public static Optional<RemoteOption> find(String key) {
+    return ALL.stream().filter(option -> option.key().equals(key)).findFirst();
+  }
+
+  /** The check of an option whose value is one of these words. */
+  public static Consumer<String> oneOf(String... words) {
+    return value -> {
+      if (!List.of(words).contains(value)) {
+        throw new InvalidInput(
+            Message.of(
+                "remote.invalid-choice",
+                "'{value}' is not valid: use one of {values}",
+                Quoted.of(value),
+                List.of(words)));
+      }
+    };
+  }
+}
