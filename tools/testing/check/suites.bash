@@ -297,8 +297,13 @@ suite_witness() {
 }
 
 suite_sites() {
-  prepare lab ceph distance
+  prepare lab ceph
   tagged sites
+}
+
+suite_remote() {
+  prepare lab containers boot-disk
+  tagged remote
 }
 
 suite_console_host() {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.extension.AfterAllCallback;
@@ -28,6 +29,7 @@ import org.quorate.lab.network.Cuts;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.LabPaths;
 import org.quorate.lab.plan.LabPlan;
+import org.quorate.lab.plan.Site;
 import org.quorate.lab.process.Command;
 import org.quorate.lab.process.ProcessId;
 import org.quorate.lab.process.Waiting;
@@ -58,7 +60,7 @@ public final class TestLab
   final Cuts cuts;
   final Holds holds;
 
-  private final Duration limit;
+  final Duration limit;
 
   /** Set by {@link #freshAfterFailure}, before the lab starts. */
   private boolean freshAfterFailure;
@@ -71,6 +73,9 @@ public final class TestLab
 
   /** Set by {@link #withPreloadedFaults}, before the lab starts. */
   private boolean preloadedFaults;
+
+  /** Set by {@link #withSecondCluster}, before the lab starts. */
+  private Optional<LabPlan> second = Optional.empty();
 
   /** Whether the next scenario gets a fresh cluster; reset when it got one. */
   private boolean discarded;
@@ -118,6 +123,19 @@ public final class TestLab
     return this;
   }
 
+  /** Adds the second cluster. Both are formed from scratch, and no scenario may discard them. */
+  TestLab withSecondCluster(int nodes) {
+    second = Optional.of(new LabPlan(nodes, Site.SECOND));
+    return formedFromScratch();
+  }
+
+  /** The nodes of both clusters. */
+  List<LabNode> allNodes() {
+    return Stream.concat(Stream.of(plan), second.stream())
+        .flatMap(each -> each.nodes().stream())
+        .toList();
+  }
+
   @Override
   public void beforeAll(ExtensionContext context) throws IOException {
     assertThat(paths.product().resolve("classpath"))
@@ -129,10 +147,14 @@ public final class TestLab
     if (preloadedFaults) {
       PreloadedFaults.install(paths);
     }
+    BringUp bringUp = new BringUp(paths, progress);
+    if (second.isPresent()) {
+      bringUp = bringUp.withSecondCluster(second.get().size());
+    }
     if (Boolean.getBoolean(AGAIN)) {
-      var unused = new BringUp(paths, progress).up(Optional.of(plan.size()), false, false);
+      var unused = bringUp.up(Optional.of(plan.size()), false, false);
     } else if (fromScratch) {
-      var unused = new BringUp(paths, progress).up(Optional.of(plan.size()), true);
+      var unused = bringUp.up(Optional.of(plan.size()), true);
     } else {
       new FormedCluster(paths, plan, progress).up();
     }
@@ -169,7 +191,7 @@ public final class TestLab
           context.getRequiredTestClass().getSimpleName()
               + "."
               + context.getRequiredTestMethod().getName();
-      new LastWords(paths, shell).write(test, failure, plan.nodes());
+      new LastWords(paths, shell).write(test, failure, allNodes());
     }
   }
 
@@ -179,7 +201,7 @@ public final class TestLab
   }
 
   LabNode node(String name) {
-    return plan.node(name);
+    return second.flatMap(far -> far.find(name)).orElseGet(() -> plan.node(name));
   }
 
   /** Runs a command on the node, which must succeed, and returns its output. */
@@ -242,7 +264,7 @@ public final class TestLab
           } catch (Exception | AssertionError failure) {
             progress.say("FAILED: " + name + ": " + failure);
             new LastWords(paths, shell)
-                .write(scenario + "-" + name.replaceAll("\\W+", "-"), failure, plan.nodes());
+                .write(scenario + "-" + name.replaceAll("\\W+", "-"), failure, allNodes());
             throw new AssertionError(name + ": " + failure.getMessage(), failure);
           }
         });

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.lab.plan.LabNode;
@@ -14,7 +15,8 @@ import org.quorate.testing.Checkout;
 
 /** The command lines of a manual page, each with its node's prompt: {@code node1# pvecm status}. */
 final class TypedLines {
-  private static final Pattern TYPED = Pattern.compile("(?m)^(?:## | {4}(node[1-9])# )(.+)$");
+  private static final Pattern TYPED =
+      Pattern.compile("(?m)^(?:## | {4}((?:node|far)[1-9])# )(.+)$");
 
   private static final double NS_PER_S = 1e9;
 
@@ -29,16 +31,38 @@ final class TypedLines {
    */
   static void type(TestLab lab, String page, int atLeast, Consumer<String> printed)
       throws IOException {
-    run(lab, page, Files.readString(Checkout.ROOT.resolve("docs/start/" + page)), atLeast, printed);
+    run(
+        lab,
+        page,
+        Files.readString(Checkout.ROOT.resolve("docs/start/" + page)),
+        atLeast,
+        UnaryOperator.identity(),
+        printed);
   }
 
   /** Runs the lines under one heading of a page in docs/guide. */
   static void typeSection(TestLab lab, String page, String heading, Consumer<String> printed)
       throws IOException {
+    typeSection(lab, "guide/" + page, heading, UnaryOperator.identity(), printed);
+  }
+
+  /**
+   * Runs the lines under one heading.
+   *
+   * @param page below docs
+   * @param completed fills in a line's placeholders, as its reader would
+   */
+  static void typeSection(
+      TestLab lab,
+      String page,
+      String heading,
+      UnaryOperator<String> completed,
+      Consumer<String> printed)
+      throws IOException {
     for (String section :
-        Files.readString(Checkout.ROOT.resolve("docs/guide/" + page)).split("(?m)^(?=## )", -1)) {
+        Files.readString(Checkout.ROOT.resolve("docs/" + page)).split("(?m)^(?=## )", -1)) {
       if (section.startsWith("## " + heading + "\n")) {
-        run(lab, page, section, 1, printed);
+        run(lab, page, section, 1, completed, printed);
         return;
       }
     }
@@ -46,7 +70,12 @@ final class TypedLines {
   }
 
   private static void run(
-      TestLab lab, String page, String text, int atLeast, Consumer<String> printed) {
+      TestLab lab,
+      String page,
+      String text,
+      int atLeast,
+      UnaryOperator<String> completed,
+      Consumer<String> printed) {
     Map<String, Long> sections = new LinkedHashMap<>();
     String section = "";
     int typed = 0;
@@ -59,7 +88,8 @@ final class TypedLines {
       LabNode node = lab.node(next.group(1));
       long began = System.nanoTime();
       lab.progress.step(
-          node.name() + "# " + line, () -> printed.accept(lab.run(node, "bash", "-c", line)));
+          node.name() + "# " + line,
+          () -> printed.accept(lab.run(node, "bash", "-c", completed.apply(line))));
       sections.merge(section, System.nanoTime() - began, Long::sum);
       typed++;
     }

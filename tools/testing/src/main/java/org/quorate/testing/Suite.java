@@ -107,6 +107,9 @@ public final class Suite {
   /** Two nodes with a QDevice, and five nodes on two sites. */
   public static final String SITES = "sites";
 
+  /** Two clusters on a link with latency: migration, replication and recovery plans. */
+  public static final String REMOTE = "remote";
+
   /** Leases of two nodes with a QDevice, under faults. */
   public static final String WITNESS = "witness";
 

@@ -17,6 +17,7 @@ import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.LabPaths;
 import org.quorate.lab.plan.LabPlan;
 import org.quorate.lab.plan.Network;
+import org.quorate.lab.plan.Site;
 import org.quorate.lab.process.Command;
 import org.quorate.lab.process.Waiting;
 import org.quorate.lab.report.LabFailure;
@@ -57,7 +58,7 @@ public final class Formation {
     LabNode first = plan.nodes().getFirst();
     waitForApi(first);
     if (!member(first)) {
-      progress.step("pvecm create " + LabPlan.CLUSTER, () -> create(first));
+      progress.step("pvecm create " + plan.site().cluster(), () -> create(first));
     }
     waitForQuorum(first);
     for (LabNode node : plan.nodes().subList(1, plan.size())) {
@@ -69,9 +70,16 @@ public final class Formation {
     progress.step("cluster of " + plan.size() + " is quorate", this::waitForAll);
     waitForDaemons();
     if (!formed()) {
-      progress.step("storage 'shared' and fence devices", () -> configure(first));
-      progress.step("BMCs and PDUs are verified", new FenceDevices(plan, paths)::awaitVerified);
+      String fencing = hasFenceDevices() ? " and fence devices" : "";
+      progress.step("storage '" + plan.site().storage() + "'" + fencing, () -> configure(first));
+      if (hasFenceDevices()) {
+        progress.step("BMCs and PDUs are verified", new FenceDevices(plan, paths)::awaitVerified);
+      }
     }
+  }
+
+  private boolean hasFenceDevices() {
+    return plan.site() == Site.FIRST;
   }
 
   private void create(LabNode first) {
@@ -81,7 +89,7 @@ public final class Formation {
                 first,
                 "pvecm",
                 "create",
-                LabPlan.CLUSTER,
+                plan.site().cluster(),
                 "--link0",
                 first.address(Network.LINK0),
                 "--link1",
@@ -150,7 +158,7 @@ public final class Formation {
 
   private static boolean listens(LabNode node) {
     return Namespaces.inside(
-        LabPlan.SWITCH_NAMESPACE,
+        node.site().switchNamespace(),
         () -> {
           try (Socket socket = new Socket(node.address(Network.MANAGEMENT), API_PORT)) {
             return socket.isConnected();
@@ -208,12 +216,15 @@ public final class Formation {
         \tpath /var/lib/vz
         \tcontent iso,vztmpl,backup
 
-        dir: shared
+        dir: %s
         \tpath /mnt/shared
         \tcontent images,iso,snippets
         \tshared 1
-        """);
-    new FenceDevices(plan, paths).configure();
+        """
+            .formatted(plan.site().storage()));
+    if (hasFenceDevices()) {
+      new FenceDevices(plan, paths).configure();
+    }
     Files.writeString(paths.node(first).resolve("formed"), "");
   }
 

@@ -2,10 +2,12 @@ package org.quorate.lab.command;
 
 import java.util.List;
 import java.util.Map;
+import org.quorate.lab.network.ClusterLink;
 import org.quorate.lab.network.Cut;
 import org.quorate.lab.network.Cuts;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.Network;
+import org.quorate.lab.plan.Site;
 import org.quorate.lab.report.LabFailure;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -20,7 +22,8 @@ import picocli.CommandLine.Parameters;
     footer = {
       "  ./lab cut node1               isolate it: both Corosync links",
       "  ./lab cut node1 --link 0      only the first",
-      "  ./lab cut node1 --one-way     it receives packets, but cannot send any"
+      "  ./lab cut node1 --one-way     it receives packets, but cannot send any",
+      "  ./lab cut far                 the link between the two clusters"
     })
 final class CutCommand extends LabCommand {
   private static final Map<String, List<Network>> LINKS =
@@ -29,7 +32,10 @@ final class CutCommand extends LabCommand {
           "1", List.of(Network.LINK1),
           "all", List.of(Network.LINK0, Network.LINK1));
 
-  @Parameters(index = "0", paramLabel = "NODE", description = "For example node1.")
+  @Parameters(
+      index = "0",
+      paramLabel = "NODE",
+      description = "For example node1; or far, for the link to the second cluster.")
   String node = "";
 
   @Option(
@@ -44,7 +50,22 @@ final class CutCommand extends LabCommand {
 
   @Override
   public Integer call() {
+    if (isLink(node)) {
+      if (oneWay || !link.equals("all")) {
+        throw new LabFailure(
+            "--link and --one-way apply to a node, not to the link between the clusters.");
+      }
+      var up = supervisor().status(); // refuses when the lab is not up
+      ClusterLink.cut();
+      out.println("cut: the link between the clusters");
+      return 0;
+    }
     LabNode target = node(node);
+    if (target.site() != Site.FIRST) {
+      throw new LabFailure(
+          "The links of %s cannot be cut: use './lab cut far' or './lab power %s'."
+              .formatted(node, node));
+    }
     List<Network> networks = LINKS.get(link);
     if (networks == null) {
       throw new LabFailure("Unknown link '%s': use --link 0, 1 or all.".formatted(link));

@@ -1,11 +1,13 @@
 package org.quorate.lab.command;
 
 import java.io.PrintStream;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.quorate.lab.cluster.NodeShell;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.LabPaths;
 import org.quorate.lab.plan.LabPlan;
+import org.quorate.lab.plan.Site;
 import org.quorate.lab.report.Progress;
 import org.quorate.lab.setup.LabState;
 import org.quorate.lab.supervisor.SupervisorClient;
@@ -29,7 +31,23 @@ abstract class LabCommand implements Callable<Integer> {
   }
 
   LabNode node(String name) {
-    return plan().node(name);
+    return LabState.node(paths, name);
+  }
+
+  /** The cluster with that name, if it is not a node's. */
+  Optional<LabPlan> cluster(String name) {
+    return LabState.clusters(paths).stream()
+        .filter(plan -> plan.site().cluster().equals(name))
+        .findFirst();
+  }
+
+  boolean hasSecondCluster() {
+    return LabState.load(paths, Site.SECOND).isPresent();
+  }
+
+  /** Whether that name stands for the link between two clusters: it is either cluster's. */
+  boolean isLink(String name) {
+    return hasSecondCluster() && cluster(name).isPresent();
   }
 
   SupervisorClient supervisor() {

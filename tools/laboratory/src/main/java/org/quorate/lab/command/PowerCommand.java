@@ -1,6 +1,8 @@
 package org.quorate.lab.command;
 
+import java.util.List;
 import org.quorate.lab.plan.LabNode;
+import org.quorate.lab.plan.LabPlan;
 import org.quorate.lab.supervisor.Reply;
 import org.quorate.lab.supervisor.Request.Operation;
 import picocli.CommandLine.Command;
@@ -17,7 +19,12 @@ import picocli.CommandLine.Parameters;
       "  cycle   off, then on"
     },
     footerHeading = "%nExamples:%n",
-    footer = {"  ./lab power node1 off", "  ./lab power node1 unplug", "  ./lab power node1 on"})
+    footer = {
+      "  ./lab power node1 off",
+      "  ./lab power node1 unplug",
+      "  ./lab power node1 on",
+      "  ./lab power demo unplug"
+    })
 final class PowerCommand extends LabCommand {
   /** The power actions for a node. */
   enum Action {
@@ -34,7 +41,10 @@ final class PowerCommand extends LabCommand {
     }
   }
 
-  @Parameters(index = "0", paramLabel = "NODE", description = "For example node1.")
+  @Parameters(
+      index = "0",
+      paramLabel = "NODE",
+      description = "For example node1; or a cluster, demo or far, for all its nodes.")
   String node = "";
 
   @Parameters(
@@ -45,9 +55,9 @@ final class PowerCommand extends LabCommand {
 
   @Override
   public Integer call() {
-    LabNode target = node(node);
-    Reply reply = supervisor().power(action.operation, target);
-    out.printf("%s: power %s at %tT.%<tL%n", target.name(), action, reply.atMs());
+    List<LabNode> targets = cluster(node).map(LabPlan::nodes).orElseGet(() -> List.of(node(node)));
+    Reply reply = supervisor().power(action.operation, targets).getFirst();
+    out.printf("%s: power %s at %tT.%<tL%n", node, action, reply.atMs());
     return 0;
   }
 }

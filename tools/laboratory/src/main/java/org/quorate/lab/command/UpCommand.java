@@ -1,13 +1,17 @@
 package org.quorate.lab.command;
 
 import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.LabPaths;
 import org.quorate.lab.plan.LabPlan;
+import org.quorate.lab.plan.Site;
 import org.quorate.lab.report.Progress;
 import org.quorate.lab.setup.BringUp;
+import org.quorate.lab.setup.LabState;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -20,6 +24,7 @@ import picocli.CommandLine.Option;
     footer = {
       "  ./lab up",
       "  ./lab up --nodes 5 --fresh",
+      "  ./lab up --fresh --second-cluster",
       "  ./lab up --fresh --no-cluster   to form one in the console or with pvecm"
     })
 final class UpCommand extends LabCommand {
@@ -43,6 +48,15 @@ final class UpCommand extends LabCommand {
           "Let the nodes run LXC containers from their next boot on; needs cgroup v1 on this host.")
   boolean containers;
 
+  @Option(
+      names = "--second-cluster",
+      paramLabel = "N",
+      arity = "0..1",
+      fallbackValue = "2",
+      description =
+          "Add the cluster 'far' of N nodes (default: 2) to a new lab, behind a link with a round trip of 40 ms.")
+  @Nullable Integer second;
+
   @Override
   public Integer call() throws Exception {
     long startNs = System.nanoTime();
@@ -52,15 +66,21 @@ final class UpCommand extends LabCommand {
     } else if (fresh) {
       Files.deleteIfExists(paths.containersMarker());
     }
-    LabPlan plan = new BringUp(paths, progress).up(Optional.ofNullable(nodes), fresh, !apart);
+    BringUp bringUp = new BringUp(paths, progress);
+    if (second != null) {
+      bringUp = bringUp.withSecondCluster(second);
+    }
+    LabPlan plan = bringUp.up(Optional.ofNullable(nodes), fresh, !apart);
     progress.say("The lab is up after %.1f s.".formatted((System.nanoTime() - startNs) / 1e9));
     showConsoles(plan, paths, progress);
     return 0;
   }
 
   static void showConsoles(LabPlan plan, LabPaths paths, Progress progress) {
-    for (LabNode node : plan.nodes()) {
-      progress.say("  %s  https://127.0.0.1:%d".formatted(node.name(), node.hostPort()));
+    List<LabNode> nodes = new ArrayList<>(plan.nodes());
+    LabState.load(paths, Site.SECOND).ifPresent(far -> nodes.addAll(far.nodes()));
+    for (LabNode node : nodes) {
+      progress.say("  %-5s  https://127.0.0.1:%d".formatted(node.name(), node.hostPort()));
     }
     progress.say("The root password is in " + paths.passwordFile() + ".");
   }

@@ -5,47 +5,70 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import org.quorate.lab.process.Command;
+import org.quorate.lab.process.ProcessId;
+import org.quorate.lab.process.Programs;
 import org.quorate.lab.process.Waiting;
 
-/**
- * A link with latency between two bridges of a namespace. wirefilter(1) delays the frames between
- * two instances of vde_switch(1), each of which has a port in one bridge.
- */
+/** A link with latency between two tap devices, whose frames the program in delay.c passes on. */
 public final class DelayedLine implements AutoCloseable {
-  private static final Duration START_LIMIT = Duration.ofSeconds(5);
+  private static final Duration COMPILE_LIMIT = Duration.ofMinutes(1);
   private static final Duration END_LIMIT = Duration.ofSeconds(5);
 
-  private final List<String> entry;
-  private final Path directory;
-  private final List<Path> pids = new ArrayList<>();
+  private final ProcessId process;
 
-  private DelayedLine(String namespace, Path directory) {
-    this.entry = List.of("ip", "netns", "exec", namespace);
-    this.directory = directory;
+  private DelayedLine(ProcessId process) {
+    this.process = process;
   }
 
   /**
-   * Creates the link.
+   * Creates a link between two bridges of a namespace.
    *
    * @param wayMs the one-way latency
    */
   public static DelayedLine lay(String namespace, String near, String far, int wayMs) {
+    DelayedLine line = start(Namespaces.enter(namespace), "to-" + near, "to-" + far, wayMs);
+    boolean laid = false;
     try {
-      DelayedLine line = new DelayedLine(namespace, Files.createTempDirectory("line"));
-      boolean laid = false;
+      Namespaces.ip(namespace, List.of(plugInto(near), plugInto(far)));
+      laid = true;
+      return line;
+    } finally {
+      if (!laid) {
+        line.close();
+      }
+    }
+  }
+
+  private static String plugInto(String bridge) {
+    return "link set to-%s master %s up".formatted(bridge, bridge);
+  }
+
+  /**
+   * Creates the two devices, which are down. The link outlives the calling process.
+   *
+   * @param entry the command prefix that enters their namespace
+   */
+  static DelayedLine start(List<String> entry, String near, String far, int wayMs) {
+    try {
+      Path directory = Files.createTempDirectory("line");
+      Path source = directory.resolve("delay.c");
+      Path program = directory.resolve("delay");
       try {
-        line.plugInto(near);
-        line.plugInto(far);
-        String ends = line.directory.resolve(near) + ":" + line.directory.resolve(far);
-        line.start("wire", "wirefilter", "-v", ends, "-d", Integer.toString(wayMs), "--daemon");
-        laid = true;
-        return line;
+        Programs.extract("network/delay.c", source);
+        var unused =
+            Command.of("gcc", "-O2", "-Wall", "-o", program.toString(), source.toString())
+                .within(COMPILE_LIMIT)
+                .check();
+        String pid =
+            Command.of(program.toString(), near, far, Integer.toString(wayMs))
+                .by(entry, " in the switch")
+                .check();
+        return new DelayedLine(ProcessId.running(Long.parseLong(pid.strip())).orElseThrow());
       } finally {
-        if (!laid) {
-          line.close();
+        for (Path file : List.of(program, source, directory)) {
+          Files.deleteIfExists(file);
         }
       }
     } catch (IOException failed) {
@@ -53,44 +76,10 @@ public final class DelayedLine implements AutoCloseable {
     }
   }
 
-  private void plugInto(String bridge) {
-    String port = "to-" + bridge;
-    start(bridge, "vde_switch", "-s", directory.resolve(bridge).toString(), "-t", port, "-d");
-    run("ip", "link", "set", port, "master", bridge, "up");
-  }
-
-  private void start(String name, String... argv) {
-    Path pid = directory.resolve(name + ".pid");
-    pids.add(pid);
-    List<String> words = new ArrayList<>(List.of(argv));
-    words.addAll(List.of("--pidfile", pid.toString()));
-    run(words.toArray(String[]::new));
-    new Waiting(argv[0], "its manual page", START_LIMIT).until(() -> process(pid) > 0);
-  }
-
-  private void run(String... argv) {
-    var unused = Command.of(argv).by(entry, " in the switch").check();
-  }
-
-  private static long process(Path pid) {
-    try {
-      return Long.parseLong(Files.readString(pid).strip());
-    } catch (IOException | NumberFormatException notYet) {
-      return 0;
-    }
-  }
-
-  /** Kills its processes, which removes its ports. */
+  /** Kills its process, which removes its devices. */
   @Override
   public void close() {
-    for (Path pid : pids.reversed()) {
-      ProcessHandle.of(process(pid))
-          .ifPresent(
-              running -> {
-                var unused = running.destroy();
-                new Waiting(pid + " to exit", "ps", END_LIMIT).until(() -> !running.isAlive());
-              });
-    }
-    var unused = Command.of("rm", "-rf", "--", directory.toString()).run();
+    process.kill();
+    new Waiting("the delayed line to exit", "ps", END_LIMIT).until(() -> !process.alive());
   }
 }

@@ -36,7 +36,7 @@ public final class Namespaces {
       return List.of();
     }
     List<String> names = new ArrayList<>();
-    String pattern = LabPlan.NAMESPACE_PREFIX + "{switch,bmc,node[1-9]}";
+    String pattern = LabPlan.NAMESPACE_PREFIX + "{switch,switch-far,bmc,node[1-9],far[1-9]}";
     try (DirectoryStream<Path> found = Files.newDirectoryStream(DIRECTORY, pattern)) {
       found.forEach(path -> names.add(path.getFileName().toString()));
     } catch (IOException e) {

@@ -4,9 +4,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.quorate.lab.plan.LabNode;
+import org.quorate.lab.plan.LabPaths;
 import org.quorate.lab.plan.LabPlan;
 import org.quorate.lab.plan.Network;
 import org.quorate.lab.plan.Pdu;
+import org.quorate.lab.plan.Site;
 import org.quorate.lab.process.Command;
 
 /**
@@ -16,27 +18,43 @@ import org.quorate.lab.process.Command;
 public final class Switch {
   private static final String PREFIX_24 = "/24";
 
+  /** The same on both sites, so that a migrated guest's neighbour entry stays valid. */
+  private static final String GATEWAY_HARDWARE_ADDRESS = "02:70:00:00:03:fe";
+
   /** Creates the switch and the BMCs' namespace unless they exist. */
   public void create(LabPlan plan) {
     if (Namespaces.existing().contains(LabPlan.BMC_NAMESPACE)) {
       return; // created last, so everything else exists
     }
     Namespaces.delete(LabPlan.SWITCH_NAMESPACE);
-    Namespaces.create(LabPlan.SWITCH_NAMESPACE);
+    createBridges(Site.FIRST);
+    createBmcNetwork(plan);
+  }
+
+  /** Creates the second cluster's switch and its link to the first, unless they exist. */
+  public void createSecond(LabPaths paths) {
+    if (!Namespaces.existing().contains(Site.SECOND.switchNamespace())) {
+      createBridges(Site.SECOND);
+    }
+    ClusterLink.create(paths);
+  }
+
+  private static void createBridges(Site site) {
+    Namespaces.create(site.switchNamespace());
     List<String> lines = new ArrayList<>(List.of("link set lo up"));
     for (Network network : Network.values()) {
       lines.add("link add " + network.bridge() + " type bridge forward_delay 0 mcast_snooping 0");
       lines.add("link set " + network.bridge() + " up");
     }
     String management = Network.MANAGEMENT.bridge();
-    lines.add("addr add " + LabPlan.SWITCH_ADDRESS + PREFIX_24 + " dev " + management);
-    Namespaces.ip(LabPlan.SWITCH_NAMESPACE, lines);
-    createBmcNetwork(plan);
+    lines.add("link set " + management + " address " + GATEWAY_HARDWARE_ADDRESS);
+    lines.add("addr add " + site.gateway() + PREFIX_24 + " dev " + management);
+    Namespaces.ip(site.switchNamespace(), lines);
   }
 
   private static void createBmcNetwork(LabPlan plan) {
     Namespaces.create(LabPlan.BMC_NAMESPACE);
-    cable("bmc", LabPlan.BMC_NAMESPACE, "eth0", "02:70:00:00:03:ff");
+    cable(Site.FIRST, "bmc", LabPlan.BMC_NAMESPACE, "eth0", "02:70:00:00:03:ff");
     Namespaces.ip(
         LabPlan.SWITCH_NAMESPACE,
         List.of("link set bmc master " + Network.MANAGEMENT.bridge() + " up"));
@@ -51,6 +69,9 @@ public final class Switch {
 
   /** Adds or removes the address of the BMC of {@code node}; without it, the BMC is unreachable. */
   public void connectBmc(LabNode node, boolean connected) {
+    if (node.site() != Site.FIRST) {
+      return; // it has none
+    }
     String present = "addr replace " + bmcAddress(node); // deleting a missing address would fail
     Namespaces.ip(
         LabPlan.BMC_NAMESPACE,
@@ -73,7 +94,7 @@ public final class Switch {
     for (Network network : Network.values()) {
       String port = node.switchPort(network);
       String inside = network.interfaceName();
-      cable(port, node.namespace(), inside, node.hardwareAddress(network));
+      cable(node.site(), port, node.namespace(), inside, node.hardwareAddress(network));
       ports.add("link set " + port + " master " + network.bridge() + " up");
       interfaces.add("link set " + inside + " up");
       if (network != Network.MANAGEMENT) {
@@ -81,15 +102,21 @@ public final class Switch {
       }
     }
     String management = Network.MANAGEMENT.interfaceName();
-    interfaces.add("link add vmbr0 type bridge forward_delay 0 mcast_snooping 0");
-    interfaces.add("link set vmbr0 address " + node.hardwareAddress(Network.MANAGEMENT) + " up");
-    interfaces.add("link set " + management + " master vmbr0");
-    interfaces.add("addr add " + node.address(Network.MANAGEMENT) + PREFIX_24 + " dev vmbr0");
+    String bridge = node.site().bridge();
+    interfaces.add("link add " + bridge + " type bridge forward_delay 0 mcast_snooping 0");
+    interfaces.add(
+        "link set " + bridge + " address " + node.hardwareAddress(Network.MANAGEMENT) + " up");
+    interfaces.add("link set " + management + " master " + bridge);
+    interfaces.add("addr add " + node.address(Network.MANAGEMENT) + PREFIX_24 + " dev " + bridge);
+    interfaces.add(
+        "route add %s via %s"
+            .formatted(node.site().other().managementNetwork(), node.site().gateway()));
     Namespaces.ip(node.namespace(), interfaces);
-    Namespaces.ip(LabPlan.SWITCH_NAMESPACE, ports);
+    Namespaces.ip(node.site().switchNamespace(), ports);
   }
 
-  private static void cable(String port, String namespace, String inside, String address) {
+  private static void cable(
+      Site site, String port, String namespace, String inside, String address) {
     var unused =
         Command.of(
                 "ip",
@@ -97,7 +124,7 @@ public final class Switch {
                 "add",
                 port,
                 "netns",
-                LabPlan.SWITCH_NAMESPACE,
+                site.switchNamespace(),
                 "type",
                 "veth",
                 "peer",
@@ -113,7 +140,7 @@ public final class Switch {
   /** Takes all ports of {@code node} down, so that it is unreachable. */
   public void portsDown(LabNode node) {
     Namespaces.ip(
-        LabPlan.SWITCH_NAMESPACE,
+        node.site().switchNamespace(),
         Arrays.stream(Network.values())
             .map(network -> "link set " + node.switchPort(network) + " down")
             .toList());
@@ -125,7 +152,12 @@ public final class Switch {
       // Deleted by name first, because deleting a namespace removes its links only after a delay.
       var unused =
           Command.of(
-                  "ip", "-n", LabPlan.SWITCH_NAMESPACE, "link", "delete", node.switchPort(network))
+                  "ip",
+                  "-n",
+                  node.site().switchNamespace(),
+                  "link",
+                  "delete",
+                  node.switchPort(network))
               .run();
     }
     Namespaces.delete(node.namespace());

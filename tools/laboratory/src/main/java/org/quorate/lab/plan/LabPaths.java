@@ -46,9 +46,19 @@ public record LabPaths(Path home, Path state) {
     return state.resolve("programs");
   }
 
-  /** What nodes see as /mnt/shared. */
+  /** What the first cluster's nodes see as /mnt/shared. */
   public Path shared() {
-    return state.resolve("shared");
+    return shared(Site.FIRST);
+  }
+
+  /** What the nodes of that site see as /mnt/shared. */
+  public Path shared(Site site) {
+    return state.resolve(site.storage());
+  }
+
+  /** The plan of the second cluster, if the lab has one. */
+  public Path secondPlanFile() {
+    return state.resolve("second-cluster.json");
   }
 
   /** The lab's plan as JSON; its presence means that the nodes' disks exist. */

@@ -6,11 +6,11 @@ import java.util.stream.IntStream;
 import org.quorate.lab.report.LabFailure;
 
 /**
- * A lab of {@code size} nodes.
+ * A cluster of {@code size} nodes: a whole lab, or its second cluster.
  *
  * @param size how many nodes, 1 to {@link #NODES_MAX}
  */
-public record LabPlan(int size) {
+public record LabPlan(int size, Site site) {
   /** Single-digit node numbers suffice, since one machine runs all nodes. */
   public static final int NODES_MAX = 9;
 
@@ -27,7 +27,7 @@ public record LabPlan(int size) {
   public static final String BMC_NAMESPACE = NAMESPACE_PREFIX + "bmc";
 
   /** The switch's own address in the management network, where guests send their heartbeats. */
-  public static final String SWITCH_ADDRESS = Network.MANAGEMENT.address(254);
+  public static final String SWITCH_ADDRESS = Site.FIRST.gateway();
 
   /** The port at {@link #SWITCH_ADDRESS} that receives heartbeats. */
   public static final int HEARTBEAT_PORT = 9999;
@@ -43,9 +43,14 @@ public record LabPlan(int size) {
     }
   }
 
+  /** The first cluster of a lab. */
+  public LabPlan(int size) {
+    this(size, Site.FIRST);
+  }
+
   /** The nodes in order. */
   public List<LabNode> nodes() {
-    return IntStream.rangeClosed(1, size).mapToObj(LabNode::new).toList();
+    return IntStream.rangeClosed(1, size).mapToObj(index -> new LabNode(index, site)).toList();
   }
 
   /** The node called {@code name}, if this lab has it. */
@@ -59,7 +64,7 @@ public record LabPlan(int size) {
         .orElseThrow(
             () ->
                 new LabFailure(
-                    "This lab has no node '%s': its nodes are node1 to node%d."
-                        .formatted(name, size)));
+                    "This lab has no node '%s': its nodes are %s to %s."
+                        .formatted(name, site.nodeName(1), site.nodeName(size))));
   }
 }

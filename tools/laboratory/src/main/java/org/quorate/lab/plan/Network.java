@@ -30,8 +30,8 @@ public enum Network {
     return "br-" + interfaceName;
   }
 
-  /** The host address {@code host} (1 to 254) in this network. */
+  /** The host address {@code host} (1 to 254) in this network of the first cluster. */
   public String address(int host) {
-    return "10.70." + ordinal() + "." + host;
+    return Site.FIRST.address(this, host);
   }
 }

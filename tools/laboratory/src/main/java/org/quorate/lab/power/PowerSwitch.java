@@ -241,7 +241,7 @@ public final class PowerSwitch {
         "LAB_DIST",
         paths.product().toString(),
         "LAB_SHARED",
-        paths.shared().toString(),
+        paths.shared(node.site()).toString(),
         "LAB_CONTAINERS",
         Files.exists(paths.containersMarker()) ? "1" : "",
         "LAB_JDK",

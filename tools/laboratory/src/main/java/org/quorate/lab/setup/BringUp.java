@@ -6,16 +6,19 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.quorate.lab.bmc.Bmcs;
 import org.quorate.lab.cluster.Formation;
 import org.quorate.lab.cluster.NodeShell;
 import org.quorate.lab.heartbeat.GuestImages;
+import org.quorate.lab.network.ClusterLink;
 import org.quorate.lab.network.Cuts;
 import org.quorate.lab.network.Namespaces;
 import org.quorate.lab.network.Switch;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.LabPaths;
 import org.quorate.lab.plan.LabPlan;
+import org.quorate.lab.plan.Site;
 import org.quorate.lab.process.CommandLock;
 import org.quorate.lab.process.ProcessId;
 import org.quorate.lab.process.Processes;
@@ -36,11 +39,20 @@ public final class BringUp {
   private final Progress progress;
   private final SupervisorClient supervisor;
 
+  /** Set by {@link #withSecondCluster}, before the lab starts. */
+  private Optional<LabPlan> wantedSecond = Optional.empty();
+
   /** Brings up the lab under {@code paths} and reports to {@code progress}. */
   public BringUp(LabPaths paths, Progress progress) {
     this.paths = paths;
     this.progress = progress;
     this.supervisor = new SupervisorClient(paths);
+  }
+
+  /** Gives a new lab a second cluster of that many nodes. A lab that has one keeps it anyway. */
+  public BringUp withSecondCluster(int nodes) {
+    wantedSecond = Optional.of(new LabPlan(nodes, Site.SECOND));
+    return this;
   }
 
   /**
@@ -69,7 +81,8 @@ public final class BringUp {
       throws IOException {
     Requirements.checkAlone(paths);
     LabPlan plan = plan(nodes, fresh);
-    if (!fresh && isUp(plan)) {
+    List<LabPlan> clusters = Stream.concat(Stream.of(plan), second(fresh).stream()).toList();
+    if (!fresh && clusters.stream().allMatch(this::isUp)) {
       progress.say("The lab is already up: " + plan.size() + " nodes.");
       return plan;
     }
@@ -81,18 +94,37 @@ public final class BringUp {
             new Removal(paths).wipe();
           });
     }
-    prepare(plan);
+    prepare(clusters);
     if (!supervisor.running()) {
       startSupervisor(plan);
     }
-    boot(plan);
+    for (LabPlan each : clusters) {
+      boot(each);
+      form(each, cluster);
+    }
+    return plan;
+  }
+
+  private void form(LabPlan plan, boolean cluster) {
     Formation formation = new Formation(plan, paths, progress);
     if (cluster) {
       formation.form();
     } else {
       progress.step("consoles of " + plan.size() + " nodes", formation::waitForConsoles);
     }
-    return plan;
+  }
+
+  private Optional<LabPlan> second(boolean fresh) {
+    if (fresh || LabState.load(paths).isEmpty()) {
+      return wantedSecond;
+    }
+    Optional<LabPlan> existing = LabState.load(paths, Site.SECOND);
+    if (wantedSecond.isPresent() && !wantedSecond.equals(existing)) {
+      throw new LabFailure(
+          "This lab has no second cluster of %d nodes: add --fresh to create a new lab."
+              .formatted(wantedSecond.get().size()));
+    }
+    return existing;
   }
 
   private LabPlan plan(Optional<Integer> nodes, boolean fresh) {
@@ -109,15 +141,18 @@ public final class BringUp {
         && new Formation(plan, paths, progress).formed();
   }
 
-  private void prepare(LabPlan plan) throws IOException {
+  private void prepare(List<LabPlan> clusters) throws IOException {
     if (!supervisor.running()) {
-      Requirements.checkPorts(plan);
+      clusters.forEach(Requirements::checkPorts);
     }
     Downloads.share(paths);
     Files.createDirectories(paths.cache());
     Files.createDirectories(paths.shared());
     progress.step("heartbeat guest: kernel and initramfs", () -> new GuestImages(paths).install());
-    progress.step("disks of " + plan.size() + " nodes", () -> disks(plan));
+    for (LabPlan plan : clusters) {
+      Files.createDirectories(paths.shared(plan.site()));
+      progress.step("disks of " + plan.size() + " nodes", () -> disks(plan));
+    }
   }
 
   private void disks(LabPlan plan) throws IOException {
@@ -144,6 +179,11 @@ public final class BringUp {
       Files.writeString(paths.madeNamespaceDirectory(), "");
     }
     progress.step("switch with four networks", () -> new Switch().create(plan));
+    if (LabState.load(paths, Site.SECOND).isPresent()) {
+      progress.step(
+          "second switch, and a link with a round trip of " + ClusterLink.ROUND_TRIP_MS + " ms",
+          () -> new Switch().createSecond(paths));
+    }
     new Cuts(paths.cutsFile()).apply();
     progress.step(
         "BMCs, PDUs, watchdogs and port forwarding",
@@ -169,7 +209,8 @@ public final class BringUp {
             "-cp",
             System.getProperty("java.class.path"),
             Supervisor.class.getName(),
-            Integer.toString(plan.size()));
+            Integer.toString(plan.size()),
+            Integer.toString(LabState.load(paths, Site.SECOND).map(LabPlan::size).orElse(0)));
     ProcessBuilder builder = new ProcessBuilder(argv);
     builder.environment().put(Processes.MARKER, paths.state().toString());
     builder.redirectInput(ProcessBuilder.Redirect.from(new java.io.File("/dev/null")));

@@ -8,12 +8,14 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.quorate.lab.network.Namespaces;
 import org.quorate.lab.network.Switch;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.LabPaths;
 import org.quorate.lab.plan.LabPlan;
+import org.quorate.lab.plan.Site;
 import org.quorate.lab.power.PowerCut;
 import org.quorate.lab.process.Command;
 import org.quorate.lab.process.CommandLock;
@@ -26,7 +28,10 @@ import org.quorate.lab.supervisor.SupervisorClient;
 /** Takes a lab down so that nothing of it is left outside its state directory. */
 public final class Removal {
   private static final Duration END_LIMIT = Duration.ofSeconds(15);
-  private static final List<LabNode> ALL_NODES = new LabPlan(LabPlan.NODES_MAX).nodes();
+  private static final List<LabNode> ALL_NODES =
+      Stream.of(Site.values())
+          .flatMap(site -> new LabPlan(LabPlan.NODES_MAX, site).nodes().stream())
+          .toList();
 
   private final LabPaths paths;
 
@@ -127,7 +132,9 @@ public final class Removal {
         List.of(
             paths.nodes(),
             paths.shared(),
+            paths.shared(Site.SECOND),
             paths.planFile(),
+            paths.secondPlanFile(),
             paths.passwordFile(),
             paths.bmcPasswordFile())) {
       deleteTree(path);

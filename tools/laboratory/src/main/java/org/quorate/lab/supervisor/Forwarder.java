@@ -10,7 +10,6 @@ import java.net.Socket;
 import java.util.concurrent.Semaphore;
 import org.quorate.lab.network.Namespaces;
 import org.quorate.lab.plan.LabNode;
-import org.quorate.lab.plan.LabPlan;
 import org.quorate.lab.plan.Network;
 import org.quorate.lab.report.LabFailure;
 
@@ -65,7 +64,7 @@ final class Forwarder {
 
   private Socket connect() {
     return Namespaces.inside(
-        LabPlan.SWITCH_NAMESPACE,
+        node.site().switchNamespace(),
         () -> {
           Socket socket = new Socket();
           socket.connect(

@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.quorate.lab.bmc.Bmcs;
 import org.quorate.lab.bmc.Chassis;
 import org.quorate.lab.heartbeat.Collector;
@@ -24,6 +25,7 @@ import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.LabPaths;
 import org.quorate.lab.plan.LabPlan;
 import org.quorate.lab.plan.Pdu;
+import org.quorate.lab.plan.Site;
 import org.quorate.lab.power.PowerSwitch;
 import org.quorate.lab.process.ProcessId;
 import org.quorate.lab.report.Events;
@@ -41,6 +43,7 @@ public final class Supervisor {
   private static final JsonMapper JSON = new JsonMapper();
 
   private final LabPlan plan;
+  private final List<LabNode> nodes; // of both clusters
   private final LabPaths paths;
   private final PowerSwitch power;
   private final Bmcs bmcs;
@@ -48,21 +51,24 @@ public final class Supervisor {
   private final WatchdogFiles watchdogs;
   private final Collector collector;
 
-  private Supervisor(LabPlan plan, LabPaths paths) {
+  private Supervisor(LabPlan plan, List<LabNode> second, LabPaths paths) {
     this.plan = plan;
+    this.nodes = Stream.concat(plan.nodes().stream(), second.stream()).toList();
     this.paths = paths;
     this.power = new PowerSwitch(paths, Path.of(System.getProperty("java.home")));
     this.bmcs = new Bmcs(plan, paths, power);
     this.chassis = new Chassis(plan, power);
-    this.watchdogs = new WatchdogFiles(plan, paths, power, WatchdogTimer.TIMEOUT_DEFAULT);
+    this.watchdogs = new WatchdogFiles(nodes, paths, power, WatchdogTimer.TIMEOUT_DEFAULT);
     this.collector = new Collector();
   }
 
-  /** Runs indefinitely; the argument is the number of nodes. */
+  /** Runs indefinitely; the arguments are the numbers of nodes of the two clusters. */
   public static void main(String[] arguments) throws IOException {
     LabPlan plan = new LabPlan(Integer.parseInt(arguments[0]));
     LabPaths paths = LabPaths.fromProperties();
-    new Supervisor(plan, paths).serve();
+    int second = Integer.parseInt(arguments[1]);
+    new Supervisor(plan, second == 0 ? List.of() : new LabPlan(second, Site.SECOND).nodes(), paths)
+        .serve();
   }
 
   private void serve() throws IOException {
@@ -74,7 +80,7 @@ public final class Supervisor {
     }
     background("watchdogs", () -> loop(watchdogs::run));
     background("heartbeats", () -> loop(collector::run));
-    for (LabNode node : plan.nodes()) {
+    for (LabNode node : nodes) {
       Forwarder forwarder = new Forwarder(node);
       background("forwarder of " + node.name(), () -> loop(forwarder::run));
     }
@@ -84,7 +90,7 @@ public final class Supervisor {
       server.bind(SupervisorClient.address(socket));
       Files.setPosixFilePermissions(socket, PosixFilePermissions.fromString("rw-------"));
       ProcessId.running(ProcessHandle.current().pid()).orElseThrow().write(paths.supervisorPid());
-      Events.say("supervisor of " + plan.size() + " nodes is ready");
+      Events.say("supervisor of " + nodes.size() + " nodes is ready");
       while (true) {
         SocketChannel client = server.accept();
         Thread.ofPlatform().start(() -> answer(client));
@@ -139,7 +145,7 @@ public final class Supervisor {
       long atMs = System.currentTimeMillis();
       switch (request.operation()) {
         case STATUS -> {
-          return new Reply(null, atMs, plan.nodes().stream().map(this::status).toList(), List.of());
+          return new Reply(null, atMs, nodes.stream().map(this::status).toList(), List.of());
         }
         case HEARTBEATS -> {
           return new Reply(null, atMs, List.of(), collector.boots());
@@ -152,7 +158,7 @@ public final class Supervisor {
           power.off(asked(request));
           power.restore(asked(request));
         }
-        case STOP -> plan.nodes().forEach(power::off);
+        case STOP -> nodes.forEach(power::off);
       }
       if (request.node() != null) {
         Events.say(request.node() + ": power " + request.operation() + " by the user");
@@ -164,7 +170,11 @@ public final class Supervisor {
   }
 
   private LabNode asked(Request request) {
-    return plan.node(Optional.ofNullable(request.node()).orElse(""));
+    String name = Optional.ofNullable(request.node()).orElse("");
+    return nodes.stream()
+        .filter(node -> node.name().equals(name))
+        .findFirst()
+        .orElseGet(() -> plan.node(name));
   }
 
   private Reply.NodeStatus status(LabNode node) {

@@ -9,6 +9,9 @@ import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.LabPaths;
@@ -47,6 +50,22 @@ public final class SupervisorClient {
   /** Changes the power state of {@code node}; returns when that is done. */
   public Reply power(Operation operation, LabNode node) {
     return ask(operation, node.name());
+  }
+
+  /** Changes the power state of all these nodes at once; returns when that is done. */
+  public List<Reply> power(Operation operation, List<LabNode> nodes) {
+    List<CompletableFuture<Reply>> replies =
+        nodes.stream()
+            .map(
+                node ->
+                    CompletableFuture.supplyAsync(
+                        () -> power(operation, node), Thread::startVirtualThread))
+            .toList();
+    try {
+      return replies.stream().map(CompletableFuture::join).toList();
+    } catch (CompletionException failed) {
+      throw failed.getCause() instanceof LabFailure failure ? failure : failed;
+    }
   }
 
   /** Switches all nodes off and ends the supervisor. */

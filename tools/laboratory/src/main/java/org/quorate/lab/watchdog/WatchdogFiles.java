@@ -7,13 +7,13 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.LabPaths;
-import org.quorate.lab.plan.LabPlan;
 import org.quorate.lab.power.PowerSwitch;
 import org.quorate.lab.process.ProcessId;
 import org.quorate.lab.report.Events;
@@ -28,7 +28,7 @@ public final class WatchdogFiles {
   private static final Duration PERIOD = Duration.ofMillis(100);
   private static final Sample EMPTY = new Sample(0, 0, -1);
 
-  private final LabPlan plan;
+  private final List<LabNode> nodes;
   private final LabPaths paths;
   private final PowerSwitch power;
   private final Duration timeout;
@@ -36,8 +36,8 @@ public final class WatchdogFiles {
   private final Map<LabNode, ProcessId> boots = new HashMap<>();
 
   /** Watchdogs that reset by {@code power} after {@code timeout} without a write. */
-  public WatchdogFiles(LabPlan plan, LabPaths paths, PowerSwitch power, Duration timeout) {
-    this.plan = plan;
+  public WatchdogFiles(List<LabNode> nodes, LabPaths paths, PowerSwitch power, Duration timeout) {
+    this.nodes = List.copyOf(nodes);
     this.paths = paths;
     this.power = power;
     this.timeout = timeout;
@@ -51,7 +51,7 @@ public final class WatchdogFiles {
   /** Polls indefinitely. */
   public void run() throws InterruptedException {
     while (true) {
-      for (LabNode node : plan.nodes()) {
+      for (LabNode node : nodes) {
         look(node);
       }
       Thread.sleep(PERIOD);

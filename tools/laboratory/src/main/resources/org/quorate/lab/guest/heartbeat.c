@@ -9,6 +9,8 @@
  * hb.memory=N writes N MB a second to 32 MiB of its memory; hb.pause=N waits N ms more after each record and datagram.
  * hb.disk=N writes N MB a second to the 128 MiB of its disk that follow the first 8.
  * hb.used=N writes to every page of N MiB before the first record and datagram.
+ * hb.acknowledge=ADDRESS:PORT verifies the ring regularly, and sends "NAME BOOT FOUND_BOOT FOUND N VERIFIED FAULTS" when
+ * record N is durable: FOUND is the record that this boot started from, VERIFIED the last one before a verification.
  * Disk, sectors of 512 bytes: 0 the newest record; 1 the last foreign record seen and, in its field errors, how many;
  * 2 how often the guest booted; 2048 + (n % 8192) a ring of records. Layout of a record: struct record, little endian.
  */
@@ -47,6 +49,7 @@ enum {
   EVENT_DEVICES = 8,
   RING_START = 2048,
   RING_SECTORS = 8192,
+  VERIFY_EVERY = 16, /* records */
   LOAD_START = 8 << 20,
   LOAD_BYTES = 128 << 20,
   LOAD_BLOCK = 256 << 10,
@@ -156,13 +159,20 @@ static void set_up_network(void) {
   close(fd);
 }
 
-static void *send_datagrams(void *unused) {
-  (void)unused;
-  char *colon = strchr(udp_target, ':');
+/* Parses ADDRESS:PORT, which it cuts at the colon; 0 without one. */
+static int parse_target(char *text, struct sockaddr_in *to) {
+  char *colon = strchr(text, ':');
   if (!colon) return 0;
   *colon = 0;
-  struct sockaddr_in to = {.sin_family = AF_INET, .sin_port = htons((uint16_t)atoi(colon + 1))};
-  inet_aton(udp_target, &to.sin_addr);
+  *to = (struct sockaddr_in){.sin_family = AF_INET, .sin_port = htons((uint16_t)atoi(colon + 1))};
+  inet_aton(text, &to->sin_addr);
+  return 1;
+}
+
+static void *send_datagrams(void *unused) {
+  (void)unused;
+  struct sockaddr_in to;
+  if (!parse_target(udp_target, &to)) return 0;
   int fd = socket(AF_INET, SOCK_DGRAM, 0);
   for (uint64_t sequence = 0; !stopping; sequence++) {
     char text[128];
@@ -265,6 +275,39 @@ static int write_record(int fd, struct record *r, uint64_t start_ns) {
   return pwrite(fd, r, SECTOR, ring) == SECTOR && pwrite(fd, r, SECTOR, 0) == SECTOR;
 }
 
+/* How many of the records up to the newest are not in the ring. */
+static uint64_t missing_in_ring(int fd) {
+  static char ring[RING_SECTORS * SECTOR] __attribute__((aligned(4096)));
+  size_t length = (counter < RING_SECTORS ? counter + 1 : RING_SECTORS) * SECTOR;
+  if (pread(fd, ring, length, RING_START * SECTOR) != (ssize_t)length) return counter;
+  uint64_t missing = 0;
+  for (uint64_t n = counter; n > 0 && counter - n < RING_SECTORS; n--) {
+    const struct record *r = (const struct record *)(ring + n % RING_SECTORS * SECTOR);
+    missing += r->n != n || r->sum != checksum(r);
+  }
+  return missing;
+}
+
+static void acknowledge(int disk, const struct record *found) {
+  static struct sockaddr_in to;
+  static int fd = -1;
+  static uint64_t verified, missing;
+  char text[160];
+  if (fd < 0) {
+    if (!argument("hb.acknowledge", text, sizeof text) || !parse_target(text, &to)) return;
+    fd = socket(AF_INET, SOCK_DGRAM | SOCK_NONBLOCK, 0);
+  }
+  if (!verified || counter - verified >= VERIFY_EVERY) {
+    missing += missing_in_ring(disk);
+    verified = counter;
+  }
+  int length = snprintf(text, sizeof text, "%s %02x%02x%02x%02x %02x%02x%02x%02x %llu %llu %llu %llu\n", name, boot_id[0],
+                        boot_id[1], boot_id[2], boot_id[3], found->boot[0], found->boot[1], found->boot[2], found->boot[3],
+                        (unsigned long long)found->n, (unsigned long long)counter, (unsigned long long)verified,
+                        (unsigned long long)(missing + violations + errors));
+  sendto(fd, text, (size_t)length, 0, (struct sockaddr *)&to, sizeof to);
+}
+
 static void *write_disk(void *unused) {
   (void)unused;
   int fd = open_disk(O_SYNC);
@@ -272,10 +315,11 @@ static void *write_disk(void *unused) {
     say("hb: no disk\n");
     return 0;
   }
-  struct record *mine = sector_buffer(), *seen = sector_buffer();
+  struct record *mine = sector_buffer(), *seen = sector_buffer(), found = {0};
   count_boot(fd, seen);
   if (pread(fd, seen, SECTOR, 0) == SECTOR && !memcmp(seen->magic, "HBREC01", 8) && seen->sum == checksum(seen))
-    counter = seen->n;
+    found = *seen;
+  counter = found.n;
   say("HB-DISK-READY boot_number=%llu n=%llu\n", (unsigned long long)boot_number, (unsigned long long)counter);
   for (int written = 0; !stopping;) {
     uint64_t start_ns = clock_ns(CLOCK_MONOTONIC);
@@ -283,6 +327,7 @@ static void *write_disk(void *unused) {
     counter++;
     if (write_record(fd, mine, start_ns)) {
       written = 1;
+      acknowledge(fd, &found);
     } else {
       errors++;
       say("HB-IOERR %s n=%llu\n", strerror(errno), (unsigned long long)counter);

@@ -22,6 +22,16 @@ class LabPlanTest {
   }
 
   @Test
+  void theSecondClusterHasOtherNamesAndAddresses() {
+    LabNode far = new LabPlan(2, Site.SECOND).node("far2");
+
+    assertThat(far.address(Network.MANAGEMENT)).isEqualTo("10.71.3.2");
+    assertThat(far.hostPort()).isEqualTo(8017);
+    assertThat(far.namespace()).isEqualTo("quorate-far2");
+    assertThat(far).isNotEqualTo(new LabNode(2));
+  }
+
+  @Test
   void anUnknownNodeIsRefusedWithTheKnownOnes() {
     assertThatThrownBy(() -> new LabPlan(3).node("node4"))
         .isInstanceOf(LabFailure.class)
