@@ -10,7 +10,10 @@ import org.quorate.model.VmId;
 import org.quorate.model.hold.HoldRecords.Hold;
 import org.quorate.model.process.Uninterruptible;
 
-/** The sequence of every start of a guest: only on the node that owns it, and under HA's rules. */
+/**
+ * The sequence of every start of a guest: only in the cluster and on the node that own it, and
+ * under HA's rules.
+ */
 public final class GuardedStart {
   /** Refuses the starts that HA forbids on this node now. */
   @FunctionalInterface
@@ -101,6 +104,7 @@ public final class GuardedStart {
     Message undone =
         Message.of("guest.cannot-reboot", "cannot reboot {guest}", store.type().label(vmid));
     ownership.await(vmid, undone, false, progress);
+    ownership.claims().require(vmid, undone);
     ha.require(vmid);
     List<Message> found = obstacles.run();
     if (!found.isEmpty()) {
@@ -137,6 +141,7 @@ public final class GuardedStart {
   private void startLocked(VmId vmid, StartOptions options, Launch launch)
       throws IOException, InterruptedException {
     GuestConfig config = store.require(vmid);
+    ownership.claims().require(vmid, ownership.notStarted(vmid));
     ConfigLock.requireNoLock(vmid, config, options.ignoreLock() || ConfigLock.isHibernated(config));
     ConfigLock.requireNoUnfinishedRollback(vmid, config);
     requireNoTemplate(vmid, config);
@@ -157,12 +162,14 @@ public final class GuardedStart {
         launched.undo().run();
       }
     }
+    ownership.claims().started(vmid);
     bootQueue.settle(vmid);
     launched.complete().run();
   }
 
   private void requireOurs(VmId vmid) throws IOException {
     ownership.requirePresent(ownership.notStarted(vmid));
+    ownership.claims().require(vmid, ownership.notStarted(vmid));
     if (store.read(vmid).isEmpty()) {
       throw new Refused(
           Message.of(

@@ -88,7 +88,7 @@ public interface GuestDriver {
   /** What prevents the guest from starting on this node now. */
   List<StartObstacle> startObstacles(VmId vmid) throws IOException, InterruptedException;
 
-  /** Those of the {@link #startObstacles} that end with an operation or its recovery. */
+  /** Those of the {@link #startObstacles} that no hook script removes: operations and claims. */
   List<StartObstacle> unfinishedOperations(VmId vmid) throws IOException;
 
   /**

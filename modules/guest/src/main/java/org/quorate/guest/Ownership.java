@@ -27,10 +27,16 @@ public final class Ownership {
 
   private final GuestType type;
   private final Quorum quorum;
+  private final ClusterClaims claims = new ClusterClaims();
 
   public Ownership(GuestType type, Quorum quorum) {
     this.type = type;
     this.quorum = quorum;
+  }
+
+  /** Whether this cluster owns a guest that it shares with another. */
+  public ClusterClaims claims() {
+    return claims;
   }
 
   /**

@@ -25,7 +25,11 @@ public record StartObstacle(Kind kind, String name, Message message) {
     MACHINE,
     MEMORY,
     /** An operation on the guest that is running or awaits recovery; only on the guest's node. */
-    OPERATION;
+    OPERATION,
+    /** It is not known yet whether this cluster or another owns the guest. */
+    CLAIM,
+    /** Another cluster owns the guest. */
+    REMOTE;
 
     /** As the API spells it: {@code storage-full}. */
     public String word() {
@@ -39,7 +43,8 @@ public record StartObstacle(Kind kind, String name, Message message) {
           || this == BRIDGE
           || this == FIREWALL
           || this == DEVICE
-          || this == OPERATION;
+          || this == OPERATION
+          || this == CLAIM;
     }
   }
 

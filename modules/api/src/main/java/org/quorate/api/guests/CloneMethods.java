@@ -133,6 +133,7 @@ public record CloneMethods<C extends EditableConfig<C>>(
     C source = clones.check(vmid, request);
     long limit = speed.of(call, "clone", clones.involvedStorages(source, request));
     PoolPlacement pool = PoolParameters.read(call, registrations.pools(), request.vmid(), true);
+    registrations.vacate(request.vmid());
     return GuestTasks.start(
         call,
         isVm() ? "qmclone" : "vzclone",

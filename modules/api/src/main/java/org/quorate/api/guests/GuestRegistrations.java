@@ -14,11 +14,14 @@ import org.quorate.guest.volume.GuestPlacement;
 import org.quorate.ha.manage.commands.HaGuestRules;
 import org.quorate.model.GuestType;
 import org.quorate.model.Progress;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
+import org.quorate.model.io.ErrorText;
 import org.quorate.model.tree.FileLock;
 import org.quorate.model.tree.GuestEntries;
 import org.quorate.model.tree.Tree;
 import org.quorate.operations.journal.Recovery.Outcome;
+import org.quorate.remote.ownership.ClaimStore;
 import org.quorate.storage.usage.PreallocatedDisks;
 
 /**
@@ -71,9 +74,17 @@ public record GuestRegistrations(Tree tree, FileLock lock) {
   public String create(Call call, String taskType, ConfigStore<?> configs, Creation work)
       throws IOException {
     VmId vmid = call.vmid();
-    PoolPlacement pool =
-        PoolParameters.read(call, pools(), vmid, !configs.everywhere().containsKey(vmid));
+    boolean isNew = !configs.everywhere().containsKey(vmid);
+    PoolPlacement pool = PoolParameters.read(call, pools(), vmid, isNew);
+    if (isNew) {
+      vacate(vmid);
+    }
     return GuestTasks.start(call, taskType, log -> work.run(placement(pool), log));
+  }
+
+  /** Before a free ID is taken: its last guest's removal may have been interrupted. */
+  void vacate(VmId vmid) throws IOException {
+    new ClaimStore(tree, lock).vacate(vmid);
   }
 
   public GuestPlacement placement(PoolPlacement placement) {
@@ -116,5 +127,10 @@ public record GuestRegistrations(Tree tree, FileLock lock) {
     GuestEntries guest = new GuestEntries(tree, lock, type, vmid, log);
     GuestPools.forget(guest);
     DestroyedGuests.forget(guest, purge);
+    try {
+      vacate(vmid);
+    } catch (IOException | Refused failed) {
+      log.warn("cannot end the claim of " + type.label(vmid) + ": " + ErrorText.describe(failed));
+    }
   }
 }

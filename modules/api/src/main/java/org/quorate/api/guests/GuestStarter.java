@@ -96,6 +96,9 @@ public final class GuestStarter {
       GuestTasks.awaitStop(call);
       driver.requireNotHeld(vmid);
     }
+    if (!request.fromHa() && !driver.running(vmid)) { // HA would accept the request, and wait
+      ownership.claims().require(vmid, ownership.notStarted(vmid));
+    }
     boolean delegated = delegates(vmid, request);
     if (delegated) {
       requireConfiguredOptions(vmid, request);

@@ -17,7 +17,9 @@ enum FileKind {
       "nodes/[^/]+/(pve-ssl\\.(key|pem)|ssh_known_hosts)",
       "priv/(authkey\\.key|pve-root-ca\\.(key|srl)|known_hosts|authorized_keys)"),
   /** Restored if it is missing: the present one matches something outside /etc/pve. */
-  EXTERNAL("ceph\\.conf|ceph/.*|priv/ceph[./].*|priv/storage/.*|priv/vmid-claims/.*"),
+  EXTERNAL(
+      "ceph\\.conf|ceph/.*|priv/ceph[./].*|priv/storage/.*|priv/vmid-claims/.*",
+      "remote-guests/([0-9]+|ended)"),
   /** Users, their permissions and their credentials. */
   ACCESS(
       "user\\.cfg|priv/(shadow|token|tfa|quorate-token|quorate-tfa-overrides)\\.cfg",
@@ -29,7 +31,7 @@ enum FileKind {
       "nodes/[^/]+/(config|host\\.fw|pveproxy-ssl\\.(key|pem))"),
   /** Never restored. Whole directories are listed, so that a new record is safe by default. */
   STATE(
-      "(ha|nodes|replicas)/.*",
+      "(ha|nodes|replicas|remote-guests)/.*",
       "firewall/(last-valid/.*|awaiting-enforce)",
       "priv/(health|notification-queue)/.*",
       "priv/(quorate-.*|rolling-update\\.json)",
@@ -42,6 +44,7 @@ enum FileKind {
   private static final Pattern NEVER_UNDONE =
       Pattern.compile(
           "corosync\\.conf|(ha|replicas)/[^.]*(\\.cfg|\\.json)?|nodes/[^/]+/(replicas|local-data|lrm_status)"
+              + "|remote-guests/(confirmations|ended)"
               + "|ha/.*/.*|priv/(quorate-.*|rolling-update\\.json|lock/.*|backup-runs/.*)");
 
   private final Pattern paths;

@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.quorate.guest.ClusterClaims;
 import org.quorate.guest.StartObstacle;
 import org.quorate.guest.config.CustomCloudInit;
 import org.quorate.guest.config.Drive;
@@ -88,6 +89,7 @@ public final class StartCheck {
   private final QemuProcesses processes;
   private final Predicate<VmId> hasReplica;
   private final LaunchPlanner launches;
+  private final ClusterClaims claims;
   private final BoundedQueries<List<HostRequirement>, List<HostRequirement>> paths =
       new BoundedQueries<>();
 
@@ -98,7 +100,8 @@ public final class StartCheck {
       Taps taps,
       QemuProcesses processes,
       Predicate<VmId> hasReplica,
-      LaunchPlanner launches) {
+      LaunchPlanner launches,
+      ClusterClaims claims) {
     this.settings = settings;
     this.store = store;
     this.storages = storages;
@@ -107,6 +110,7 @@ public final class StartCheck {
     this.hasReplica = hasReplica;
 
     this.launches = launches;
+    this.claims = claims;
   }
 
   /**
@@ -128,6 +132,7 @@ public final class StartCheck {
               ? config.values()
               : new TreeMap<>(config.pending().over(config.values()));
       if (!processes.isRecorded(vmid)) {
+        claims.obstacle(vmid, store.isSeenHere(vmid)).ifPresent(found::add);
         List<HostRequirement> needs = new ArrayList<>(devices(values));
         List<StartObstacle> ofHost = host(vmid, values, needs);
         BoundedQueries.Pending<List<HostRequirement>> absent =

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.quorate.guest.ClusterClaims;
 import org.quorate.guest.ConfigLock;
 import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
@@ -18,6 +19,7 @@ import tools.jackson.databind.JsonNode;
 public final class MachineControl {
   private final VmConfigStore store;
   private final GuestLocker locker;
+  private final ClusterClaims claims;
   private final QemuProcesses processes;
   private final Balloons balloons;
   private final PauseTracker standstills;
@@ -27,7 +29,9 @@ public final class MachineControl {
       GuestLocker locker,
       QemuProcesses processes,
       Balloons balloons,
-      PauseTracker standstills) {
+      PauseTracker standstills,
+      ClusterClaims claims) {
+    this.claims = claims;
     this.standstills = standstills;
     this.store = store;
     this.locker = locker;
@@ -46,6 +50,9 @@ public final class MachineControl {
     try (GuestLocks.Held held = locker.lock(vmid)) {
       ConfigLock.requireNoLock(vmid, store.require(vmid), ignoreLock);
       processes.requireRunning(vmid);
+      if (!paused) {
+        claims.requireMayResume(vmid);
+      }
       try (QmpClient qmp = processes.qmp(vmid)) {
         boolean asleep = !paused && PauseTracker.state(qmp).equals("suspended");
         if (paused) {

@@ -29,6 +29,7 @@ import org.quorate.guest.migration.run.Migrator;
 import org.quorate.guest.monitor.MachineControl;
 import org.quorate.guest.monitor.PauseTracker;
 import org.quorate.guest.network.NicReconnect;
+import org.quorate.guest.network.Taps;
 import org.quorate.guest.ovf.OvfImport;
 import org.quorate.guest.reconfigure.DeviceWatch;
 import org.quorate.guest.reconfigure.GuestChange;
@@ -41,6 +42,7 @@ import org.quorate.guest.snapshot.Snapshots;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.VmId;
+import org.quorate.model.remote.StartGate;
 import org.quorate.model.tree.Quorum;
 import org.quorate.operations.journal.Journal;
 import org.quorate.storage.node.Storages;
@@ -203,6 +205,16 @@ public final class Guests {
   }
 
   /** What prevents a VM from starting on this node. */
+  /** Applies the claims to every start of a VM or container. */
+  public void gateWith(StartGate gate) {
+    ownership().claims().use(gate);
+    containers().ownership().claims().use(gate);
+  }
+
+  public Taps taps() {
+    return wiring.runtime.taps;
+  }
+
   public StartCheck startCheck() {
     return wiring.lifecycle.startCheck;
   }

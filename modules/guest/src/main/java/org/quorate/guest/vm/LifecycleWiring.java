@@ -72,7 +72,8 @@ public final class LifecycleWiring {
             runtime.taps,
             runtime.processes,
             runtime.hasReplica,
-            configuration.launchPlanner);
+            configuration.launchPlanner,
+            runtime.ownership.claims());
   }
 
   /** A start that looks up the holders of image locks in {@code imageLocks}. */

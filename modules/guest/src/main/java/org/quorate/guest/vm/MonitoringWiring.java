@@ -29,7 +29,12 @@ public final class MonitoringWiring {
             runtime.ownership);
     machineControl =
         new MachineControl(
-            runtime.store, runtime.locker, runtime.processes, balloons, pauseTracker);
+            runtime.store,
+            runtime.locker,
+            runtime.processes,
+            balloons,
+            pauseTracker,
+            runtime.ownership.claims());
     statusReader =
         new StatusReader(
             runtime.settings,

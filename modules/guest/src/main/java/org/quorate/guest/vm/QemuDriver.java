@@ -135,8 +135,12 @@ public final class QemuDriver implements GuestDriver {
 
   @Override
   public List<StartObstacle> unfinishedOperations(VmId vmid) throws IOException {
-    return UnfinishedOperations.of(
-        wiring.runtime.journal, vmid, wiring.runtime.store.requireOnAnyNode(vmid));
+    var config = wiring.runtime.store.requireOnAnyNode(vmid);
+    return wiring
+        .runtime
+        .ownership
+        .claims()
+        .before(UnfinishedOperations.of(wiring.runtime.journal, vmid, config), vmid);
   }
 
   @Override

@@ -27,8 +27,11 @@ import org.quorate.ha.watch.Rounds;
 import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.ServiceId;
+import org.quorate.model.VmId;
 import org.quorate.model.hold.HoldRecords;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.kernel.SystemCalls;
+import org.quorate.model.remote.StartPermit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,6 +59,7 @@ final class HoldRounds implements Rounds.Round {
   private final BooleanSupplier leasesCount;
   private final Runnable holdEnded;
   private final NfsLockRecovery nfsLocks;
+  private final StartPermit permit;
   private final LogOnce once = new LogOnce(LOG);
 
   /** Whether the last {@link #maintain} found no hold. */
@@ -84,6 +88,7 @@ final class HoldRounds implements Rounds.Round {
     this.holds = guard.holds();
     this.leasesCount = leasesCount;
     this.holdEnded = holdEnded;
+    this.permit = new StartPermit(node.files().tree(), settings.run(), SystemCalls::bootMs);
     this.nfsLocks =
         new NfsLockRecovery(
             NfsLockRecovery.PARAMETER,
@@ -169,9 +174,11 @@ final class HoldRounds implements Rounds.Round {
     for (ServiceId sid : guests) {
       Optional<ServiceState> state =
           Optional.ofNullable(status.services().get(sid)).map(ServiceRecord::state);
+      // Another cluster may have taken it over meanwhile. Such a guest stays held.
+      boolean permitted = permit.isGranted(VmId.parse(sid.name()));
       var facts =
           new ResumeRule.Facts(
-              leased, tree.majority(), holds.stampOf(sid), stampOf(sid, tree), state);
+              leased && permitted, tree.majority(), holds.stampOf(sid), stampOf(sid, tree), state);
       try {
         holds.decide(sid, facts, lease.orElse(0), fresh);
         once.over(sid.toString());

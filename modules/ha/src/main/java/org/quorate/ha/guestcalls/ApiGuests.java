@@ -223,7 +223,12 @@ public final class ApiGuests implements Guests {
     startLimits.put(sid, Duration.ofSeconds(check.path("timeout").asLong(0)));
     List<Message> texts = new ArrayList<>();
     check.path("obstacles").forEach(obstacle -> texts.add(CodedText.get(obstacle, "text")));
-    return texts.isEmpty() || isHookDue(sid)
+    boolean claimed =
+        check
+            .path("obstacles")
+            .valueStream()
+            .anyMatch(obstacle -> obstacle.path("kind").asString("").matches("claim|remote"));
+    return texts.isEmpty() || (!claimed && isHookDue(sid))
         ? Optional.empty()
         : Optional.of(Message.joined("; ", texts));
   }

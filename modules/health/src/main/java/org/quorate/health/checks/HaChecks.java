@@ -78,7 +78,11 @@ public record HaChecks(
     Set<String> members =
         cluster.members().stream().map(NodeName::value).collect(Collectors.toSet());
     ManagerStatus manager = cluster.ha().managerStatus();
+    Set<String> away = new OwnershipCheck(cluster.ha().tree()).away();
     for (HaStatusRow row : rows) {
+      if (row instanceof HaDownRow down && away.contains(down.sid().name())) {
+        continue;
+      }
       finding(row, manager, members, info)
           .ifPresent(finding -> findings.put(finding.id(), finding));
     }

@@ -41,6 +41,7 @@ import org.quorate.health.checks.HaChecks;
 import org.quorate.health.checks.HostChecks;
 import org.quorate.health.checks.ImpairmentCheck;
 import org.quorate.health.checks.LinkCheck;
+import org.quorate.health.checks.OwnershipCheck;
 import org.quorate.health.checks.QuorumChecks;
 import org.quorate.health.checks.RedundancyCheck;
 import org.quorate.health.checks.ReferenceCheck;
@@ -264,6 +265,8 @@ public final class HealthModule {
             nodes,
             new DatastoreCheck(cluster, backups, sources.backupJobs())::run),
         new HealthCheck("replication", REGULARLY, nodes, data::replication),
+        new HealthCheck(
+            "ownership", REGULARLY, nodes, LASTING, new OwnershipCheck(cluster.ha().tree())::run),
         HealthCheck.exact("firewall", RARELY, inputs::ofFirewall, new FirewallCheck(cluster)::run),
         new HealthCheck(
             "configuration",

@@ -66,7 +66,7 @@ public interface GuestOwnership {
 
   /**
    * On the target, before it receives anything: refuses a sender whose generation is outdated, and
-   * an identity that belongs to another remote.
+   * an identity that belongs to another remote. A superseded claim stays so until {@link #standBy}.
    *
    * @param here the ID for a guest without a claim; one with a claim keeps its ID
    */
@@ -100,6 +100,9 @@ public interface GuestOwnership {
    */
   Claim standBy(GuestIdentity guest) throws IOException;
 
-  /** Ends the claim, after a migration or with the last replica or job. */
+  /**
+   * Ends the claim, after a migration or with the last replica or job. While it alone keeps a guest
+   * of this cluster from starting, it stays. Its last state is remembered for {@link #settle}.
+   */
   void forget(GuestIdentity guest) throws IOException;
 }

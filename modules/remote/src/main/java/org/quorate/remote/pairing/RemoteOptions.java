@@ -7,6 +7,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.remote.NameMapping;
+import org.quorate.remote.ownership.UnreachablePolicy;
 import org.quorate.remote.pairing.RemoteOption.Half;
 
 /** The options of {@code remotes.cfg}, from which the methods' parameters are derived. */
@@ -48,6 +49,16 @@ public final class RemoteOptions {
               Half.RECEIVING,
               "The IDs that the remote's guests may have here, such as 5000-5999,7000. Default: any free ID.",
               IdRanges::parse),
+          new RemoteOption(
+              UnreachablePolicy.OPTION,
+              Half.BOTH,
+              "What this cluster does with the guests that it shares with the remote, if it boots and the remote does not answer: start or wait. Default: start.",
+              oneOf(UnreachablePolicy.START, UnreachablePolicy.WAIT)),
+          new RemoteOption(
+              UnreachablePolicy.DELAY_OPTION,
+              Half.BOTH,
+              "How many seconds these guests wait before if-unreachable starts them. Default: 300.",
+              UnreachablePolicy::parseDelay),
           new RemoteOption("comment", Half.BOTH, "A description of the remote.", _ -> {}));
 
   private RemoteOptions() {}

@@ -174,6 +174,11 @@ public final class BootRounds {
     if (obstacles.isEmpty()) {
       return false;
     }
+    if (obstacles.stream().anyMatch(obstacle -> obstacle.kind() == StartObstacle.Kind.REMOTE)) {
+      log.line(guest(vmid).label() + ": not started: " + StartObstacle.joined(obstacles));
+      queue.dequeue(vmid);
+      return true;
+    }
     blocked.put(vmid, obstacles);
     Message why = StartObstacle.joined(obstacles);
     note(vmid, Message.of("boot.blocked", "waiting to start: {why}", why));

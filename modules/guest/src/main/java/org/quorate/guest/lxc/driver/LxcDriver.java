@@ -119,8 +119,12 @@ public final class LxcDriver implements GuestDriver {
 
   @Override
   public List<StartObstacle> unfinishedOperations(VmId vmid) throws IOException {
-    return UnfinishedOperations.of(
-        wiring.node.journal(), vmid, wiring.store.requireOnAnyNode(vmid));
+    var config = wiring.store.requireOnAnyNode(vmid);
+    return wiring
+        .run
+        .ownership
+        .claims()
+        .before(UnfinishedOperations.of(wiring.node.journal(), vmid, config), vmid);
   }
 
   @Override
@@ -181,6 +185,7 @@ public final class LxcDriver implements GuestDriver {
 
   /** Lets the processes of a frozen container continue. */
   public void resume(VmId vmid) throws IOException, InterruptedException {
+    wiring.run.ownership.claims().requireMayResume(vmid);
     wiring.run.stop.setFrozen(vmid, false);
   }
 

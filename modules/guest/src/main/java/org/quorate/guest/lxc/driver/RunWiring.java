@@ -72,7 +72,12 @@ public final class RunWiring {
             });
     startCheck =
         new ContainerStartCheck(
-            node.settings(), store, node.storages(), processes, launcher.network());
+            node.settings(),
+            store,
+            node.storages(),
+            processes,
+            launcher.network(),
+            ownership.claims());
     stop = new ContainerStop(store, locker(node, node.takeover()), bootQueue, processes, cleanup);
     status = new ContainerStatusReader(node.settings(), store, processes, veths, bootQueue);
     live = new LiveChanges(store, processes, launcher);

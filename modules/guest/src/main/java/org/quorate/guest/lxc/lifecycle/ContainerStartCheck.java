@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import org.quorate.guest.ClusterClaims;
 import org.quorate.guest.StartObstacle;
 import org.quorate.guest.StartObstacle.Kind;
 import org.quorate.guest.lifecycle.StartCheck;
@@ -47,6 +48,7 @@ public final class ContainerStartCheck {
   private final Storages storages;
   private final ContainerProcesses processes;
   private final ContainerNetwork network;
+  private final ClusterClaims claims;
   private final BoundedQueries<List<HostPath>, List<HostPath>> paths = new BoundedQueries<>();
 
   public ContainerStartCheck(
@@ -54,12 +56,14 @@ public final class ContainerStartCheck {
       ContainerStore store,
       Storages storages,
       ContainerProcesses processes,
-      ContainerNetwork network) {
+      ContainerNetwork network,
+      ClusterClaims claims) {
     this.settings = settings;
     this.store = store;
     this.storages = storages;
     this.processes = processes;
     this.network = network;
+    this.claims = claims;
   }
 
   /** Checks the container with its pending changes; refused if no node has it. */
@@ -73,6 +77,7 @@ public final class ContainerStartCheck {
     Set<StartObstacle> found = new LinkedHashSet<>();
     try {
       if (!processes.isRunning(vmid)) {
+        claims.obstacle(vmid, store.isSeenHere(vmid)).ifPresent(found::add);
         ContainerConfig next = withPending(config);
         found.addAll(StartCheck.volumeObstacles(settings, storages, vmid, volumes(next)));
         found.addAll(host(vmid, next, false));

@@ -1,0 +1,69 @@
+package org.quorate.model.remote;
+
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.quorate.model.VmId;
+import org.quorate.model.io.DurableFile;
+import org.quorate.model.io.ReadLimit;
+import org.quorate.model.tree.Tree;
+
+/**
+ * Decides from files alone whether a guest's claim lets it run on this node, for {@code
+ * quorate-api} and {@code quorate-ha} alike.
+ *
+ * @param run normally {@code /run/quorate}
+ * @param uptimeMs the host's monotonic clock, which all its processes share
+ */
+public record StartPermit(Tree tree, Path run, LongSupplier uptimeMs) {
+  /** Longer than a restart of the daemons, and shorter than a person's decision to fail over. */
+  public static final Duration GAP_MAX = Duration.ofMinutes(2);
+
+  /** A claim and its confirmation both begin with these fields. */
+  private static final Pattern OWNED =
+      Pattern.compile("[0-9a-f]{16},vmid=[0-9]+,role=owner,generation=[0-9]+,");
+
+  /** True for a guest without a claim. */
+  public boolean isGranted(VmId guest) throws IOException {
+    Optional<String> claim = tree.read(ClaimFiles.of(guest));
+    if (claim.isEmpty()) {
+      return true;
+    }
+    Matcher owned = OWNED.matcher(claim.get());
+    // In this order: a node discards the confirmations before it becomes a witness.
+    return owned.lookingAt()
+        && isWitness()
+        && tree.read(ClaimFiles.CONFIRMATIONS)
+            .orElse("")
+            .lines()
+            .anyMatch(
+                line ->
+                    line.startsWith(owned.group() + "status=confirmed")
+                        || line.startsWith(owned.group() + "status=assumed"));
+  }
+
+  /** Whether this node knows that the cluster has not been down since the confirmations. */
+  public boolean isWitness() throws IOException {
+    try {
+      long last = Long.parseLong(ReadLimit.DEFAULT.readString(witness()).strip());
+      long gap = uptimeMs.getAsLong() - last;
+      return gap >= 0 && gap < GAP_MAX.toMillis();
+    } catch (NoSuchFileException | NumberFormatException none) {
+      return false;
+    }
+  }
+
+  /** Records that this node was a witness at that time of {@link #uptimeMs}. */
+  public void witnessed(long atMs) throws IOException {
+    DurableFile.writeUnsynced(witness(), atMs + "\n");
+  }
+
+  private Path witness() {
+    return run.resolve("claims-witness");
+  }
+}

@@ -1,0 +1,136 @@
+package org.quorate.remote.ownership;
+
+import java.io.IOException;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import org.quorate.model.Message;
+import org.quorate.model.Refused;
+import org.quorate.model.VmId;
+import org.quorate.model.remote.GuestOwnership.Role;
+import org.quorate.model.remote.RemoteName;
+import org.quorate.remote.ownership.machine.ClaimInput;
+
+/** An administrator's decisions about claims. None of them asks the other cluster. */
+public record ClaimControl(
+    ClaimStore store, ClusterBoot boot, ThisCluster cluster, InstantSource clock) {
+  /** Lets the guests start that wait for the remote's confirmation, and returns them. */
+  public List<VmId> startGuests(RemoteName remote) throws IOException {
+    return edit(
+        table -> {
+          List<VmId> allowed = new ArrayList<>();
+          for (StoredClaim claim : table.of(remote)) {
+            if (!table.put(Steps.after(claim, new ClaimInput.Assume(), 0)).equals(claim)) {
+              allowed.add(claim.vmid());
+            }
+          }
+          return allowed;
+        });
+  }
+
+  /** Decides for this cluster's copy, and closes the report that both ran. */
+  public void keepHere(VmId guest) throws IOException {
+    edit(
+        table -> {
+          StoredClaim claim = require(table, guest);
+          if (claim.state().role() != Role.OWNER && !cluster.exists(guest)) {
+            throw onlyReplica(guest);
+          }
+          requireNoReplicaInUse(claim);
+          return table.put(Steps.after(claim, new ClaimInput.KeepHere(), clock.millis()));
+        });
+  }
+
+  /** Decides for the other cluster's copy, and closes the report that both ran. */
+  public void keepThere(VmId guest) throws IOException {
+    edit(
+        table -> {
+          StoredClaim claim = require(table, guest);
+          StoredOwnership.requireStopped(cluster, claim);
+          return table.put(Steps.after(claim, new ClaimInput.KeepThere(), clock.millis()));
+        });
+  }
+
+  /** Makes it an ordinary guest, whatever its claim says. */
+  public void forget(VmId guest) throws IOException {
+    edit(
+        table -> {
+          if (table.unreadable().remove(guest) == null) {
+            StoredClaim claim = require(table, guest);
+            requireNoReplicaInUse(claim);
+            table.end(claim);
+          }
+          return true;
+        });
+  }
+
+  /**
+   * Forgets the claims of a cluster that is gone for ever, and returns their guests. Those of its
+   * replicas stay, because a failover needs them.
+   */
+  public List<VmId> abandon(RemoteName remote) throws IOException {
+    return edit(
+        table -> {
+          List<VmId> ended = new ArrayList<>();
+          for (StoredClaim claim : table.of(remote)) {
+            if (!isReplica(claim)) {
+              table.end(claim);
+              ended.add(claim.vmid());
+            }
+          }
+          return ended;
+        });
+  }
+
+  /** Without its remote, a claim could be neither confirmed nor settled. */
+  public List<Message> usesOf(RemoteName remote) throws IOException {
+    List<VmId> guests = store.read().of(remote).stream().map(StoredClaim::vmid).toList();
+    return guests.isEmpty()
+        ? List.of()
+        : List.of(
+            Message.of(
+                "ownership.in-use",
+                "the claims of {guests|guest|guests} {guests} (end them with 'quorate remote abandon {remote}')",
+                guests,
+                remote));
+  }
+
+  /** Syncs write to the old disks of such a guest, so only an activation makes them consistent. */
+  private void requireNoReplicaInUse(StoredClaim claim) throws IOException {
+    if (isReplica(claim)) {
+      throw onlyReplica(claim.vmid());
+    }
+  }
+
+  private boolean isReplica(StoredClaim claim) throws IOException {
+    return claim.state().role() == Role.STANDBY && store.hasReplica(claim.vmid());
+  }
+
+  private <T> T edit(ClaimStore.Edit<T> edit) throws IOException {
+    boot.requireWitness();
+    return store.edit(edit);
+  }
+
+  private static Refused onlyReplica(VmId guest) {
+    return new Refused(
+        Message.of(
+            "ownership.only-replica",
+            "this cluster has at most a replica of guest {vmid}: start it with 'quorate recovery failover', or remove it (see 'quorate remote replicas')",
+            guest));
+  }
+
+  private static StoredClaim require(ClaimTable table, VmId guest) {
+    Message unreadable = table.unreadable().get(guest);
+    return table
+        .of(guest)
+        .orElseThrow(
+            () ->
+                new Refused(
+                    unreadable != null
+                        ? unreadable
+                        : Message.of(
+                            "ownership.no-claim",
+                            "guest {vmid} is not shared with another cluster: see 'quorate remote guests'",
+                            guest)));
+  }
+}

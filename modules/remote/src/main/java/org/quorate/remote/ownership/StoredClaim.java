@@ -1,0 +1,28 @@
+package org.quorate.remote.ownership;
+
+import org.quorate.model.VmId;
+import org.quorate.model.remote.GuestIdentity;
+import org.quorate.model.remote.GuestOwnership.Claim;
+import org.quorate.model.remote.RemoteName;
+import org.quorate.remote.ownership.machine.ClaimState;
+
+/**
+ * A claim with all that is stored about it.
+ *
+ * @param ending nothing needs it any more, but it still keeps a guest here from starting
+ */
+public record StoredClaim(
+    GuestIdentity identity, RemoteName remote, VmId vmid, ClaimState state, boolean ending) {
+  public Claim claim() {
+    return new Claim(
+        identity, remote, vmid, state.generation(), state.role(), state.conflicts().isOpen());
+  }
+
+  StoredClaim with(ClaimState next) {
+    return new StoredClaim(identity, remote, vmid, next, ending);
+  }
+
+  StoredClaim withEnding(boolean now) {
+    return new StoredClaim(identity, remote, vmid, state, now);
+  }
+}

@@ -1,0 +1,52 @@
+package org.quorate.remote.ownership;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
+import org.quorate.model.Quoted;
+import org.quorate.model.Refused;
+import org.quorate.model.remote.RemoteName;
+import org.quorate.model.remote.Remotes;
+
+/** What a cluster that has booted does with its guests if their remote does not answer. */
+public final class UnreachablePolicy {
+  public static final String OPTION = "if-unreachable";
+  public static final String START = "start";
+  public static final String WAIT = "wait";
+
+  /** In seconds. */
+  public static final String DELAY_OPTION = "unreachable-delay";
+
+  /** Routers and VPN gateways boot after the same power failure. */
+  public static final Duration DELAY = Duration.ofMinutes(5);
+
+  private UnreachablePolicy() {}
+
+  public static Duration parseDelay(String seconds) {
+    if (!seconds.matches("[0-9]{1,9}")) {
+      throw new InvalidInput(
+          Message.of(
+              "ownership.invalid-delay",
+              "'{value}' is not a valid delay: use a whole number of seconds",
+              Quoted.of(seconds)));
+    }
+    return Duration.ofSeconds(Long.parseLong(seconds));
+  }
+
+  /** How long the guests wait; empty for ever, which an invalid option means too. */
+  static Optional<Duration> delay(Remotes remotes, RemoteName remote) throws IOException {
+    try {
+      if (!remotes.option(remote, OPTION).orElse(START).equals(START)) {
+        return Optional.empty();
+      }
+      return Optional.of(
+          remotes.option(remote, DELAY_OPTION).map(UnreachablePolicy::parseDelay).orElse(DELAY));
+    } catch (InvalidInput invalid) {
+      return Optional.empty();
+    } catch (Refused unknown) {
+      return remotes.names().contains(remote) ? Optional.empty() : Optional.of(DELAY);
+    }
+  }
+}
