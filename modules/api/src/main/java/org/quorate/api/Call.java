@@ -59,6 +59,21 @@ public final class Call {
     this.file = file;
   }
 
+  /** For permission rules that are applied outside a method: it has only the variable vmid. */
+  public static Call about(VmId guest, UserId user, Privileges.Held held) {
+    return new Call(
+        new Caller(user, Caller.LOCAL_ROOT.address(), null, null, false),
+        held,
+        Map.of("vmid", guest.toString()),
+        Map.of(),
+        Map.of(),
+        Set.of(),
+        (type, _, _, _) -> {
+          throw new IllegalStateException("a permission rule cannot start the task " + type);
+        },
+        null);
+  }
+
   /**
    * The caller; {@link PermissionEnforcer#NOBODY} for an anonymous call of a method that needs no
    * login.

@@ -64,7 +64,7 @@ public final class ApiDaemon implements AutoCloseable {
    * node's guests.
    */
   private static final List<String> URGENT =
-      List.of("*.cfg", "priv/*.json", "*.pem", "*.key", "*.fw", "local/*.conf");
+      List.of("*.cfg", "priv/*.json", "*.pem", "*.key", "*.fw", "local/*.conf", "remote-guests/*");
 
   /** Helidon logs through java.util.logging; a logger without a reference loses its level. */
   private static final java.util.logging.Logger HELIDON =
@@ -245,6 +245,7 @@ public final class ApiDaemon implements AutoCloseable {
                 event -> {
                   onEvent(event);
                   firewall.see(event);
+                  remote.see(event);
                   cluster.changes().see(event);
                   enrolment.accept(event);
                   updates.accept(event);

@@ -7,12 +7,14 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.api.MethodSet;
 import org.quorate.api.Request;
 import org.quorate.api.remote.link.TunnelOffers;
+import org.quorate.clusterfs.client.ClusterEvent;
 
 /** Builds the capabilities between this cluster and others, each after those that it uses. */
 final class RemoteWiring {
   private final List<MethodSet> methods = new ArrayList<>();
   private final List<Runnable> schedules = new ArrayList<>();
   private final RemotePairingWiring pairing;
+  private final RemoteOwnershipWiring ownership;
 
   /**
    * What they are built on.
@@ -30,10 +32,17 @@ final class RemoteWiring {
   RemoteWiring(Context context) {
     pairing = new RemotePairingWiring(context);
     methods.addAll(pairing.methods());
+    ownership = new RemoteOwnershipWiring(context, pairing.remotes());
+    methods.addAll(ownership.methods());
+    schedules.add(ownership::schedule);
   }
 
   TunnelOffers tunnels() {
     return pairing.tunnels();
+  }
+
+  void see(ClusterEvent event) {
+    ownership.see(event);
   }
 
   void close() {

@@ -105,6 +105,13 @@ record OptionRights(Call call, VmId vmid, String path) {
     }
   }
 
+  /** For a container that arrives with copies of its volumes: they count as new ones. */
+  void requireArriving(ContainerConfig config) {
+    requireCopy(config);
+    config.values().keySet().forEach(this::requirePrivilege);
+    config.volumes().forEach(volume -> VolumeRights.requireSpace(call, volume.storage()));
+  }
+
   /** For the configuration that a clone or a restore would get. */
   void requireCopy(ContainerConfig copied) {
     refuse(RootOnly.inConfig(copied));

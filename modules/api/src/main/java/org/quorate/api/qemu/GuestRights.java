@@ -29,6 +29,16 @@ public record GuestRights(Guests guests) {
     return new OptionRights(call, vmid, path, guests.configs()::readAll);
   }
 
+  /**
+   * Refuses unless the caller may create the call's VM with these options, and new disks in place
+   * of its volumes.
+   *
+   * @param path where the caller's privileges for the VM count
+   */
+  public void requireArriving(Call call, String path, VmConfig config) throws IOException {
+    options(call, call.vmid(), path).requireArriving(config.values());
+  }
+
   private OptionRights options(Call call) {
     return options(call, call.vmid(), "/vms/" + call.vmid());
   }

@@ -19,6 +19,7 @@ import org.quorate.api.rights.VolumeRights.Use;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.Net;
 import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.volume.CdImages;
 import org.quorate.model.GuestType;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
@@ -101,6 +102,23 @@ final class OptionRights {
     requireRemoval(present, changed);
     if (given.containsKey("template") && Flag.isOn(given.get("template")) != present.isTemplate()) {
       call.require(path, "VM.Allocate");
+    }
+  }
+
+  /** For a guest that arrives with copies of its disks: they count as new ones. */
+  void requireArriving(Map<String, String> values) throws IOException {
+    for (Map.Entry<String, String> option : values.entrySet()) {
+      String key = option.getKey();
+      Optional<Drive> drive = Drive.of(key, option.getValue());
+      if (drive.filter(one -> one.volume().isPresent() && !CdImages.isImage(one)).isPresent()) {
+        requireDrivePrivilege(drive.get());
+        VolumeRights.requireSpace(call, drive.get().volume().orElseThrow().storage());
+      } else if (key.startsWith("unused")) {
+        call.require(path, DISK);
+        VolumeRights.requireSpace(call, VolumeId.parse(option.getValue()).storage());
+      } else {
+        set(key, option.getValue());
+      }
     }
   }
 

@@ -1,0 +1,128 @@
+package org.quorate.api.daemon;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.quorate.api.MethodSet;
+import org.quorate.api.remote.admission.GuestAdmission;
+import org.quorate.api.remote.ownership.ClaimMethods;
+import org.quorate.api.remote.ownership.ClaimPeerMethods;
+import org.quorate.api.remote.ownership.LocalCluster;
+import org.quorate.clusterfs.client.ClusterEvent;
+import org.quorate.guest.vm.Guests;
+import org.quorate.model.VmId;
+import org.quorate.model.kernel.SystemCalls;
+import org.quorate.model.remote.Admission;
+import org.quorate.model.remote.ClaimFiles;
+import org.quorate.model.remote.GuestOwnership;
+import org.quorate.model.remote.Peer;
+import org.quorate.model.remote.StartPermit;
+import org.quorate.operations.schedule.Job;
+import org.quorate.remote.ownership.ClaimControl;
+import org.quorate.remote.ownership.ClaimExchange;
+import org.quorate.remote.ownership.ClaimGate;
+import org.quorate.remote.ownership.ClaimStore;
+import org.quorate.remote.ownership.ClusterBoot;
+import org.quorate.remote.ownership.Reconciler;
+import org.quorate.remote.ownership.StoredOwnership;
+import org.quorate.remote.ownership.ThisCluster;
+import org.quorate.remote.pairing.Pairings;
+import org.quorate.remote.pairing.RemoteOptions;
+
+/** Builds the ownership of guests between clusters, its start gate, and their admission. */
+final class RemoteOwnershipWiring {
+  private final NodeContext node;
+  private final Pairings remotes;
+  private final ClusterBoot boot;
+  private final GuestOwnership ownership;
+  private final Admission admission;
+  private final Reconciler reconciler;
+  private final List<MethodSet> methods;
+
+  /** Filled once, by {@link #schedule}. */
+  private final List<Job> jobs = new CopyOnWriteArrayList<>();
+
+  RemoteOwnershipWiring(RemoteWiring.Context context, Pairings remotes) {
+    this.remotes = remotes;
+    node = context.node();
+    Guests guests = context.guest().guests();
+    ThisCluster cluster =
+        new LocalCluster(node.cluster(), node.members(), guests, context.dispatch());
+    ClaimStore store =
+        new ClaimStore(
+            node.tree(),
+            (file, edit) -> {
+              node.lock().hold(file, edit);
+              wake();
+            });
+    StartPermit permit = new StartPermit(node.tree(), node.runDirectory(), SystemCalls::bootMs);
+    boot = new ClusterBoot(store, cluster, permit);
+    ClaimExchange exchange = new ClaimExchange(store, boot, remotes, node.clock());
+    ClaimGate gate = new ClaimGate(store, permit, node.clock(), this::wake);
+    guests.gateWith(gate);
+    ownership = new StoredOwnership(store, boot, exchange, cluster, node.clock());
+    reconciler =
+        new Reconciler(
+            new Reconciler.Parts(
+                store, boot, exchange, gate, remotes, cluster, node.clusterLog()::warning),
+            node.clock(),
+            SystemCalls::bootMs);
+    ClaimControl control = new ClaimControl(store, boot, cluster, node.clock());
+    remotes.usedBy(control::usesOf);
+    methods =
+        List.of(
+            new ClaimMethods(control, remotes), new ClaimPeerMethods(exchange, remotes, permit));
+    admission =
+        new GuestAdmission(
+            guests,
+            context.storage().storages(),
+            node.tree(),
+            context.access().users(),
+            this::poolFor);
+  }
+
+  private Optional<String> poolFor(Peer peer, VmId guest) throws IOException {
+    remotes.requireAllowedId(peer, guest);
+    return remotes.names().contains(peer.name())
+        ? remotes.option(peer.name(), RemoteOptions.POOL)
+        : Optional.empty();
+  }
+
+  GuestOwnership ownership() {
+    return ownership;
+  }
+
+  Admission admission() {
+    return admission;
+  }
+
+  List<MethodSet> methods() {
+    return methods;
+  }
+
+  void schedule() {
+    jobs.add(
+        node.scheduler().paced("claims-witness", Duration.ZERO, Reconciler.URGENT, boot::beat));
+    jobs.add(node.scheduler().paced("claims", Duration.ZERO, Reconciler.URGENT, reconciler::run));
+  }
+
+  /** Both jobs sleep while there are no claims. */
+  void see(ClusterEvent event) {
+    boolean concerns =
+        switch (event) {
+          case ClusterEvent.Changed(String path, long _) ->
+              path.isEmpty() || path.startsWith(ClaimFiles.DIRECTORY);
+          case ClusterEvent.Connected _ -> true;
+          case ClusterEvent.Info _, ClusterEvent.Lost _ -> false;
+        };
+    if (concerns) {
+      wake();
+    }
+  }
+
+  private void wake() {
+    jobs.forEach(Job::wake);
+  }
+}

@@ -1,0 +1,132 @@
+package org.quorate.api.remote.admission;
+
+import java.io.IOException;
+import java.util.Optional;
+import org.quorate.access.users.Privileges;
+import org.quorate.api.ApiException;
+import org.quorate.api.lxc.ArrivalRights;
+import org.quorate.api.qemu.GuestRights;
+import org.quorate.firewall.config.FileProblem;
+import org.quorate.firewall.config.FirewallFile;
+import org.quorate.firewall.config.FirewallPath;
+import org.quorate.firewall.config.RuleResolver;
+import org.quorate.firewall.rules.AddressSet;
+import org.quorate.guest.GuestConfig;
+import org.quorate.guest.config.ConfigFile;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.firewall.FilteredPorts;
+import org.quorate.guest.lxc.config.ContainerConfig;
+import org.quorate.guest.vm.Guests;
+import org.quorate.model.GuestType;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
+import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
+import org.quorate.model.StorageId;
+import org.quorate.model.UserId;
+import org.quorate.model.VmId;
+import org.quorate.model.io.ErrorText;
+import org.quorate.model.remote.Admission;
+import org.quorate.model.remote.GuestDefinition;
+import org.quorate.model.remote.Mappings;
+import org.quorate.model.remote.Peer;
+import org.quorate.model.tree.Tree;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.Storages;
+
+/** Applies the rules for creating a guest to one that another cluster sends. */
+public record GuestAdmission(
+    Guests guests, Storages storages, Tree tree, Privileges users, Terms terms)
+    implements Admission {
+  /** What the pairing with a cluster allows it. */
+  @FunctionalInterface
+  public interface Terms {
+    /** Refuses an ID that the peer may not use; returns the pool for its guests. */
+    Optional<String> poolFor(Peer peer, VmId guest) throws IOException;
+  }
+
+  @Override
+  public GuestDefinition admit(
+      Peer from, GuestDefinition sent, VmId here, NodeName node, Mappings mappings)
+      throws IOException {
+    Message failure =
+        Message.of(
+            "admission.refused",
+            "the receiving cluster does not accept {guest}",
+            sent.type().label(sent.vmid()));
+    try {
+      SenderRights rights =
+          SenderRights.of(users, UserId.parse(from.rights()), here, terms.poolFor(from, here));
+      Translation names = new Translation(mappings);
+      GuestConfig config = config(sent, names, rights);
+      if (sent.firewall().isPresent()) {
+        rights.requireFirewall();
+        requireValid(sent.firewall().get(), here, config);
+      }
+      requirePresent(node, sent.type(), names);
+      return new GuestDefinition(
+          sent.type(), here, config.text(), sent.firewall(), sent.highlyAvailable());
+    } catch (ApiException denied) {
+      throw new Refused(Refused.Reason.FORBIDDEN, failure.then(": ", denied.message()));
+    } catch (InvalidInput invalid) {
+      throw new Refused(failure.then(": ", ErrorText.message(invalid)), invalid);
+    }
+  }
+
+  private GuestConfig config(GuestDefinition sent, Translation names, SenderRights rights)
+      throws IOException {
+    ConfigFile file = SentText.config(sent.type(), sent.config());
+    return switch (sent.type()) {
+      case VM -> {
+        VmConfig config =
+            new SentVm(names, image -> rights.mayUse(image) && hasStorage(image)).translate(file);
+        new GuestRights(guests).requireArriving(rights.call(), rights.path(), config);
+        yield config;
+      }
+      case CONTAINER -> {
+        ContainerConfig config = new SentContainer(names).translate(file);
+        ArrivalRights.require(rights.call(), rights.path(), config);
+        yield config;
+      }
+    };
+  }
+
+  private boolean hasStorage(VolumeId image) throws IOException {
+    return storages.config().storage(image.storage()).isPresent();
+  }
+
+  /** With this cluster's security groups, aliases and IP sets. */
+  private void requireValid(String rules, VmId guest, GuestConfig config) throws IOException {
+    FirewallFile cluster =
+        FirewallFile.parse(FirewallPath.CLUSTER, tree.read(FirewallPath.CLUSTER.path()).orElse(""));
+    FirewallFile file = FirewallFile.parse(FirewallPath.guest(guest), SentText.bytes(rules));
+    int ports = FilteredPorts.of(config.type(), guest, config.values()).size();
+    Optional<FileProblem> error =
+        new RuleResolver(cluster, AddressSet.EMPTY)
+            .check(file, ports).stream().filter(FileProblem::isError).findFirst();
+    if (error.isPresent()) {
+      throw new InvalidInput(
+          Message.of(
+              "admission.firewall",
+              "its firewall rules are invalid there ({error}). Correct them, or define what they refer to in both clusters",
+              error.get().located()));
+    }
+  }
+
+  /** Only a node itself knows its bridges. */
+  private void requirePresent(NodeName node, GuestType type, Translation names) throws IOException {
+    boolean local = node.equals(guests.settings().node());
+    Storages there = local ? storages : new Storages(tree.root().resolve("storage.cfg"), node);
+    for (StorageId storage : names.storages()) {
+      switch (type) {
+        case VM -> there.requireImages(storage);
+        case CONTAINER -> there.requireContainers(storage);
+      }
+    }
+    for (String bridge : names.bridges()) {
+      if (local && !guests.taps().bridgeExists(bridge)) {
+        throw new InvalidInput(guests.taps().absence(bridge));
+      }
+    }
+  }
+}
