@@ -11,9 +11,13 @@ public final class Product {
   private Product() {}
 
   public static ApiDaemon start(Path directory) throws IOException {
+    return start(directory, new NodeName("node1"));
+  }
+
+  public static ApiDaemon start(Path directory, NodeName node) throws IOException {
     return new ApiDaemon(
         new ApiSettings(
-            new NodeName("node1"),
+            node,
             "127.0.0.1",
             0,
             directory.resolve("pve"),

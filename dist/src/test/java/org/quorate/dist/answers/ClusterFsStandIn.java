@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.quorate.model.NodeName;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
@@ -23,7 +24,7 @@ import tools.jackson.databind.node.ObjectNode;
  * The socket of quorate-clusterfs on node1 of a quorate cluster, for an {@code /etc/pve} that is an
  * ordinary directory. node2 is online and publishes what node1 does, without guests; node3 is off.
  */
-final class ClusterFsStandIn implements Closeable {
+public final class ClusterFsStandIn implements Closeable {
   private static final String INFO =
       """
       {"node":"node1","nodeid":1,"clustered":true,"quorate":true,"synced":true,"foreign":false,
@@ -66,7 +67,7 @@ final class ClusterFsStandIn implements Closeable {
               """);
 
   private final Map<String, String> published = new ConcurrentHashMap<>();
-  private final ObjectNode info = object(INFO);
+  private final ObjectNode info;
   private final Path etcPve;
   private final ServerSocketChannel server;
 
@@ -76,6 +77,18 @@ final class ClusterFsStandIn implements Closeable {
 
   /** Without the other nodes, the daemon contacts nobody even if its HTTPS is open. */
   ClusterFsStandIn(Path socket, Path etcPve, boolean withOthers) throws IOException {
+    this(socket, etcPve, withOthers, INFO);
+  }
+
+  /** A cluster of one node. */
+  public ClusterFsStandIn(Path socket, Path etcPve, String cluster, NodeName node)
+      throws IOException {
+    this(socket, etcPve, false, INFO.replace("demo", cluster).replace("node1", node.value()));
+  }
+
+  private ClusterFsStandIn(Path socket, Path etcPve, boolean withOthers, String json)
+      throws IOException {
+    info = object(json);
     if (!withOthers) {
       info.withArray("nodes").removeIf(node -> node.path("nodeid").asInt() > 1);
     }
@@ -123,7 +136,8 @@ final class ClusterFsStandIn implements Closeable {
       case "status-get" -> {
         String node = request.path("node").asString();
         boolean copied = node.equals("node2") && !key.matches(".*(guests|containers|tasks).*");
-        String value = node.equals("node1") || copied ? published.getOrDefault(key, "") : "";
+        boolean own = node.equals(info.path("node").asString());
+        String value = own || copied ? published.getOrDefault(key, "") : "";
         if (!value.isEmpty()) {
           answer.put("value", value);
         }

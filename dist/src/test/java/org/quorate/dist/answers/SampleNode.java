@@ -37,9 +37,9 @@ import tools.jackson.databind.json.JsonMapper;
  * quorate-api on the files of {@code answers/node.txt}, called through its local socket. HTTPS is
  * never opened, so it cannot contact another node.
  */
-final class SampleNode implements Closeable {
+public final class SampleNode implements Closeable {
   /** The exit code and standard output of a command, and its standard error. */
-  record Run(int exit, String output, String errors) {}
+  public record Run(int exit, String output, String errors) {}
 
   private static final JsonMapper JSON = JsonMapper.shared();
 
@@ -87,6 +87,12 @@ final class SampleNode implements Closeable {
 
   /** The answer: {@code status}, {@code data} and what stands beside them. */
   JsonNode call(String verb, String path, Map<String, String> parameters) throws IOException {
+    return call(directory, verb, path, parameters);
+  }
+
+  /** The same for the daemon of any {@link Product} directory. */
+  public static JsonNode call(
+      Path directory, String verb, String path, Map<String, String> parameters) throws IOException {
     try (SocketChannel channel = connect(directory)) {
       send(
           channel,
@@ -102,7 +108,7 @@ final class SampleNode implements Closeable {
   }
 
   /** As {@link #run(List)}, for the daemon of any {@link Product} directory. */
-  static Run run(Path directory, List<String> command) throws IOException {
+  public static Run run(Path directory, List<String> command) throws IOException {
     try (SocketChannel channel = connect(directory)) {
       send(
           channel,

@@ -43,6 +43,10 @@ final class AccessWiring {
     return access.store();
   }
 
+  AccessControl control() {
+    return access;
+  }
+
   Sessions sessions() {
     return access.sessions();
   }

@@ -15,6 +15,9 @@ import org.quorate.model.UserId;
 import org.quorate.model.config.Section;
 import org.quorate.model.config.SectionConfig;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.remote.Mappings;
+import org.quorate.model.remote.NameMapping;
+import org.quorate.model.remote.Peer;
 import org.quorate.model.remote.RemoteName;
 
 /** A remote's section in {@code remotes.cfg}. A value is checked when it is used. */
@@ -69,6 +72,32 @@ public record Pairing(RemoteName name, Section section) {
     return checked(() -> section.get(key).map(parser));
   }
 
+  Optional<Peer> peer() {
+    return value(ACCOUNT, UserId::parse)
+        .map(token -> new Peer(name, token.toString(), token.owner().toString()));
+  }
+
+  Mappings mappings() {
+    return new Mappings(
+        value(RemoteOptions.STORAGE_MAP, NameMapping::parse).orElse(NameMapping.SAME),
+        value(RemoteOptions.BRIDGE_MAP, NameMapping::parse).orElse(NameMapping.SAME));
+  }
+
+  boolean isPinned() {
+    return section.get(Pin.AUTHORITY_KEY).or(() -> section.get(Pin.CERTIFICATE_KEY)).isPresent();
+  }
+
+  /** Refuses an identity that differs from the recorded one. */
+  void requireCluster(String identity) {
+    if (cluster().filter(known -> !known.equals(identity)).isPresent()) {
+      throw new Refused(
+          Message.of(
+              "remote.other-cluster",
+              "remote '{remote}' is not the cluster that it was when it was paired. If that site was rebuilt, accept it with 'quorate remote set {remote} --new-cluster'",
+              name));
+    }
+  }
+
   Endpoint endpoint(Secret token) {
     String addresses = section.get(RemoteOptions.ADDRESSES).orElse("");
     return checked(
@@ -96,7 +125,7 @@ public record Pairing(RemoteName name, Section section) {
   /**
    * @throws Refused naming the parameter whose value is not valid
    */
-  public Pairing withOptions(Map<String, String> given, List<String> deleted) {
+  Pairing withOptions(Map<String, String> given, List<String> deleted) {
     Section changed = section;
     for (String key : deleted) {
       if (RemoteOptions.find(key).isEmpty() || key.equals(RemoteOptions.ADDRESSES)) {
@@ -123,16 +152,20 @@ public record Pairing(RemoteName name, Section section) {
     return new Pairing(name, changed);
   }
 
-  public Pairing withAccount(UserId token) {
+  Pairing withAccount(UserId token) {
     return new Pairing(name, section.with(ACCOUNT, token.toString()));
   }
 
-  public Pairing withCluster(String identity) {
+  Pairing withCluster(String identity) {
     return new Pairing(name, section.with(CLUSTER, identity));
   }
 
+  Pairing withoutCluster() {
+    return new Pairing(name, section.without(CLUSTER));
+  }
+
   /** With the endpoint's addresses and pin. */
-  public Pairing withEndpoint(Endpoint endpoint) {
+  Pairing withEndpoint(Endpoint endpoint) {
     Section changed =
         section
             .with(

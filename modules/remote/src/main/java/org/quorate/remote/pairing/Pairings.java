@@ -9,10 +9,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.Secret;
-import org.quorate.model.UserId;
 import org.quorate.model.VmId;
 import org.quorate.model.remote.Mappings;
-import org.quorate.model.remote.NameMapping;
 import org.quorate.model.remote.Peer;
 import org.quorate.model.remote.RemoteApi;
 import org.quorate.model.remote.RemoteName;
@@ -135,10 +133,7 @@ public final class Pairings implements Remotes {
 
   @Override
   public Mappings mappings(RemoteName remote) throws IOException {
-    Pairing pairing = settings(remote);
-    return new Mappings(
-        pairing.value(RemoteOptions.STORAGE_MAP, NameMapping::parse).orElse(NameMapping.SAME),
-        pairing.value(RemoteOptions.BRIDGE_MAP, NameMapping::parse).orElse(NameMapping.SAME));
+    return settings(remote).mappings();
   }
 
   @Override
@@ -174,7 +169,7 @@ public final class Pairings implements Remotes {
   public Peer peer(String account) throws IOException {
     for (Pairing pairing : all()) {
       if (pairing.account().equals(Optional.of(account))) {
-        return peerOf(pairing).orElseThrow();
+        return pairing.peer().orElseThrow();
       }
     }
     return new Peer(
@@ -183,13 +178,7 @@ public final class Pairings implements Remotes {
 
   @Override
   public Optional<Peer> incoming(RemoteName remote) throws IOException {
-    return peerOf(settings(remote));
-  }
-
-  private static Optional<Peer> peerOf(Pairing pairing) {
-    return pairing
-        .value(Pairing.ACCOUNT, UserId::parse)
-        .map(token -> new Peer(pairing.name(), token.toString(), token.owner().toString()));
+    return settings(remote).peer();
   }
 
   @Override
