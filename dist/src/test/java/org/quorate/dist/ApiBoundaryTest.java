@@ -78,6 +78,7 @@ class ApiBoundaryTest {
           // Rules that depend on the caller.
           "overview.ResourceVisibility",
           "overview.SettingWarnings",
+          "remote.admission.GuestAdmission",
           "reserve.ReserveQuotas",
           // Ports of other modules that are implemented by requests to other nodes.
           "backup.RemoteBackups",
@@ -93,6 +94,7 @@ class ApiBoundaryTest {
           "lxcnodes.RemoteContainerTarget",
           "lxcnodes.StreamAnswer",
           "replication.RemoteReplicas",
+          "remote.ownership.LocalCluster",
           "update.RemoteNodes",
           // Adapters between modules that must not depend on each other.
           "bulk.HaBulkControl",

@@ -81,7 +81,7 @@ public record OwnershipCheck(Tree tree) {
                       claim.remote()),
                   Message.of(
                       "remedy.ownership.unconfirmed",
-                      "Restore the link, and do not fail the guest over meanwhile. If that cluster is gone for ever, run 'quorate remote abandon {remote}'.",
+                      "Restore the link, and do not fail the guest over meanwhile. If that cluster is permanently gone, run 'quorate remote abandon {remote}'.",
                       claim.remote())));
       case OWNERLESS ->
           Optional.of(

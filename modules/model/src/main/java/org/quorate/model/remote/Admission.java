@@ -17,7 +17,8 @@ public interface Admission {
    * @param node where it would be created
    * @return the guest under that ID, with this cluster's bridges. Each volume that is to be copied
    *     keeps its name, but has its storage here; the caller replaces it with the volume that it
-   *     allocates. No other option names a volume that the token may not use.
+   *     allocates, or drops the option: here the name may be that of another guest's volume. No
+   *     other option names a volume that the token may not use.
    * @throws Refused naming the privilege that is missing, or the storage or bridge that the node
    *     lacks
    */

@@ -24,6 +24,15 @@ public final class ClaimFiles {
     return DIRECTORY + "/" + guest;
   }
 
+  /** The first line of {@link #CONFIRMATIONS}, which counts its versions; 0 if it has none. */
+  public static long serial(Tree tree) throws IOException {
+    return tree.read(CONFIRMATIONS)
+        .flatMap(text -> text.lines().findFirst())
+        .filter(line -> line.matches("[0-9]{1,17}"))
+        .map(Long::parseLong)
+        .orElse(0L);
+  }
+
   /** The guests that have a claim. */
   public static List<VmId> guests(Tree tree) throws IOException {
     return tree.list(DIRECTORY).stream()

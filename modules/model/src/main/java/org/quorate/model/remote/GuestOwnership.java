@@ -85,9 +85,9 @@ public interface GuestOwnership {
   Claim accept(GuestIdentity guest, RemoteName from, long generation) throws IOException;
 
   /**
-   * On the source, after a release: has the target decline that generation for good unless it has
-   * accepted it, and records the answer. Only this returns a released guest to the source, never a
-   * timeout.
+   * On the source, after a release: has the target decline that generation permanently unless it
+   * has accepted it, and records the answer. Only this returns a released guest to the source,
+   * never a timeout.
    */
   Outcome settle(GuestIdentity guest) throws IOException, InterruptedException;
 

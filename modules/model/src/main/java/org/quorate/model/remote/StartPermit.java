@@ -28,6 +28,8 @@ public record StartPermit(Tree tree, Path run, LongSupplier uptimeMs) {
   private static final Pattern OWNED =
       Pattern.compile("[0-9a-f]{16},vmid=[0-9]+,role=owner,generation=[0-9]+,");
 
+  private static final Pattern WITNESSED = Pattern.compile("([0-9]{1,18}) ([0-9]{1,18})\n");
+
   /** True for a guest without a claim. */
   public boolean isGranted(VmId guest) throws IOException {
     Optional<String> claim = tree.read(ClaimFiles.of(guest));
@@ -47,20 +49,29 @@ public record StartPermit(Tree tree, Path run, LongSupplier uptimeMs) {
                         || line.startsWith(owned.group() + "status=assumed"));
   }
 
-  /** Whether this node knows that the cluster has not been down since the confirmations. */
+  /**
+   * Whether this node knows that, since the confirmations, the cluster has not been down and its
+   * database has not been replaced by an older one.
+   */
   public boolean isWitness() throws IOException {
+    Matcher last;
     try {
-      long last = Long.parseLong(ReadLimit.DEFAULT.readString(witness()).strip());
-      long gap = uptimeMs.getAsLong() - last;
-      return gap >= 0 && gap < GAP_MAX.toMillis();
-    } catch (NoSuchFileException | NumberFormatException none) {
+      last = WITNESSED.matcher(ReadLimit.DEFAULT.readString(witness()));
+    } catch (NoSuchFileException none) {
       return false;
     }
+    if (!last.matches()) {
+      return false;
+    }
+    long gap = uptimeMs.getAsLong() - Long.parseLong(last.group(1));
+    return gap >= 0
+        && gap < GAP_MAX.toMillis()
+        && ClaimFiles.serial(tree) >= Long.parseLong(last.group(2));
   }
 
   /** Records that this node was a witness at that time of {@link #uptimeMs}. */
   public void witnessed(long atMs) throws IOException {
-    DurableFile.writeUnsynced(witness(), atMs + "\n");
+    DurableFile.writeUnsynced(witness(), atMs + " " + ClaimFiles.serial(tree) + "\n");
   }
 
   private Path witness() {

@@ -65,8 +65,8 @@ public record ClaimControl(
   }
 
   /**
-   * Forgets the claims of a cluster that is gone for ever, and returns their guests. Those of its
-   * replicas stay, because a failover needs them.
+   * Forgets the claims of a cluster that is permanently gone, and returns their guests. Those of
+   * its replicas stay, because a failover needs them.
    */
   public List<VmId> abandon(RemoteName remote) throws IOException {
     return edit(

@@ -160,7 +160,10 @@ public final class ClaimStore {
     after.ended().stream()
         .filter(claim -> !claim.state().confirmation().acknowledged().isEmpty())
         .forEach(all::add);
-    tree.apply(batch.replace(ClaimFiles.CONFIRMATIONS, joined(all, ClaimText::confirmation)));
+    long serial = ClaimFiles.serial(tree) + 1;
+    tree.apply(
+        batch.replace(
+            ClaimFiles.CONFIRMATIONS, serial + "\n" + joined(all, ClaimText::confirmation)));
   }
 
   private Optional<StoredClaim> unconfirmed(VmId vmid) throws IOException {

@@ -35,7 +35,7 @@ public final class UnreachablePolicy {
     return Duration.ofSeconds(Long.parseLong(seconds));
   }
 
-  /** How long the guests wait; empty for ever, which an invalid option means too. */
+  /** How long the guests wait; empty for no limit, which an invalid option means too. */
   static Optional<Duration> delay(Remotes remotes, RemoteName remote) throws IOException {
     try {
       if (!remotes.option(remote, OPTION).orElse(START).equals(START)) {

@@ -1,3 +1,3 @@
-/** Checks and translates the definition of a guest that another cluster sends. */
+/** Applies the permission rules of a new guest to one that another cluster sends. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.api.remote.admission;

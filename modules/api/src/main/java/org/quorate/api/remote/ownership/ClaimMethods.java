@@ -55,7 +55,7 @@ public record ClaimMethods(ClaimControl control, Remotes remotes) implements Met
         new Method(
             Verb.POST,
             ALL + "/abandon",
-            "End the claims of a remote that is gone for ever, except those of its replicas.",
+            "End the claims of a remote that is permanently gone, except those of its replicas.",
             remote,
             DECIDE,
             Answering.with(

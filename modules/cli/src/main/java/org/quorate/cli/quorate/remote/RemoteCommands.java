@@ -16,6 +16,7 @@ public final class RemoteCommands {
             "Pair this cluster with another, and replicate guests to it.",
             "quorate remote list");
     PairingCommands.add(remote, session, arguments);
+    OwnershipCommands.add(remote, session, arguments);
     return remote;
   }
 }

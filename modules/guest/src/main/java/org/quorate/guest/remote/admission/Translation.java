@@ -1,4 +1,4 @@
-package org.quorate.api.remote.admission;
+package org.quorate.guest.remote.admission;
 
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -12,22 +12,22 @@ import org.quorate.storage.Content;
 import org.quorate.storage.VolumeId;
 
 /** Maps the storages and bridges of one guest, and notes those that it needs here. */
-final class Translation {
+public final class Translation {
   private static final String BRIDGE = "bridge";
 
   private final Mappings mappings;
   private final Set<StorageId> storages = new LinkedHashSet<>();
   private final Set<String> bridges = new LinkedHashSet<>();
 
-  Translation(Mappings mappings) {
+  public Translation(Mappings mappings) {
     this.mappings = mappings;
   }
 
-  Set<StorageId> storages() {
+  public Set<StorageId> storages() {
     return storages;
   }
 
-  Set<String> bridges() {
+  public Set<String> bridges() {
     return bridges;
   }
 

@@ -1,4 +1,4 @@
-package org.quorate.api.remote.admission;
+package org.quorate.guest.remote.admission;
 
 import java.util.List;
 import java.util.Optional;
@@ -13,8 +13,8 @@ import org.quorate.model.Message;
 import org.quorate.storage.VolumeId;
 
 /** Validates a container's options, and gives them this cluster's names. */
-record SentContainer(Translation names) {
-  ContainerConfig translate(ConfigFile sent) {
+public record SentContainer(Translation names) {
+  public ContainerConfig translate(ConfigFile sent) {
     SortedMap<String, String> values = SentText.options(sent);
     values.replaceAll(this::value);
     ContainerConfig config =

@@ -1,4 +1,4 @@
-package org.quorate.api.remote.admission;
+package org.quorate.guest.remote.admission;
 
 import java.nio.charset.StandardCharsets;
 import java.util.SortedMap;
@@ -11,14 +11,14 @@ import org.quorate.model.Quoted;
 import org.quorate.model.config.FileText;
 
 /** Reads the files of another cluster, and refuses those that two readers might not agree on. */
-final class SentText {
+public final class SentText {
   /** An eighth of what {@code /etc/pve} allows; the largest real files have a few KiB. */
   static final int BYTES_MAX = 128 << 10;
 
   private SentText() {}
 
   /** A configuration that has only notes and current options. */
-  static ConfigFile config(GuestType type, String text) {
+  public static ConfigFile config(GuestType type, String text) {
     ConfigFile file = ConfigFile.parse(type, FileText.of(bytes(text)));
     text.lines()
         .filter(line -> line.strip().startsWith("["))
@@ -50,7 +50,8 @@ final class SentText {
     return values;
   }
 
-  static byte[] bytes(String text) {
+  /** Refuses a text that is too large, or has control characters. */
+  public static byte[] bytes(String text) {
     byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
     if (bytes.length > BYTES_MAX) {
       throw new InvalidInput(

@@ -1,4 +1,4 @@
-package org.quorate.api.remote.admission;
+package org.quorate.guest.remote.admission;
 
 import java.io.IOException;
 import java.util.Map;
@@ -17,16 +17,16 @@ import org.quorate.storage.Content;
 import org.quorate.storage.VolumeId;
 
 /** Validates a VM's options, and gives them this cluster's names. */
-record SentVm(Translation names, Images images) {
+public record SentVm(Translation names, Images images) {
   /** Decides whether a CD drive keeps its image. */
   @FunctionalInterface
-  interface Images {
+  public interface Images {
     boolean mayUse(VolumeId image) throws IOException;
   }
 
   private static final String FILE = "file";
 
-  VmConfig translate(ConfigFile sent) throws IOException {
+  public VmConfig translate(ConfigFile sent) throws IOException {
     SortedMap<String, String> values = new TreeMap<>();
     for (Map.Entry<String, String> option : SentText.options(sent).entrySet()) {
       values.put(option.getKey(), value(option.getKey(), option.getValue()));
