@@ -29,6 +29,7 @@ import org.quorate.model.config.FileText;
 import org.quorate.model.io.DurableFile;
 import org.quorate.model.process.OperationGuard;
 import org.quorate.model.process.Uninterruptible;
+import org.quorate.model.remote.ReplicaIndex;
 import org.quorate.model.tree.Batch;
 import org.quorate.model.tree.Mount;
 import org.quorate.model.tree.ReplicatedFiles;
@@ -187,6 +188,15 @@ public class ConfigStore<C extends GuestConfig> {
    * @throws FileAlreadyExistsException if a guest on any node has that ID
    */
   public void create(VmId vmid, C config) throws IOException {
+    if (Mount.file(root().resolve(ReplicaIndex.path(vmid))).isPresent()
+        && !everywhere().containsKey(vmid)) {
+      throw new Refused(ReplicaIndex.reserved(vmid));
+    }
+    createReserved(vmid, config);
+  }
+
+  /** As {@link #create}, for the guest whose replica reserves the ID. */
+  public void createReserved(VmId vmid, C config) throws IOException {
     if (everywhere().containsKey(vmid)) {
       throw new FileAlreadyExistsException(vmid.toString());
     }

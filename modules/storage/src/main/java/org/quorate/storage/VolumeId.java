@@ -52,6 +52,8 @@ public record VolumeId(StorageId storage, String name) implements Comparable<Vol
   private static final Pattern BASE = Pattern.compile("((?:.*/)?)base-([^/]+)");
   private static final Pattern SUBVOL = Pattern.compile("((?:.*/)?)subvol-([^/]+)");
   private static final Pattern BASEVOL = Pattern.compile("((?:.*/)?)basevol-([^/]+)");
+  private static final Pattern REMOTE_REPLICA =
+      Pattern.compile("(?:.*/)?vm-[0-9]+-" + VolumeName.REMOTE_REPLICA + "[^/]+");
   private static final String BACKUP = "backup/";
   private static final int MAX_LENGTH = 250;
 
@@ -177,6 +179,26 @@ public record VolumeId(StorageId storage, String name) implements Comparable<Vol
   public boolean isBase() {
     return content() == Content.IMAGES
         && (BASE.matcher(name).matches() || BASEVOL.matcher(name).matches());
+  }
+
+  /** Whether it holds the replica of another cluster's guest, which only its store may use. */
+  public boolean isRemoteReplica() {
+    return REMOTE_REPLICA.matcher(name).matches();
+  }
+
+  /**
+   * Refuses a volume for which {@link #isRemoteReplica} holds.
+   *
+   * @throws InvalidInput with the remedy
+   */
+  public void requireNoRemoteReplica() {
+    if (isRemoteReplica()) {
+      throw new InvalidInput(
+          Message.of(
+              "volume.remote-replica",
+              "'{volume}' belongs to the replica of another cluster's guest: see 'quorate remote replicas'",
+              this));
+    }
   }
 
   /** Whether it is a container's directory or ZFS dataset, and not an image. */

@@ -8,6 +8,9 @@ import org.quorate.model.VmId;
 
 /** The names of a guest's volumes, without storage-specific parts: {@code vm-100-disk-0}. */
 public final class VolumeName {
+  /** Follows the guest's ID in the names that {@link VolumeId#isRemoteReplica} accepts. */
+  public static final String REMOTE_REPLICA = "remote-replica-";
+
   private static final Pattern REST = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_+-]{0,99}");
 
   private VolumeName() {}
@@ -20,7 +23,9 @@ public final class VolumeName {
   public static String of(VmId vmid, String typed) {
     String name = typed.replaceFirst("\\.(raw|qcow2)$", "");
     String prefix = "vm-" + vmid + "-";
-    if (!name.startsWith(prefix) || !REST.matcher(name.substring(prefix.length())).matches()) {
+    if (!name.startsWith(prefix)
+        || !REST.matcher(name.substring(prefix.length())).matches()
+        || name.startsWith(prefix + REMOTE_REPLICA)) {
       throw new InvalidInput(
           Message.of(
               "volume.invalid-name",

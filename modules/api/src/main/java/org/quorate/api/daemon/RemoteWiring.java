@@ -35,6 +35,10 @@ final class RemoteWiring {
     ownership = new RemoteOwnershipWiring(context, pairing.remotes());
     methods.addAll(ownership.methods());
     schedules.add(ownership::schedule);
+    RemoteStoreWiring store =
+        new RemoteStoreWiring(context, pairing.remotes(), ownership.ownership());
+    methods.addAll(store.methods());
+    schedules.add(store::schedule);
   }
 
   TunnelOffers tunnels() {

@@ -1,5 +1,6 @@
 package org.quorate.api.overview;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -36,6 +37,7 @@ import org.quorate.guest.config.NextId;
 import org.quorate.model.Message;
 import org.quorate.model.VmId;
 import org.quorate.model.json.JsonData;
+import org.quorate.model.remote.ReplicaIndex;
 import org.quorate.operations.tasks.TaskSummary;
 
 /** {@code /cluster/…} and {@code /nodes}: cluster-wide information that any node can provide. */
@@ -194,17 +196,22 @@ public final class ClusterMethods implements MethodSet {
   }
 
   /** A string, as from Proxmox VE: the client libraries for Go fail on a number. */
-  private String nextId(Call call) {
+  private String nextId(Call call) throws IOException {
     Set<VmId> taken = guests.all().stream().map(Guest::id).collect(Collectors.toSet());
+    Set<VmId> replicas = ReplicaIndex.ids(guests.etcPve());
     if (call.optional("vmid").isPresent()) {
       VmId wanted = call.vmid();
       if (taken.contains(wanted)) {
         throw ApiException.parameter(
             "vmid", Message.of("cluster.vmid-taken", "VM {vmid} already exists", wanted));
       }
+      if (replicas.contains(wanted)) {
+        throw ApiException.parameter("vmid", ReplicaIndex.reserved(wanted));
+      }
       return wanted.toString();
     }
     Set<VmId> unusable = new HashSet<>(taken);
+    unusable.addAll(replicas);
     unusable.addAll(ResourceVisibility.reservedForOthers(call, users.get()));
     return NextId.of(guests.datacenterCfg(), unusable).toString();
   }

@@ -19,6 +19,7 @@ import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.model.reference.NamedObject;
 import org.quorate.model.reference.ReferenceTable;
+import org.quorate.model.remote.ReplicaIndex;
 import org.quorate.model.replication.ReplicaCatalogText;
 import org.quorate.model.tree.FileLock;
 import org.quorate.model.tree.Tree;
@@ -68,6 +69,14 @@ record RenamedFiles(Tree tree, FileLock lock, NodeName from, NodeName to) {
     for (String guest : tree.list("replicas")) {
       if (VmId.isValid(guest)) {
         edit("replicas/" + guest, text -> ReplicaCatalogText.withNodeRenamed(text, from, to), log);
+      }
+    }
+    for (String guest : tree.list(ReplicaIndex.DIRECTORY)) {
+      if (VmId.isValid(guest)) {
+        edit(
+            ReplicaIndex.path(VmId.parse(guest)),
+            text -> ReplicaIndex.withNodeRenamed(text, from, to),
+            log);
       }
     }
     for (String file : ReferenceTable.sharedFiles()) {

@@ -1,6 +1,7 @@
 package org.quorate.clusterfs.tree;
 
 import org.quorate.clusterfs.wire.RawText;
+import org.quorate.model.remote.ReplicaIndex;
 
 /** Paths inside the tree: no leading slash, the root is "". */
 public final class Path {
@@ -65,6 +66,7 @@ public final class Path {
     return path.equals(MANAGER_STATUS)
         || isAtOrBelow(LOCKS, path)
         || isAtOrBelow("priv/backup-runs", path)
+        || isAtOrBelow(ReplicaIndex.DIRECTORY, path)
         || ofNode(path).equals(LRM_STATUS);
   }
 

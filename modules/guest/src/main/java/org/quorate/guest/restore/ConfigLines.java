@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -16,7 +17,7 @@ import org.quorate.model.config.OptionLine;
 import org.quorate.storage.usage.Reference;
 
 /** The text of a guest's configuration of any type, which need not be valid. */
-record ConfigLines(String text) {
+public record ConfigLines(String text) {
   private static final Pattern MAC = Pattern.compile("(?:\\p{XDigit}{2}:){5}\\p{XDigit}{2}");
   private static final Pattern UUID = Pattern.compile("uuid=[\\p{XDigit}-]+");
 
@@ -103,7 +104,7 @@ record ConfigLines(String text) {
   }
 
   /** Whether the VMID has evidently been reused. A container has no UUID. */
-  boolean isOtherGuestThan(ConfigLines other) {
+  public boolean isOtherGuestThan(ConfigLines other) {
     return differs(other, "smbios1", UUID)
         || (differs(other, "net0", MAC) && !get("hostname").equals(other.get("hostname")));
   }

@@ -7,9 +7,9 @@ import java.util.BitSet;
 import org.apache.commons.codec.digest.DigestUtils;
 
 /** Reads an image in blocks, without reading its holes. */
-final class ImageBlocks {
-  static final int BLOCK_BYTES = 128 << 10;
-  static final int DIGEST_BYTES = 32;
+public final class ImageBlocks {
+  public static final int BLOCK_BYTES = 128 << 10;
+  public static final int DIGEST_BYTES = 32;
 
   /** Blocks per read, which hides the latency of network storage. */
   private static final int RUN_BLOCKS = 8;
@@ -36,23 +36,23 @@ final class ImageBlocks {
   /**
    * @param wanted the blocks that will be read; no others are read ahead
    */
-  ImageBlocks(BlockReader image, long bytes, BitSet wanted) {
+  public ImageBlocks(BlockReader image, long bytes, BitSet wanted) {
     this.image = image;
     this.bytes = bytes;
     this.wanted = wanted;
   }
 
   /** The number of blocks in an image of this size. */
-  static int count(long bytes) {
+  public static int count(long bytes) {
     return Math.toIntExact(Math.ceilDiv(bytes, BLOCK_BYTES));
   }
 
   /** The length of a block; only the last one is shorter. */
-  static int length(int index, long bytes) {
+  public static int length(int index, long bytes) {
     return (int) Math.min(BLOCK_BYTES, bytes - offset(index));
   }
 
-  static long offset(int index) {
+  public static long offset(int index) {
     return (long) index * BLOCK_BYTES;
   }
 
@@ -61,7 +61,7 @@ final class ImageBlocks {
   }
 
   /** Reads a block, to which the other methods then refer. */
-  void read(int index) throws IOException {
+  public void read(int index) throws IOException {
     current = index;
     if (index < runStart || index >= runEnd) {
       if (isHole(index)) {
@@ -84,19 +84,26 @@ final class ImageBlocks {
     return image.isHole(offset(index), length(index, bytes));
   }
 
-  boolean isZero() {
+  public boolean isZero() {
     return zero;
   }
 
   /** Of a block that is not all zeros. */
-  ByteBuffer data() {
+  public ByteBuffer data() {
     return ByteBuffer.wrap(run, (current - runStart) * BLOCK_BYTES, length(current, bytes));
   }
 
   /** SHA-256; all zeros for a block of zeros. */
-  byte[] digest() {
-    return zero
-        ? new byte[DIGEST_BYTES]
-        : DigestUtils.digest(DigestUtils.getSha256Digest(), data());
+  public byte[] digest() {
+    return zero ? new byte[DIGEST_BYTES] : digest(data());
+  }
+
+  /** Of a block that is not all zeros. */
+  public static byte[] digest(ByteBuffer block) {
+    return DigestUtils.digest(DigestUtils.getSha256Digest(), block.duplicate());
+  }
+
+  public static boolean isZero(ByteBuffer block) {
+    return block.equals(ByteBuffer.wrap(ZEROS, 0, block.remaining()));
   }
 }

@@ -34,6 +34,7 @@ import org.quorate.guest.ovf.OvfImport;
 import org.quorate.guest.reconfigure.DeviceWatch;
 import org.quorate.guest.reconfigure.GuestChange;
 import org.quorate.guest.recovery.GuestRecovery;
+import org.quorate.guest.remote.store.ReplicaNode;
 import org.quorate.guest.replication.source.Replication;
 import org.quorate.guest.runtime.ConsoleSockets;
 import org.quorate.guest.runtime.GuestAgents;
@@ -286,6 +287,15 @@ public final class Guests {
   /** Replicates disks to other nodes. */
   public Replication replication() {
     return wiring.replicating.replication;
+  }
+
+  /** What the replicas of other clusters' guests need of this node. */
+  public ReplicaNode replicaNode() {
+    return new ReplicaNode(
+        wiring.volumes.vms,
+        wiring.containers.edit.containers,
+        wiring.containers.volumes,
+        wiring.runtime.cluster);
   }
 
   /** Plans and runs migrations of any kind. */

@@ -45,6 +45,7 @@ import org.quorate.health.checks.OwnershipCheck;
 import org.quorate.health.checks.QuorumChecks;
 import org.quorate.health.checks.RedundancyCheck;
 import org.quorate.health.checks.ReferenceCheck;
+import org.quorate.health.checks.RemoteReplicaCheck;
 import org.quorate.health.checks.StorageChecks;
 import org.quorate.health.events.AlertLoop;
 import org.quorate.health.events.HoldReports;
@@ -267,6 +268,11 @@ public final class HealthModule {
         new HealthCheck("replication", REGULARLY, nodes, data::replication),
         new HealthCheck(
             "ownership", REGULARLY, nodes, LASTING, new OwnershipCheck(cluster.ha().tree())::run),
+        new HealthCheck(
+            "remote-replicas",
+            REGULARLY,
+            nodes,
+            new RemoteReplicaCheck(cluster.ha().tree(), cluster::members)::run),
         HealthCheck.exact("firewall", RARELY, inputs::ofFirewall, new FirewallCheck(cluster)::run),
         new HealthCheck(
             "configuration",

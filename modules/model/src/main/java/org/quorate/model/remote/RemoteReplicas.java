@@ -59,10 +59,14 @@ public interface RemoteReplicas {
    * disks. It has no {@code onboot}, hook script, host device or bind mount. Syncs continue
    * meanwhile. The caller destroys it like any guest.
    *
-   * @param bridge replaces that of every network device
-   * @param marker becomes a tag of the copy from its first moment, by which the caller finds it
-   *     after a crash
+   * @param bridges replace those of its network devices, which keep their addresses and VLANs
+   * @param marker becomes a tag of the copy, by which the caller finds it after a crash; an
+   *     incomplete copy is removed without the caller
    */
-  VmId copy(GuestIdentity guest, String point, String bridge, String marker, Progress progress)
+  VmId copy(
+      GuestIdentity guest, String point, NameMapping bridges, String marker, Progress progress)
       throws IOException, InterruptedException;
+
+  /** The bridges that a recovery point has in this cluster, each once. */
+  List<String> bridges(GuestIdentity guest, String point) throws IOException, InterruptedException;
 }

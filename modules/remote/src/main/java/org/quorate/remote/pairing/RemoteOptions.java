@@ -6,7 +6,9 @@ import java.util.function.Consumer;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.Quoted;
+import org.quorate.model.StorageId;
 import org.quorate.model.remote.NameMapping;
+import org.quorate.model.remote.ReplicaOptions;
 import org.quorate.remote.ownership.UnreachablePolicy;
 import org.quorate.remote.pairing.RemoteOption.Half;
 
@@ -59,6 +61,37 @@ public final class RemoteOptions {
               Half.BOTH,
               "How many seconds these guests wait before if-unreachable starts them. Default: 300.",
               UnreachablePolicy::parseDelay),
+          new RemoteOption(
+              ReplicaOptions.HISTORY_STORAGE,
+              Half.RECEIVING,
+              "The directory or network file system for the recovery points of new replicas. Default: the storage of a replica's disks.",
+              StorageId::new),
+          new RemoteOption(
+              ReplicaOptions.KEEP,
+              Half.RECEIVING,
+              "The retention of recovery points: all of the last minutes, and the keep-* rules of backups. Default: "
+                  + ReplicaOptions.DEFAULT_KEEP
+                  + ".",
+              ReplicaOptions::keep),
+          new RemoteOption(
+              ReplicaOptions.MAX_SIZE,
+              Half.RECEIVING,
+              "The limit for the recovery points of one replica, and for its disks, such as 500G. Default: none.",
+              ReplicaOptions::maxSize),
+          new RemoteOption(
+              ReplicaOptions.MAX_POINTS,
+              Half.RECEIVING,
+              "The number of recovery points at which a replica refuses syncs. Default: "
+                  + ReplicaOptions.DEFAULT_POINTS
+                  + ".",
+              ReplicaOptions::maxPoints),
+          new RemoteOption(
+              ReplicaOptions.RESERVE,
+              Half.RECEIVING,
+              "The percentage of each storage that replicas leave free. Default: "
+                  + ReplicaOptions.DEFAULT_RESERVE_PERCENT
+                  + ".",
+              ReplicaOptions::reservePercent),
           new RemoteOption("comment", Half.BOTH, "A description of the remote.", _ -> {}));
 
   private RemoteOptions() {}

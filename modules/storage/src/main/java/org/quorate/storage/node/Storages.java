@@ -20,6 +20,7 @@ import org.quorate.model.config.FileText;
 import org.quorate.model.config.StorageTrait;
 import org.quorate.model.io.ExplainedIOException;
 import org.quorate.model.process.OperationGuard;
+import org.quorate.model.remote.ReplicaIndex;
 import org.quorate.model.tree.Mount;
 import org.quorate.model.tree.Tree;
 import org.quorate.storage.Content;
@@ -152,8 +153,8 @@ public final class Storages {
     return idOf(id, vmid, name, format);
   }
 
-  private VolumeId idOf(StorageId id, VmId vmid, String name, DiskFormat format)
-      throws IOException {
+  /** The ID that a volume of this name has on the storage. */
+  public VolumeId idOf(StorageId id, VmId vmid, String name, DiskFormat format) throws IOException {
     return new VolumeId(
         id, definition(id).isDirectory() ? vmid + "/" + name + "." + format.word() : name);
   }
@@ -262,6 +263,7 @@ public final class Storages {
               "'{volume}' cannot be a container's volume: use a raw image or a subvolume",
               volume));
     }
+    volume.requireNoRemoteReplica();
     return storage(volume.storage()).mountSource(volume, snapshot);
   }
 
@@ -476,6 +478,10 @@ public final class Storages {
    * @throws InvalidInput with the reason
    */
   public void requireFreeable(VolumeId volume) throws IOException {
+    if (volume.isRemoteReplica()
+        && volume.owner().filter(ReplicaIndex.ids(etcPve)::contains).isPresent()) {
+      volume.requireNoRemoteReplica();
+    }
     guard().require(VolumeAction.FREE, volume, VolumeGuard.NO_EXEMPTION);
     if (VolumeUsage.hasProtectedOwner(etcPve.resolve("nodes"), volume)) {
       throw new InvalidInput(
@@ -501,9 +507,11 @@ public final class Storages {
   /**
    * Checks that a guest may have the volume as a disk.
    *
-   * @throws InvalidInput if it is the LUN under a volume group, which holds other guests' disks
+   * @throws InvalidInput if it is the LUN under a volume group, which holds other guests' disks, or
+   *     the replica of another cluster's guest
    */
   public void requireNoBaseOfStorage(VolumeId volume) throws IOException {
+    volume.requireNoRemoteReplica();
     guard().requireNoBaseOfStorage(volume);
   }
 
@@ -867,6 +875,21 @@ public final class Storages {
   }
 
   private List<VolumeId> owned(
+      VmId vmid, Predicate<StorageDefinition> asked, Consumer<String> skipped) throws IOException {
+    return withId(vmid, asked, skipped).stream()
+        .filter(volume -> !volume.isRemoteReplica())
+        .toList();
+  }
+
+  /** The volumes of the replica with this ID, which the lists of a guest's volumes omit. */
+  public List<VolumeId> remoteReplicaVolumes(VmId vmid, Consumer<String> skipped)
+      throws IOException {
+    return withId(vmid, StorageDefinition::holdsVolumes, skipped).stream()
+        .filter(VolumeId::isRemoteReplica)
+        .toList();
+  }
+
+  private List<VolumeId> withId(
       VmId vmid, Predicate<StorageDefinition> asked, Consumer<String> skipped) throws IOException {
     return search.volumes(
         vmid,

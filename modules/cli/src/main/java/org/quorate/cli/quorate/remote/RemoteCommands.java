@@ -17,6 +17,7 @@ public final class RemoteCommands {
             "quorate remote list");
     PairingCommands.add(remote, session, arguments);
     OwnershipCommands.add(remote, session, arguments);
+    ReplicaCommands.add(remote, session, arguments);
     return remote;
   }
 }

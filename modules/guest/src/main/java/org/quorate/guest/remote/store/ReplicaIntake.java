@@ -75,7 +75,7 @@ public interface ReplicaIntake {
     /** The blocks that differ from {@link #base}: treat them as dirty. */
     BitSet delivered();
 
-    /** 32 bytes for each block, from memory or a cache: SHA-256, or zeros for a block of zeros. */
+    /** Of the starting content, without reading it: SHA-256, or zeros for a block of zeros. */
     byte[] digests(int firstBlock, int count) throws IOException;
 
     /** Replaces a whole block, in any order. */

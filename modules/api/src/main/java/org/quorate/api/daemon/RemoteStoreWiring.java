@@ -1,0 +1,71 @@
+package org.quorate.api.daemon;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.quorate.access.pool.GuestPools;
+import org.quorate.api.MethodSet;
+import org.quorate.api.remote.replicas.ClusterReplicas;
+import org.quorate.api.remote.replicas.LocalActivation;
+import org.quorate.api.remote.replicas.ReplicaMethods;
+import org.quorate.api.remote.replicas.ReplicaNodeMethods;
+import org.quorate.guest.remote.store.RemoteReplicaStore;
+import org.quorate.guest.remote.store.ReplicaIntake;
+import org.quorate.guest.remote.store.StoreContext;
+import org.quorate.guest.remote.store.history.History;
+import org.quorate.model.remote.GuestOwnership;
+import org.quorate.model.remote.RemoteReplicas;
+import org.quorate.remote.pairing.Pairings;
+
+/** Builds the store of the replicas that this cluster keeps for others. */
+final class RemoteStoreWiring {
+  /** The first survey also completes what the previous daemon left unfinished. */
+  private static final Duration FIRST_SURVEY = Duration.ofSeconds(20);
+
+  private static final Duration SURVEYS = Duration.ofMinutes(5);
+  private static final Path INTERFACES = Path.of("/sys/class/net");
+
+  private final NodeContext node;
+  private final RemoteReplicaStore store;
+  private final RemoteReplicas replicas;
+  private final List<MethodSet> methods;
+
+  RemoteStoreWiring(RemoteWiring.Context context, Pairings remotes, GuestOwnership ownership) {
+    node = context.node();
+    store =
+        new RemoteReplicaStore(
+            new StoreContext(
+                context.guest().guests().replicaNode(),
+                ownership,
+                remotes::option,
+                bridge -> Files.exists(INTERFACES.resolve(bridge)),
+                node.clock(),
+                work -> Thread.ofPlatform().daemon().name("remote-replica").start(work),
+                History.SEGMENT_BYTES));
+    LocalActivation activation =
+        new LocalActivation(store, remotes, new GuestPools(node.tree(), node.lock()));
+    replicas = new ClusterReplicas(node.name(), activation, context.dispatch());
+    methods =
+        List.of(
+            new ReplicaMethods(activation, context.dispatch(), node.clock()),
+            new ReplicaNodeMethods(activation));
+    remotes.usedBy(store.indexes()::usesOf);
+  }
+
+  ReplicaIntake intake() {
+    return store.intake();
+  }
+
+  RemoteReplicas replicas() {
+    return replicas;
+  }
+
+  List<MethodSet> methods() {
+    return methods;
+  }
+
+  void schedule() {
+    var job = node.scheduler().after("remote-replicas", FIRST_SURVEY, SURVEYS, store::survey);
+  }
+}

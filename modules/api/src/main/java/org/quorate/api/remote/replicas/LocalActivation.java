@@ -1,0 +1,28 @@
+package org.quorate.api.remote.replicas;
+
+import java.io.IOException;
+import java.util.Optional;
+import org.quorate.access.pool.GuestPools;
+import org.quorate.access.pool.PoolPlacement;
+import org.quorate.guest.remote.store.RemoteReplicaStore;
+import org.quorate.model.Progress;
+import org.quorate.model.VmId;
+import org.quorate.model.remote.GuestDefinition;
+import org.quorate.model.remote.NameMapping;
+import org.quorate.model.remote.RemoteName;
+import org.quorate.model.remote.Remotes;
+import org.quorate.remote.pairing.RemoteOptions;
+
+/** Activates replicas on this node, and adds their guests to their remotes' pools. */
+public record LocalActivation(RemoteReplicaStore store, Remotes remotes, GuestPools pools) {
+  GuestDefinition run(VmId vmid, String point, NameMapping bridges, Progress log)
+      throws IOException, InterruptedException {
+    GuestDefinition guest = store.activate(vmid, point, bridges, log);
+    RemoteName from = new RemoteName(store.indexes().require(vmid).remote());
+    if (pools.poolOf(vmid).isEmpty() && remotes.names().contains(from)) {
+      Optional<String> pool = remotes.option(from, RemoteOptions.POOL);
+      pools.add(guest.type(), new PoolPlacement(vmid, pool, false, Optional.empty()), log);
+    }
+    return guest;
+  }
+}

@@ -1,0 +1,251 @@
+package org.quorate.guest.remote.store;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.quorate.guest.ConfigStore;
+import org.quorate.guest.GuestConfig;
+import org.quorate.guest.config.Drive;
+import org.quorate.guest.remote.store.history.Head;
+import org.quorate.guest.remote.store.history.History;
+import org.quorate.guest.remote.store.history.Manifest;
+import org.quorate.guest.remote.store.history.StoredPoint;
+import org.quorate.guest.volume.GuestVolumes;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.StorageId;
+import org.quorate.model.remote.GuestDefinition;
+import org.quorate.model.remote.NameMapping;
+import org.quorate.storage.DiskFormat;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.Storages;
+
+/**
+ * Turns a recovery point into the guest. Call it with the locks of the replica and the guest held.
+ *
+ * <ol>
+ *   <li>The heads get the point's content.
+ *   <li>The manifest gives them up, and records their final names and the configuration. From here
+ *       on, {@link #finish} completes the activation after a crash.
+ *   <li>The volumes are renamed, and the configuration is written with a lock.
+ *   <li>The manifest records that, so that nothing is done twice to a guest that may have run.
+ *   <li>The lock is removed.
+ * </ol>
+ *
+ * It frees no disk of an existing guest: those that it does not use become unused disks.
+ */
+record Activation(KeptReplica replica, History history) {
+  private static final String LOCK = "create";
+
+  private ReplicaNode node() {
+    return replica.context.node();
+  }
+
+  private Storages storages() {
+    return node().storages();
+  }
+
+  private Optional<ReplicaConfig> present() throws IOException {
+    return node().config(replica.type(), replica.vmid);
+  }
+
+  /** Whether the guest exists, and is what that point has become. */
+  private boolean isActive(StoredPoint point) throws IOException {
+    Manifest.Activation activation = history.manifest().activation();
+    return activation != null && activation.point().equals(point.id()) && present().isPresent();
+  }
+
+  /** Refuses what {@link #run} would refuse; it needs only the replica's lock. */
+  void check(StoredPoint point, NameMapping bridges) throws IOException {
+    if (isActive(point)) {
+      return;
+    }
+    GuestDefinition guest = history.definition(point);
+    GuestVolumes<?> guests = node().guests(guest.type());
+    if (present().isPresent() && guests.isRunning(replica.vmid)) {
+      throw new Refused(
+          Message.of(
+              "remote-replica.running",
+              "{guest} is running on node '{node}': stop it before you activate a recovery point",
+              guests.label(replica.vmid),
+              node().name()));
+    }
+    for (String bridge : ReplicaConfig.of(guest).withBridges(bridges).bridges().values()) {
+      if (!replica.context.hasBridge().test(bridge)) {
+        throw new Refused(
+            Message.of(
+                "remote-replica.no-bridge",
+                "node '{node}' has no bridge '{bridge}' for {guest}: create it, or map it to another one",
+                node().name(),
+                bridge,
+                guests.label(replica.vmid)));
+      }
+    }
+    for (StoredPoint.Disk disk : point.disks()) {
+      node().requireContent(guest.type(), new StorageId(disk.storage()));
+      if (!new Heads(replica, history).has(point, disk)) {
+        history
+            .blocks()
+            .requireReadable(history.manifest().log(disk.log()), point.sequence(), disk.bytes());
+      }
+    }
+  }
+
+  GuestDefinition run(StoredPoint point, NameMapping bridges, Progress progress)
+      throws IOException, InterruptedException {
+    finish(progress);
+    GuestDefinition guest = history.definition(point);
+    if (!isActive(point)) {
+      check(point, bridges);
+      new Heads(replica, history).update(point, false, progress);
+      decide(point, ReplicaConfig.of(guest).withBridges(bridges), progress);
+      finish(progress);
+    }
+    ReplicaConfig config = present().orElseThrow();
+    if (config.file().get(ReplicaConfig.LOCK).equals(Optional.of(LOCK))
+        || OldDisks.areUnchanged(replica, history)) {
+      config = config.without(ReplicaConfig.LOCK);
+      node().write(replica.vmid, config);
+    }
+    replica.publish(history.manifest());
+    return new GuestDefinition(
+        guest.type(),
+        replica.vmid,
+        config.current().text(),
+        guest.firewall(),
+        guest.highlyAvailable());
+  }
+
+  private void decide(StoredPoint point, ReplicaConfig sent, Progress progress) throws IOException {
+    Manifest manifest = history.manifest();
+    Optional<ReplicaConfig> old = present();
+    Set<VolumeId> oldVolumes =
+        old.isPresent() ? named(node().guests(sent.type()), old.get()) : Set.of();
+    List<VolumeId> taken = new ArrayList<>(oldVolumes);
+    Map<String, String> renames = new TreeMap<>();
+    ReplicaConfig config = withoutAbsentDisks(point, sent, old, progress);
+    for (StoredPoint.Disk disk : point.disks()) {
+      Head head = Objects.requireNonNull(manifest.log(disk.log()).head());
+      VolumeId volume =
+          head.borrowed() ? head.id() : node().freeName(head.id().storage(), replica.vmid, taken);
+      taken.add(volume);
+      renames.put(head.volume(), volume.toString());
+      config = config.withDisk(disk.key(), volume, disk.bytes());
+    }
+    config = Media.of(node(), replica.vmid, config, progress);
+    if (!point.last() || !manifest.newest().orElseThrow().equals(point)) {
+      config = config.withNewGeneration();
+    }
+    if (old.isPresent()) {
+      config = withRemains(config, old.get(), progress);
+    }
+    history.commit(
+        manifest
+            .withLogs(manifest.logs().stream().map(disk -> disk.withHead(null)).toList())
+            .withOldGuest(null)
+            .withActivation(new Manifest.Activation(point.id(), config.text(), renames, false)));
+  }
+
+  private static <C extends GuestConfig> Set<VolumeId> named(
+      GuestVolumes<C> guests, ReplicaConfig config) {
+    return guests.named(guests.store().parse(config.text()));
+  }
+
+  /** A disk that is not replicated is the one that the guest left here, if there is one. */
+  private ReplicaConfig withoutAbsentDisks(
+      StoredPoint point, ReplicaConfig sent, Optional<ReplicaConfig> old, Progress progress)
+      throws IOException {
+    Set<String> absent = new TreeSet<>(sent.disks().keySet());
+    point.disks().forEach(disk -> absent.remove(disk.key()));
+    Set<VolumeId> heads =
+        history.manifest().logs().stream()
+            .flatMap(disk -> Stream.ofNullable(disk.head()))
+            .map(Head::id)
+            .collect(Collectors.toSet());
+    ReplicaConfig config = sent;
+    for (String key : absent) {
+      VolumeId left = old.map(one -> one.disks().get(key)).orElse(null);
+      if (left != null && !heads.contains(left) && exists(left)) {
+        config = config.with(key, old.orElseThrow().file().get(key).orElseThrow());
+      } else {
+        config = config.without(key);
+        progress.line(key + " is not replicated, and is left out");
+      }
+    }
+    return config;
+  }
+
+  /** A volume on a storage that cannot be asked may exist. */
+  private boolean exists(VolumeId volume) {
+    try {
+      return storages().mayExist(volume);
+    } catch (InvalidInput noStorage) {
+      return false;
+    }
+  }
+
+  /** Keeps the old configuration's other disks as unused, and its snapshots if they are whole. */
+  private ReplicaConfig withRemains(ReplicaConfig config, ReplicaConfig old, Progress progress) {
+    ReplicaConfig result = config;
+    boolean whole = true;
+    for (VolumeId volume : old.disks().values()) {
+      if (!exists(volume)) {
+        whole = false;
+      } else if (!result.disks().containsValue(volume)) {
+        result = result.withUnused(volume);
+        progress.line("'" + volume + "' is kept as an unused disk");
+      }
+    }
+    if (old.file().snapshots().isEmpty()) {
+      return result;
+    } else if (!whole) {
+      progress.line("the snapshots stay with the conflict copies of the old disks");
+      return result;
+    }
+    return result.withSnapshotsOf(old);
+  }
+
+  /** Completes an activation that the manifest records; it leaves the guest locked. */
+  void finish(Progress progress) throws IOException, InterruptedException {
+    Manifest.Activation activation = history.manifest().activation();
+    if (activation == null || activation.done()) {
+      return;
+    }
+    GuestDefinition guest = history.definition(replica.point(history, activation.point()));
+    ReplicaConfig config = ReplicaConfig.parse(guest.type(), activation.config());
+    for (Map.Entry<String, String> name : activation.renames().entrySet()) {
+      history.guard().check();
+      VolumeId volume = VolumeId.parse(name.getValue());
+      if (!name.getKey().equals(name.getValue())) {
+        var renamed = storages().renamed(VolumeId.parse(name.getKey()), volume);
+      }
+      node().prepare(guest.type(), volume);
+    }
+    for (Drive drive : config.drives()) {
+      if (drive.isSeed()) {
+        StorageId storage = drive.volume().orElseThrow().storage();
+        var seed = storages().seed(storage, replica.vmid, DiskFormat.RAW, Drive.SEED_SIZE);
+      }
+    }
+    ConfigStore<?> store = node().guests(guest.type()).store();
+    store.catalogs().retire(replica.vmid); // replicas within this cluster have the old content
+    store.rules(replica.vmid).set(Media.rules(guest));
+    node().write(replica.vmid, config.with(ReplicaConfig.LOCK, LOCK));
+    history.commit(
+        history
+            .manifest()
+            .withActivation(new Manifest.Activation(activation.point(), "", Map.of(), true)));
+    progress.line(
+        "recovery point " + activation.point() + " is now " + guest.type().label(replica.vmid));
+  }
+}

@@ -1,0 +1,285 @@
+package org.quorate.guest.remote.store;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.quorate.guest.blocks.ImageWriters;
+import org.quorate.guest.files.ReplicaCatalogs;
+import org.quorate.guest.migration.nodes.Cluster;
+import org.quorate.guest.remote.store.history.Blocks;
+import org.quorate.guest.remote.store.history.DamagedHistory;
+import org.quorate.guest.remote.store.history.DiskLog;
+import org.quorate.guest.remote.store.history.Head;
+import org.quorate.guest.remote.store.history.History;
+import org.quorate.guest.remote.store.history.Segment;
+import org.quorate.guest.remote.store.history.StoredPoint;
+import org.quorate.guest.stream.ImageBlocks;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
+import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.StorageId;
+import org.quorate.model.io.ErrorText;
+import org.quorate.model.remote.RemoteName;
+import org.quorate.storage.DiskFormat;
+import org.quorate.storage.DiskSize;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.VolumeName;
+import org.quorate.storage.image.Image;
+import org.quorate.storage.node.Storages;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes recovery points into a replica's volumes. The manifest says before each write which blocks
+ * may change, so an update can be repeated after a crash. A volume that is lost or in doubt is
+ * created again from the history. Call it with the replica's lock held.
+ */
+record Heads(KeptReplica replica, History history) {
+  private static final Logger log = LoggerFactory.getLogger(Heads.class);
+
+  /** The writes after which this node checks that it still keeps the replica. */
+  private static final int GUARD_WRITES = 256;
+
+  private ReplicaNode node() {
+    return replica.context.node();
+  }
+
+  private Storages storages() {
+    return node().storages();
+  }
+
+  /** Whether all volumes exist and have exactly that point. */
+  boolean have(StoredPoint point) throws IOException {
+    for (StoredPoint.Disk disk : point.disks()) {
+      if (!has(point, disk)) {
+        return false;
+      }
+    }
+    return history.manifest().logs().stream()
+        .allMatch(disk -> disk.head() == null || point.disk(disk).isPresent());
+  }
+
+  boolean has(StoredPoint point, StoredPoint.Disk disk) throws IOException {
+    Head head = history.manifest().log(disk.log()).head();
+    return head != null && head.isAt(point.sequence(), disk.bytes()) && isUsable(head, disk);
+  }
+
+  private boolean isUsable(Head head, StoredPoint.Disk disk) throws IOException {
+    return head.node().equals(node().name().value())
+        && head.bytes() > 0
+        && head.bytes() <= disk.bytes()
+        && (head.borrowed()
+            ? !history.manifest().awaitsReturn() && OldDisks.areUnchanged(replica, history)
+            : head.id().storage().value().equals(disk.storage()))
+        && storages().find(head.id()).isPresent();
+  }
+
+  /**
+   * Gives each disk of the point a volume with its content, durably. The guest's lock must be held
+   * too, because they may be its old disks.
+   *
+   * @param keepReserve whether it refuses to use a storage's reserve
+   */
+  void update(StoredPoint point, boolean keepReserve, Progress progress)
+      throws IOException, InterruptedException {
+    Set<String> usable = new HashSet<>();
+    for (StoredPoint.Disk disk : point.disks()) {
+      Head head = history.manifest().log(disk.log()).head();
+      if (head != null && isUsable(head, disk)) {
+        usable.add(disk.log());
+      }
+    }
+    history.update(history.manifest().releasing(disk -> !usable.contains(disk.id())));
+    freeObsolete();
+    try {
+      for (StoredPoint.Disk disk : point.disks()) {
+        Head head = history.manifest().log(disk.log()).head();
+        if (head == null) {
+          create(point, disk, keepReserve, progress);
+        } else if (!head.isAt(point.sequence(), disk.bytes())) {
+          change(point, disk, head, keepReserve, progress);
+        }
+      }
+    } catch (DamagedHistory damage) {
+      replica.record(history, damage);
+      throw damage;
+    }
+  }
+
+  private void create(
+      StoredPoint point, StoredPoint.Disk disk, boolean keepReserve, Progress progress)
+      throws IOException, InterruptedException {
+    StorageId storage = new StorageId(disk.storage());
+    if (keepReserve) {
+      requireRoom(
+          storage, storages().allocatesZeroed(storage) ? dataBytes(point, disk) : disk.bytes());
+    }
+    String name = "vm-" + replica.vmid + "-" + VolumeName.REMOTE_REPLICA + ReplicaCatalogs.random();
+    VolumeId volume = storages().idOf(storage, replica.vmid, name, DiskFormat.RAW);
+    long sequence = point.sequence();
+    Head head = new Head(volume.toString(), node().name().value(), false, 0, sequence, sequence);
+    commit(disk, head);
+    progress.line(disk.key() + ": writing the recovery point into a new volume");
+    var made = node().create(replica.index().type(), volume, disk.bytes());
+    List<Segment> segments = history.manifest().log(disk.log()).between(0, sequence);
+    fill(node(), history.blocks(), segments, disk.bytes(), volume, history.guard());
+    commit(disk, head.at(disk.bytes(), sequence, sequence));
+  }
+
+  private long dataBytes(StoredPoint point, StoredPoint.Disk disk) {
+    return Math.min(
+        disk.bytes(), history.manifest().log(disk.log()).storedBytes(0, point.sequence()));
+  }
+
+  /** Writes the content of these segments into a new volume, durably. */
+  static void fill(
+      ReplicaNode node,
+      Blocks blocks,
+      List<Segment> segments,
+      long bytes,
+      VolumeId volume,
+      History.Guard guard)
+      throws IOException, InterruptedException {
+    boolean zeroed = node.storages().allocatesZeroed(volume.storage());
+    write(
+        node,
+        volume,
+        guard,
+        image -> {
+          BitSet zeros = blocks.writeData(segments, bytes, Blocks.all(bytes), image);
+          if (!zeroed) {
+            Blocks.writeZeros(zeros, bytes, image);
+          }
+        });
+  }
+
+  private void change(
+      StoredPoint point, StoredPoint.Disk disk, Head head, boolean keepReserve, Progress progress)
+      throws IOException, InterruptedException {
+    DiskLog versions = history.manifest().log(disk.log());
+    Blocks blocks = history.blocks();
+    long target = point.sequence();
+    Head changing =
+        head.at(head.bytes(), Math.min(head.from(), target), Math.max(head.to(), target));
+    BitSet wanted = blocks.touched(versions.between(changing.from(), changing.to()));
+    boolean thin = storages().allocatesZeroed(head.id().storage());
+    boolean grows = head.bytes() < disk.bytes();
+    if (!wanted.isEmpty() || grows) {
+      if (keepReserve && thin) {
+        requireRoom(head.id().storage(), 0);
+      }
+      commit(disk, changing);
+      if (grows) {
+        var grown = storages().grow(head.id(), new DiskSize(disk.bytes()), false);
+        wanted.set((int) (head.bytes() / ImageBlocks.BLOCK_BYTES), ImageBlocks.count(disk.bytes()));
+      }
+      progress.line(disk.key() + ": writing " + wanted.cardinality() + " blocks that differ");
+      write(
+          node(),
+          head.id(),
+          history.guard(),
+          image -> {
+            BitSet zeros =
+                blocks.writeData(versions.between(0, target), disk.bytes(), wanted, image);
+            if (thin && head.from() == head.to() && !zeros.isEmpty()) {
+              // Zeros are written as data: a guest's fstrim must not fill a thin volume.
+              zeros.and(blocks.allocated(versions.between(0, head.from())));
+            }
+            Blocks.writeZeros(zeros, disk.bytes(), image);
+          });
+    }
+    commit(disk, head.at(disk.bytes(), target, target));
+  }
+
+  private interface Content {
+    void writeTo(ImageWriters.Writer image) throws IOException;
+  }
+
+  private static void write(ReplicaNode node, VolumeId volume, History.Guard guard, Content content)
+      throws IOException, InterruptedException {
+    Image image = node.storages().open(volume);
+    try (Closeable active = () -> node.storages().deactivate(volume);
+        ImageWriters images = new ImageWriters(node.settings().run())) {
+      ImageWriters.Writer writer = images.open(image);
+      content.writeTo(
+          new ImageWriters.Writer() {
+            private int writes;
+
+            @Override
+            public void write(long offset, ByteBuffer data) throws IOException {
+              count();
+              writer.write(offset, data);
+            }
+
+            @Override
+            public void writeZeros(long offset, int length) throws IOException {
+              count();
+              writer.writeZeros(offset, length);
+            }
+
+            private void count() throws IOException {
+              if (++writes % GUARD_WRITES == 0) {
+                guard.check();
+              }
+            }
+          });
+      images.confirm();
+    }
+  }
+
+  private void requireRoom(StorageId storage, long bytes) throws IOException {
+    Optional<Message> why =
+        replica.context.lackOfRoom(new RemoteName(replica.index().remote()), storage, bytes);
+    if (why.isPresent()) {
+      throw new Refused(why.get());
+    }
+  }
+
+  private void commit(StoredPoint.Disk disk, Head head) throws IOException {
+    history.commit(history.manifest().with(history.manifest().log(disk.log()).withHead(head)));
+  }
+
+  /**
+   * Frees the volumes that are no longer heads. One that another node wrote waits until that node
+   * is back, because it may still be writing.
+   */
+  void freeObsolete() throws IOException {
+    List<Head> left = new ArrayList<>();
+    for (Head head : history.manifest().obsolete()) {
+      if (!free(head)) {
+        left.add(head);
+      }
+    }
+    history.update(history.manifest().withObsolete(left));
+  }
+
+  private boolean free(Head head) throws IOException {
+    NodeName writer = new NodeName(head.node());
+    Cluster cluster = node().cluster();
+    boolean reachable =
+        writer.equals(node().name())
+            || cluster.isRemoved(writer) // or renamed
+            || (replica.context.isShared(head.id().storage(), node().name())
+                && cluster.online().contains(writer));
+    if (!reachable) {
+      return false;
+    }
+    history.guard().check();
+    try {
+      storages().free(head.id());
+      return true;
+    } catch (IOException | InvalidInput failed) {
+      log.warn(
+          "replica {}: cannot free '{}': {}", replica.vmid, head.id(), ErrorText.describe(failed));
+      return false;
+    }
+  }
+}

@@ -1,0 +1,365 @@
+package org.quorate.guest.remote.store;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.quorate.guest.lxc.config.MountPoint;
+import org.quorate.guest.remote.store.history.DamagedHistory;
+import org.quorate.guest.remote.store.history.History;
+import org.quorate.guest.remote.store.history.Manifest;
+import org.quorate.guest.remote.store.history.StoredPoint;
+import org.quorate.guest.restore.ConfigLines;
+import org.quorate.model.GuestType;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
+import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.Quoted;
+import org.quorate.model.Refused;
+import org.quorate.model.StorageId;
+import org.quorate.model.VmId;
+import org.quorate.model.remote.GuestDefinition;
+import org.quorate.model.remote.GuestIdentity;
+import org.quorate.model.remote.GuestOwnership;
+import org.quorate.model.remote.RemoteName;
+import org.quorate.model.remote.ReplicaIndex;
+import org.quorate.simulator.clusterfs.world.Disk;
+import org.quorate.storage.StorageDefinition;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.Storages;
+
+/** Checks what another cluster announces, and opens its sync. */
+final class Intake implements ReplicaIntake {
+  /** Each replica has a file in /etc/pve. */
+  private static final int MAX_REPLICAS = 2000;
+
+  /** A set of a disk's blocks then takes 64 MiB of memory. */
+  private static final long MAX_DISK_BYTES = 64L << 40;
+
+  /** That of a file in /etc/pve. */
+  private static final int MAX_TEXT_CHARS = 1 << 20;
+
+  /** That of a guest which has never changed its cluster. */
+  private static final long FIRST_GENERATION = 1;
+
+  private static final int MAX_NAME_CHARS = 255;
+  private static final int SECTOR_BYTES = 512;
+
+  /** A point is taken when its sync begins; a larger age is no measurement. */
+  private static final Duration MAX_AGE = Duration.ofDays(365);
+
+  /** For the volumes to receive the previous point. */
+  private static final Duration LOCK_WAIT = Duration.ofMinutes(5);
+
+  private static final Pattern ID = Pattern.compile("[0-9a-f]{16}");
+
+  private final StoreContext context;
+  private final Keepers keepers;
+  private final Upkeep upkeep;
+
+  Intake(StoreContext context, Keepers keepers, Upkeep upkeep) {
+    this.context = context;
+    this.keepers = keepers;
+    this.upkeep = upkeep;
+  }
+
+  @Override
+  public NodeName keeper(RemoteName from, GuestIdentity guest, Set<String> storages)
+      throws IOException {
+    var own = index(from, guest);
+    return keepers.forSync(from, guest, storages);
+  }
+
+  private Optional<ReplicaIndex> index(RemoteName from, GuestIdentity guest) throws IOException {
+    Optional<ReplicaIndex> index = keepers.find(guest);
+    if (index.isPresent() && !index.get().remote().equals(from.value())) {
+      throw notExpected(from, guest);
+    }
+    return index;
+  }
+
+  @Override
+  public void requireFreeId(GuestIdentity guest, VmId here) throws IOException {
+    if (context.ownership().of(guest).isEmpty()
+        && (context.node().home(here).isPresent() || isOthers(guest, here))) {
+      throw idTaken(here);
+    }
+  }
+
+  private boolean isOthers(GuestIdentity guest, VmId vmid) throws IOException {
+    return context.indexes().reserves(vmid)
+        && context.indexes().read(vmid).filter(index -> index.guest().equals(guest)).isEmpty();
+  }
+
+  private static Refused idTaken(VmId vmid) {
+    return new Refused(
+        Message.of(
+            "remote-replica.id-taken",
+            "the ID {vmid} is taken in the receiving cluster: give the guest another one with 'quorate remote set NAME --id-map' in the sending cluster",
+            vmid));
+  }
+
+  static GuestOwnership.Claim requireStandby(
+      StoreContext context, RemoteName from, GuestIdentity guest) throws IOException {
+    return context
+        .ownership()
+        .of(guest)
+        .filter(claim -> claim.remote().equals(from))
+        .filter(
+            claim ->
+                claim.role() == GuestOwnership.Role.STANDBY
+                    || claim.role() == GuestOwnership.Role.SUPERSEDED)
+        .orElseThrow(() -> notExpected(from, guest));
+  }
+
+  private static Refused notExpected(RemoteName from, GuestIdentity guest) {
+    return new Refused(
+        Message.of(
+            "remote-replica.not-expected",
+            "the receiving cluster takes no recovery points of guest {guest} from remote '{remote}', which is not its owner: see 'quorate remote guests' there",
+            guest,
+            from));
+  }
+
+  @Override
+  public Inventory inventory(RemoteName from, GuestIdentity guest) throws IOException {
+    ReplicaIndex index = index(from, guest).orElse(null);
+    Path directory = index == null ? null : keepers.of(index.id()).directory(index);
+    if (index == null
+        || directory == null
+        || (index.points().isEmpty() && !History.exists(directory))) {
+      return new Inventory(Optional.empty(), List.of(), Optional.empty());
+    }
+    Manifest manifest = History.open(directory, context.segmentBytes(), () -> {}).manifest();
+    return new Inventory(
+        manifest.newest().map(StoredPoint::id),
+        manifest.newest().map(StoredPoint::disks).orElse(List.of()).stream()
+            .map(disk -> new Disk(disk.key(), disk.identity(), disk.bytes()))
+            .toList(),
+        Optional.ofNullable(manifest.incoming()).map(Manifest.Incoming::point));
+  }
+
+  @Override
+  public IncomingPoint begin(
+      RemoteName from, GuestIdentity guest, NewPoint point, Progress progress)
+      throws IOException, InterruptedException {
+    Instant now = context.clock().instant();
+    VmId vmid = requireStandby(context, from, guest).vmid();
+    requireValid(point);
+    Instant taken = now.minus(point.age());
+    KeptReplica replica = keepers.of(vmid);
+    try (KeptReplica.Held held = replica.lock(LOCK_WAIT)) {
+      GuestOwnership.Claim claim = requireStandby(context, from, guest);
+      GuestType type = point.guest().type();
+      Optional<ReplicaIndex> known = index(from, guest);
+      boolean neverHere =
+          claim.role() == GuestOwnership.Role.STANDBY && claim.generation() <= FIRST_GENERATION;
+      if (isOthers(guest, vmid)
+          || (neverHere && known.isEmpty() && context.node().home(vmid).isPresent())
+          || known.filter(index -> index.type() != type).isPresent()) {
+        throw idTaken(vmid);
+      }
+      if (known.isPresent()) {
+        keepers.takeOver(known.get(), keepers.forSync(from, guest, Set.of()));
+        var here = replica.index();
+      }
+      ReplicaConfig sent = ReplicaConfig.of(point.guest()).current();
+      Optional<ReplicaConfig> old = oldConfig(vmid, sent);
+      List<StoredPoint.Disk> disks = place(point, sent, old);
+      if (known.isEmpty()) {
+        create(claim, point, disks);
+      }
+      replica.endSync();
+      History history = replica.open();
+      requireWithinLimits(replica, history, point, disks);
+      GuestDefinition definition =
+          new GuestDefinition(
+              type,
+              vmid,
+              old.map(sent::withBridgesOf).orElse(sent).text(),
+              point.guest().firewall(),
+              point.guest().highlyAvailable());
+      try {
+        if (old.isPresent()) {
+          new OldDisks(replica, history, claim).takeIn(point.id(), disks, progress);
+        }
+        if (claim.role() == GuestOwnership.Role.SUPERSEDED) {
+          standBy(guest, history);
+        }
+        IncomingSync sync =
+            new IncomingSync(
+                replica, history, point, definition, disks, taken, () -> upkeep.later(vmid));
+        replica.writer = sync;
+        return sync;
+      } catch (DamagedHistory damage) {
+        replica.record(history, damage);
+        throw damage;
+      }
+    }
+  }
+
+  private void standBy(GuestIdentity guest, History history) throws IOException {
+    long generation = context.ownership().standBy(guest).generation();
+    Manifest.OldGuest read = history.manifest().oldGuest();
+    if (read != null) {
+      history.update(
+          history
+              .manifest()
+              .withOldGuest(new Manifest.OldGuest(generation, read.digest(), read.sequence())));
+    }
+  }
+
+  private static void requireValid(NewPoint point) {
+    GuestDefinition guest = point.guest();
+    require(ID.matcher(point.id()).matches(), "id");
+    require(!point.age().isNegative() && point.age().compareTo(MAX_AGE) <= 0, "age");
+    require(guest.config().length() <= MAX_TEXT_CHARS, "config");
+    require(guest.firewall().orElse("").length() <= MAX_TEXT_CHARS, "firewall");
+    ReplicaConfig config = ReplicaConfig.of(guest);
+    require(config.name().length() <= MAX_NAME_CHARS, "name");
+    Set<String> keys = new HashSet<>(config.disks().keySet());
+    Set<String> identities = new HashSet<>();
+    for (Disk disk : point.disks()) {
+      require(
+          keys.remove(disk.key())
+              && ID.matcher(disk.identity()).matches()
+              && identities.add(disk.identity())
+              && disk.bytes() > 0
+              && disk.bytes() <= MAX_DISK_BYTES
+              && disk.bytes() % SECTOR_BYTES == 0,
+          disk.key());
+    }
+    require(!keys.contains(MountPoint.ROOTFS), MountPoint.ROOTFS);
+  }
+
+  private static void require(boolean valid, String part) {
+    if (!valid) {
+      throw new InvalidInput(
+          Message.of(
+              "remote-replica.invalid-point",
+              "cannot accept the recovery point: its '{part}' is missing, repeated or out of range",
+              Quoted.of(part)));
+    }
+  }
+
+  /** The configuration that a returning guest left; another guest with its ID is refused. */
+  private Optional<ReplicaConfig> oldConfig(VmId vmid, ReplicaConfig sent) throws IOException {
+    Optional<ReplicaConfig> old = context.node().config(sent.type(), vmid);
+    if (old.isEmpty()
+        ? context.node().home(vmid).isPresent()
+        : new ConfigLines(old.get().text()).isOtherGuestThan(new ConfigLines(sent.text()))) {
+      throw new Refused(
+          Message.of(
+              "remote-replica.other-guest",
+              "guest {vmid} of the receiving cluster is on another node, or has another type, UUID or MAC address than the one that is sent: if it is an outdated copy, destroy it there",
+              vmid));
+    }
+    return old;
+  }
+
+  /** A returning guest's disks stay on their storages. */
+  private List<StoredPoint.Disk> place(
+      NewPoint point, ReplicaConfig sent, Optional<ReplicaConfig> old) throws IOException {
+    Map<String, VolumeId> volumes = new HashMap<>(sent.disks());
+    old.ifPresent(config -> volumes.putAll(config.disks()));
+    List<StoredPoint.Disk> disks = new ArrayList<>();
+    for (Disk disk : point.disks()) {
+      StorageId storage = Objects.requireNonNull(volumes.get(disk.key())).storage();
+      context.node().requireContent(sent.type(), storage);
+      disks.add(
+          new StoredPoint.Disk(disk.key(), disk.identity(), disk.bytes(), "", storage.value()));
+    }
+    return disks;
+  }
+
+  private void create(GuestOwnership.Claim claim, NewPoint point, List<StoredPoint.Disk> disks)
+      throws IOException {
+    if (ReplicaIndex.ids(context.node().etcPve()).size() >= MAX_REPLICAS) {
+      throw new Refused(
+          Message.of(
+              "remote-replica.too-many-replicas",
+              "the receiving cluster has the maximum of {count} replicas: remove some there",
+              MAX_REPLICAS));
+    }
+    context
+        .indexes()
+        .write(
+            new ReplicaIndex(
+                ReplicaIndex.FORMAT,
+                claim.identity().value(),
+                claim.remote().value(),
+                point.guest().type(),
+                point.sourceId().value(),
+                claim.vmid().value(),
+                ReplicaConfig.of(point.guest()).name(),
+                context.node().name().value(),
+                historyStorage(claim.remote(), disks).value(),
+                0,
+                false,
+                List.of(),
+                null));
+  }
+
+  /** The chosen one, or else the first storage of a disk that has files. */
+  private StorageId historyStorage(RemoteName from, List<StoredPoint.Disk> disks)
+      throws IOException {
+    Storages storages = context.storages();
+    Optional<StorageId> chosen = context.policy(from).historyStorage();
+    if (chosen.isPresent()) {
+      var usable = storages.files(chosen.get());
+      return chosen.get();
+    }
+    for (StoredPoint.Disk disk : disks) {
+      StorageDefinition storage = storages.definition(new StorageId(disk.storage()));
+      if (storages.hasFiles(storage)) {
+        return storage.id();
+      }
+    }
+    throw new Refused(
+        Message.of(
+            "remote-replica.no-history-storage",
+            "the receiving cluster has no storage for the recovery points, because the guest's storages hold no files: choose a directory or network file system there with 'quorate remote set {remote} --history-storage STORAGE'",
+            from));
+  }
+
+  private void requireWithinLimits(
+      KeptReplica replica, History history, NewPoint point, List<StoredPoint.Disk> disks)
+      throws IOException {
+    RemoteName from = new RemoteName(replica.index().remote());
+    ReplicaPolicy policy = context.policy(from);
+    require(history.manifest().point(point.id()).isEmpty(), "id");
+    if (history.manifest().points().size() >= policy.maxPoints() || replica.full != null) {
+      replica.keepOnly(history, replica.retained(history));
+      replica.compact(history);
+    } else if (history.manifest().incoming() != null) {
+      replica.compact(history);
+    }
+    if (history.manifest().points().size() >= policy.maxPoints()) {
+      throw replica.refuse(
+          history,
+          Message.of(
+              "remote-replica.too-many-points",
+              "the replica {vmid} has the maximum of {count} recovery points: sync less often, or change 'replica-keep' or 'replica-max-points' of remote '{remote}' on the receiving cluster",
+              replica.vmid,
+              policy.maxPoints(),
+              from));
+    }
+    if (disks.stream().mapToLong(StoredPoint.Disk::bytes).sum() > policy.maxBytes()) {
+      throw replica.refuse(history, IncomingSync.tooLarge(replica.vmid, from, policy.maxBytes()));
+    }
+    Optional<Message> noRoom = context.lackOfRoom(from, replica.index().storage(), 0);
+    if (noRoom.isPresent()) {
+      throw replica.refuse(history, noRoom.get());
+    }
+  }
+}

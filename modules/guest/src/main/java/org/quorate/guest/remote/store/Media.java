@@ -1,0 +1,53 @@
+package org.quorate.guest.remote.store;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.util.Optional;
+import org.quorate.guest.config.Drive;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Progress;
+import org.quorate.model.VmId;
+import org.quorate.model.config.FileText;
+import org.quorate.model.remote.GuestDefinition;
+import org.quorate.storage.DiskFormat;
+import org.quorate.storage.VolumeId;
+
+/** What a guest from a recovery point needs besides its disks. */
+final class Media {
+  private Media() {}
+
+  /**
+   * Names the cloud-init drive after the guest, for the caller to create, and ejects the CDs that
+   * this node lacks, which would prevent the start.
+   */
+  static ReplicaConfig of(ReplicaNode node, VmId vmid, ReplicaConfig config, Progress progress)
+      throws IOException {
+    ReplicaConfig result = config;
+    for (Drive drive : config.drives()) {
+      VolumeId volume = drive.volume().orElse(null);
+      if (volume != null && drive.isSeed()) {
+        VolumeId seed =
+            node.storages()
+                .idOf(volume.storage(), vmid, "vm-" + vmid + "-cloudinit", DiskFormat.RAW);
+        result = result.with(drive.key(), drive.allocated(seed, Drive.SEED_SIZE).toString());
+      } else if (volume != null && drive.cdrom() && !exists(node, volume)) {
+        result = result.with(drive.key(), "none,media=cdrom");
+        progress.line(drive.key() + ": ejected '" + volume + "', which this node does not have");
+      }
+    }
+    return result;
+  }
+
+  private static boolean exists(ReplicaNode node, VolumeId medium) {
+    try {
+      return Files.isReadable(node.storages().path(medium));
+    } catch (IOException | InvalidInput unusable) {
+      return false;
+    }
+  }
+
+  static Optional<FileText> rules(GuestDefinition guest) {
+    return guest.firewall().map(text -> FileText.of(text.getBytes(StandardCharsets.UTF_8)));
+  }
+}

@@ -1,0 +1,207 @@
+package org.quorate.guest.remote.store;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.quorate.guest.ConfigLock;
+import org.quorate.guest.GuestLocks;
+import org.quorate.guest.blocks.Exports;
+import org.quorate.guest.blocks.NbdReader;
+import org.quorate.guest.blocks.StorageDaemon;
+import org.quorate.guest.remote.store.history.Appender;
+import org.quorate.guest.remote.store.history.Blocks;
+import org.quorate.guest.remote.store.history.Head;
+import org.quorate.guest.remote.store.history.History;
+import org.quorate.guest.remote.store.history.Manifest;
+import org.quorate.guest.remote.store.history.StoredPoint;
+import org.quorate.guest.replication.files.Replicas;
+import org.quorate.guest.stream.BlockReader;
+import org.quorate.guest.stream.ImageBlocks;
+import org.quorate.guest.volume.GuestVolumes;
+import org.quorate.model.GuestType;
+import org.quorate.model.Message;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.remote.GuestOwnership;
+import org.quorate.storage.Volume;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.image.Image;
+
+/**
+ * Makes the disks that a returning guest left here the starting state of its sync. After a release
+ * they become its heads; after a takeover they have writes that the other cluster lacks, and become
+ * conflict copies. The old configuration stays locked until an activation replaces it.
+ */
+record OldDisks(KeptReplica replica, History history, GuestOwnership.Claim claim) {
+  private static final String LOCK = "migrate";
+  private static final int DIGEST_WINDOW = 1024;
+
+  /** Whether nothing can have used the old disks since they were read. */
+  static boolean areUnchanged(KeptReplica replica, History history) throws IOException {
+    Manifest.OldGuest read = history.manifest().oldGuest();
+    return read != null
+        && replica
+            .context
+            .node()
+            .config(replica.type(), replica.vmid)
+            .filter(config -> config.file().digest().equals(read.digest()))
+            .isPresent();
+  }
+
+  private ReplicaNode node() {
+    return replica.context.node();
+  }
+
+  /** Call it with the replica's lock held. It can be repeated, and then reads nothing. */
+  void takeIn(String point, List<StoredPoint.Disk> disks, Progress progress)
+      throws IOException, InterruptedException {
+    Manifest.OldGuest read = history.manifest().oldGuest();
+    boolean known =
+        read != null && read.generation() == claim.generation() && areUnchanged(replica, history);
+    boolean superseded = claim.role() == GuestOwnership.Role.SUPERSEDED;
+    if (known && !superseded) {
+      return;
+    }
+    GuestType type = replica.type();
+    GuestVolumes<?> guests = node().guests(type);
+    try (GuestLocks.Held held = guests.locker().lock(replica.vmid)) {
+      ReplicaConfig old = node().config(type, replica.vmid).orElseThrow();
+      requireIdle(guests, old);
+      SortedMap<String, VolumeId> volumes = new TreeMap<>(old.disks());
+      volumes.keySet().retainAll(disks.stream().map(StoredPoint.Disk::key).toList());
+      volumes
+          .values()
+          .removeIf(one -> one.isBase() || !one.owner().equals(Optional.of(replica.vmid)));
+      if (!known) {
+        history.update(
+            history
+                .manifest()
+                .releasing(disk -> disk.head() != null && disk.head().borrowed())
+                .withOldGuest(null));
+        node().write(replica.vmid, old.with(ReplicaConfig.LOCK, LOCK));
+        read(point, disks, volumes, progress);
+      }
+      if (superseded) {
+        history.update(
+            history
+                .manifest()
+                .releasing(disk -> disk.head() != null && disk.head().borrowed())
+                .withActivation(null));
+        for (VolumeId volume : volumes.values()) {
+          new Replicas(node().storages(), node().name())
+              .keepAsConflict(volume, "remote '" + claim.remote() + "' has taken its guest over");
+          progress.line("'" + volume + "' is kept as a conflict copy");
+        }
+      }
+    }
+  }
+
+  private void requireIdle(GuestVolumes<?> guests, ReplicaConfig old) throws IOException {
+    String label = guests.label(replica.vmid);
+    if (guests.isRunning(replica.vmid)) {
+      throw new Refused(
+          Message.of(
+              "remote-replica.still-running",
+              "{guest} is still running on node '{node}' of the receiving cluster: stop it there with '{command}'; its disks are then kept as conflict copies",
+              label,
+              node().name(),
+              old.type().command("stop", replica.vmid)));
+    }
+    if (!old.file().get(ReplicaConfig.LOCK).orElse(LOCK).equals(LOCK)) {
+      ConfigLock.requireUnlocked(replica.vmid, guests.store().require(replica.vmid), false);
+    }
+  }
+
+  private void read(
+      String point, List<StoredPoint.Disk> disks, Map<String, VolumeId> volumes, Progress progress)
+      throws IOException, InterruptedException {
+    try (Appender appender = new Appender(history, point, disks)) {
+      List<Head> heads = new ArrayList<>();
+      List<String> logs = new ArrayList<>();
+      for (StoredPoint.Disk disk : appender.disks()) {
+        VolumeId id = volumes.get(disk.key());
+        Volume volume =
+            id == null || id.isSubvolume() ? null : node().storages().find(id).orElse(null);
+        if (id != null && volume != null) {
+          progress.line(disk.key() + ": reading '" + id + "' as the starting state");
+          long bytes = read(id, disk, appender.disk(disk.key()));
+          long sequence = history.manifest().sequence();
+          if (bytes <= disk.bytes() && isOwn(id)) {
+            heads.add(
+                new Head(id.toString(), node().name().value(), true, bytes, sequence, sequence));
+            logs.add(disk.log());
+          }
+        }
+      }
+      Manifest next = appender.seal().releasing(disk -> logs.contains(disk.id()));
+      for (int index = 0; index < heads.size(); index++) {
+        next = next.with(next.log(logs.get(index)).withHead(heads.get(index)));
+      }
+      String digest = node().config(replica.type(), replica.vmid).orElseThrow().file().digest();
+      history.commit(
+          next.withOldGuest(new Manifest.OldGuest(claim.generation(), digest, next.sequence())));
+    }
+  }
+
+  /** A disk that another guest shares must not be overwritten. */
+  private boolean isOwn(VolumeId volume) throws IOException {
+    return node().storages().usage().of(volume).stream()
+        .allMatch(user -> user.guest().equals(replica.vmid));
+  }
+
+  /** Appends the blocks that differ, and returns the size of the volume. */
+  private long read(VolumeId volume, StoredPoint.Disk disk, Appender.Disk into)
+      throws IOException, InterruptedException {
+    Image image = node().storages().open(volume);
+    try (Closeable active = () -> node().storages().deactivate(volume);
+        StorageDaemon daemon = StorageDaemon.start(node().settings().run())) {
+      Map<String, Object> options = image.node();
+      options.putAll(Map.of("node-name", "old", "read-only", true));
+      daemon.blocks().add(options);
+      Path socket = daemon.blocks().beside(StorageDaemon.NBD);
+      Exports exports = new Exports(daemon.blocks());
+      exports.listen(socket);
+      exports.addReadOnly("old", "old", List.of());
+      try (NbdReader export = NbdReader.connect(socket, "old")) {
+        append(
+            new ImageBlocks(BlockReader.of(export), disk.bytes(), Blocks.all(disk.bytes())),
+            disk,
+            into);
+        return export.bytes();
+      }
+    }
+  }
+
+  private void append(ImageBlocks blocks, StoredPoint.Disk disk, Appender.Disk into)
+      throws IOException {
+    int count = ImageBlocks.count(disk.bytes());
+    for (int first = 0; first < count; first += DIGEST_WINDOW) {
+      Optional<Message> noRoom =
+          replica.context.lackOfRoom(claim.remote(), replica.index().storage(), 0);
+      if (noRoom.isPresent()) {
+        throw replica.refuse(history, noRoom.get());
+      }
+      int window = Math.min(DIGEST_WINDOW, count - first);
+      ByteBuffer digests = ByteBuffer.wrap(into.digests(first, window));
+      for (int index = 0; index < window; index++) {
+        blocks.read(first + index);
+        ByteBuffer known =
+            digests.slice(index * ImageBlocks.DIGEST_BYTES, ImageBlocks.DIGEST_BYTES);
+        if (known.equals(ByteBuffer.wrap(blocks.digest()))) {
+          continue;
+        } else if (blocks.isZero()) {
+          into.zero(first + index, 1);
+        } else {
+          into.write(first + index, blocks.data());
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,249 @@
+package org.quorate.guest.remote.store;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.quorate.guest.GuestLocks;
+import org.quorate.guest.remote.store.history.DamagedHistory;
+import org.quorate.guest.remote.store.history.History;
+import org.quorate.guest.remote.store.history.Manifest;
+import org.quorate.guest.remote.store.history.Segment;
+import org.quorate.guest.remote.store.history.StoredPoint;
+import org.quorate.model.ByteSize;
+import org.quorate.model.Message;
+import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.VmId;
+import org.quorate.model.io.ErrorText;
+import org.quorate.model.remote.GuestDefinition;
+import org.quorate.model.remote.GuestOwnership;
+import org.quorate.model.remote.NameMapping;
+import org.quorate.model.remote.ReplicaIndex;
+
+/**
+ * The replicas that this node keeps for other clusters. Call a method on the node that {@link
+ * #activator} or {@link #reader} names; {@link org.quorate.model.remote.RemoteReplicas} describes
+ * those that it has too.
+ */
+public final class RemoteReplicaStore {
+  private final StoreContext context;
+  private final Keepers keepers;
+  private final Upkeep upkeep;
+  private final Intake intake;
+
+  public RemoteReplicaStore(StoreContext context) {
+    this.context = context;
+    keepers = new Keepers(context);
+    upkeep = new Upkeep(context, keepers);
+    intake = new Intake(context, keepers, upkeep);
+  }
+
+  public ReplicaIntake intake() {
+    return intake;
+  }
+
+  public ReplicaIndexes indexes() {
+    return context.indexes();
+  }
+
+  /** On any node: the node that can activate a replica; refused if none can. */
+  public NodeName activator(ReplicaIndex index) throws IOException {
+    return keepers.forUse(index, true);
+  }
+
+  /** On any node: the node for all other methods; refused if it is offline. */
+  public NodeName reader(ReplicaIndex index) throws IOException {
+    return keepers.forReading(index);
+  }
+
+  /** Checks this node's replicas, and completes what was interrupted. It does not wait. */
+  public void survey() throws IOException {
+    upkeep.survey();
+  }
+
+  /** Reads the manifest without the lock, also on a node that would first take the replica over. */
+  private History peek(ReplicaIndex index) throws IOException {
+    return History.open(keepers.of(index.id()).directory(index), context.segmentBytes(), () -> {});
+  }
+
+  public List<String> bridges(VmId vmid, String point) throws IOException {
+    History history = peek(indexes().require(vmid));
+    GuestDefinition guest = history.definition(keepers.of(vmid).point(history, point));
+    return ReplicaConfig.of(guest).bridges().values().stream().distinct().toList();
+  }
+
+  public void requireUsable(VmId vmid, String point, NameMapping bridges) throws IOException {
+    KeptReplica replica = keepers.of(vmid);
+    ReplicaIndex index = indexes().require(vmid);
+    History history = peek(index);
+    try (KeptReplica.Held kept = replica.read(segments(history.manifest()))) {
+      new Activation(replica, history).check(replica.point(history, point), bridges);
+    } catch (DamagedHistory damage) {
+      if (segments(peek(index).manifest()).equals(segments(history.manifest()))) {
+        throw new Refused(damage.message(), damage);
+      }
+      requireUsable(vmid, point, bridges); // a compaction has replaced the file
+    }
+  }
+
+  private static List<Segment> segments(Manifest manifest) {
+    return manifest.logs().stream().flatMap(disk -> disk.segments().stream()).toList();
+  }
+
+  public GuestDefinition activate(VmId vmid, String point, NameMapping bridges, Progress progress)
+      throws IOException, InterruptedException {
+    KeptReplica replica = keepers.of(vmid);
+    try (KeptReplica.Held held = replica.lock()) {
+      ReplicaIndex index = indexes().require(vmid);
+      if (context
+          .ownership()
+          .of(index.guest())
+          .filter(claim -> claim.role() == GuestOwnership.Role.OWNER && claim.vmid().equals(vmid))
+          .isEmpty()) {
+        throw new Refused(
+            Message.of(
+                "remote-replica.not-owner",
+                "cannot activate the replica {vmid}: this cluster does not own the guest. Fail it over with 'quorate recovery failover'",
+                vmid));
+      }
+      keepers.takeOver(index, activator(index));
+      replica.endSync();
+      History history = replica.open();
+      try (GuestLocks.Held guest = context.node().guests(index.type()).locker().lock(vmid)) {
+        return new Activation(replica, history)
+            .run(replica.point(history, point), bridges, progress);
+      } catch (DamagedHistory damage) {
+        replica.record(history, damage);
+        throw new Refused(damage.message(), damage);
+      }
+    }
+  }
+
+  private History openToRead(KeptReplica replica) throws IOException {
+    ReplicaIndex index = indexes().require(replica.vmid);
+    keepers.takeOver(index, reader(index));
+    return replica.open();
+  }
+
+  public VmId copy(VmId vmid, String point, NameMapping bridges, String marker, Progress progress)
+      throws IOException, InterruptedException {
+    KeptReplica replica = keepers.of(vmid);
+    TestCopy copy;
+    KeptReplica.Held kept;
+    try (KeptReplica.Held held = replica.lock()) {
+      History history = openToRead(replica);
+      StoredPoint stored = replica.point(history, point);
+      Map<String, List<Segment>> disks = new HashMap<>();
+      for (StoredPoint.Disk disk : stored.disks()) {
+        disks.put(disk.key(), history.manifest().log(disk.log()).between(0, stored.sequence()));
+      }
+      copy =
+          new TestCopy(context.node(), history.definition(stored), stored, history.blocks(), disks);
+      kept = replica.read(disks.values().stream().flatMap(List::stream).toList());
+    }
+    try (kept) {
+      return copy.create(bridges, marker, progress);
+    } catch (DamagedHistory damage) {
+      record(replica, damage);
+      throw new Refused(damage.message(), damage);
+    }
+  }
+
+  private void record(KeptReplica replica, DamagedHistory damage)
+      throws IOException, InterruptedException {
+    try (KeptReplica.Held held = replica.lock()) {
+      replica.endSync();
+      replica.record(replica.open(), damage);
+    }
+  }
+
+  /** Reads all recovery points and checks their checksums, while syncs continue. */
+  public void verify(VmId vmid, Progress progress) throws IOException, InterruptedException {
+    KeptReplica replica = keepers.of(vmid);
+    History history;
+    KeptReplica.Held kept;
+    try (KeptReplica.Held held = replica.lock()) {
+      history = openToRead(replica);
+      for (StoredPoint point : history.manifest().points()) {
+        var checked = history.definition(point);
+      }
+      kept = replica.read(segments(history.manifest()));
+    }
+    DamagedHistory found = null;
+    try (kept) {
+      for (Segment segment : segments(history.manifest())) {
+        try {
+          history.blocks().verify(segment);
+        } catch (DamagedHistory damage) {
+          progress.warn(ErrorText.describe(damage));
+          record(replica, damage);
+          found = damage;
+        }
+      }
+    }
+    if (found != null) {
+      throw new Refused(found.message(), found);
+    }
+    progress.line(
+        "verified %d recovery points in %s"
+            .formatted(
+                history.manifest().points().size(), ByteSize.text(history.manifest().bytes())));
+  }
+
+  /** Applies the retention now, and discards the data of interrupted syncs. */
+  public void prune(VmId vmid, Progress progress) throws IOException, InterruptedException {
+    KeptReplica replica = keepers.of(vmid);
+    try (KeptReplica.Held held = replica.lock()) {
+      replica.endSync();
+      History history = openToRead(replica);
+      new ReplicaRemoval(replica, upkeep).keepOnly(history, replica.retained(history), progress);
+    }
+  }
+
+  public void removePoint(VmId vmid, String point, Progress progress)
+      throws IOException, InterruptedException {
+    KeptReplica replica = keepers.of(vmid);
+    try (KeptReplica.Held held = replica.lock()) {
+      replica.endSync();
+      History history = openToRead(replica);
+      List<StoredPoint> points = new ArrayList<>(history.manifest().points());
+      points.remove(replica.point(history, point));
+      if (points.isEmpty()) {
+        throw new Refused(
+            Message.of(
+                "remote-replica.only-point",
+                "'{point}' is the only recovery point of the replica {vmid}: remove the replica with 'quorate remote replica remove {vmid}'",
+                point,
+                vmid));
+      }
+      new ReplicaRemoval(replica, upkeep).keepOnly(history, points, progress);
+    }
+  }
+
+  /** Removes a replica with its points and volumes; a guest that was activated from it stays. */
+  public void remove(VmId vmid, Progress progress) throws IOException, InterruptedException {
+    KeptReplica replica = keepers.of(vmid);
+    try (KeptReplica.Held held = replica.lock()) {
+      ReplicaIndex index = indexes().require(vmid);
+      keepers.takeOver(index, reader(index));
+      replica.endSync();
+      new ReplicaRemoval(replica, upkeep).removeAll(progress);
+      replica.behind = null;
+      replica.full = null;
+    }
+  }
+
+  /** On any node: removes only the index of a replica whose node, storage or index is lost. */
+  public void forget(VmId vmid, Progress progress) throws IOException {
+    Optional<ReplicaIndex> index = indexes().read(vmid);
+    if (index.isEmpty() && indexes().reserves(vmid)) {
+      indexes().remove(vmid);
+    } else {
+      ReplicaRemoval.forget(context, indexes().require(vmid), progress);
+    }
+  }
+}

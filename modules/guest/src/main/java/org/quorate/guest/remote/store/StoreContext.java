@@ -1,0 +1,72 @@
+package org.quorate.guest.remote.store;
+
+import java.io.IOException;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Predicate;
+import org.quorate.model.Message;
+import org.quorate.model.NodeName;
+import org.quorate.model.StorageId;
+import org.quorate.model.remote.GuestOwnership;
+import org.quorate.model.remote.RemoteName;
+import org.quorate.storage.node.Storages;
+
+/**
+ * What the store of replicas depends on.
+ *
+ * @param hasBridge whether this node has a bridge
+ * @param background runs the work that follows a sync
+ * @param segmentBytes normally {@link History#SEGMENT_BYTES}
+ */
+public record StoreContext(
+    ReplicaNode node,
+    GuestOwnership ownership,
+    Options options,
+    Predicate<String> hasBridge,
+    InstantSource clock,
+    Executor background,
+    long segmentBytes) {
+  /** The options of a remote's section. */
+  @FunctionalInterface
+  public interface Options {
+    Optional<String> get(RemoteName remote, String key) throws IOException;
+  }
+
+  Storages storages() {
+    return node.storages();
+  }
+
+  ReplicaIndexes indexes() {
+    return new ReplicaIndexes(node.etcPve());
+  }
+
+  ReplicaPolicy policy(RemoteName remote) throws IOException {
+    return ReplicaPolicy.of(options, remote);
+  }
+
+  /** Why the storage cannot take this much more; empty if it can. */
+  Optional<Message> lackOfRoom(RemoteName remote, StorageId storage, long bytes)
+      throws IOException {
+    ReplicaPolicy policy = policy(remote);
+    return policy.hasRoom(storages().space(storages().definition(storage)), bytes)
+        ? Optional.empty()
+        : Optional.of(
+            Message.of(
+                "remote-replica.no-room",
+                "storage '{storage}' on node '{node}' has no room for replicas, which leave {percent}% of it free: free up space, or lower 'replica-reserve' of remote '{remote}'",
+                storage,
+                node.name(),
+                policy.reservePercent(),
+                remote));
+  }
+
+  /** Whether the storage is shared, and that node can use it. */
+  boolean isShared(StorageId storage, NodeName other) throws IOException {
+    return storages()
+        .config()
+        .storage(storage)
+        .filter(one -> one.shared() && one.refusal(other).isEmpty())
+        .isPresent();
+  }
+}

@@ -1,0 +1,449 @@
+package org.quorate.guest.remote.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.quorate.guest.remote.store.ReceivingNode.BLOCK;
+import static org.quorate.guest.remote.store.ReceivingNode.GUEST;
+import static org.quorate.guest.remote.store.ReceivingNode.ID;
+import static org.quorate.guest.remote.store.ReceivingNode.SOURCE;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.quorate.guest.StoppedGuests;
+import org.quorate.guest.TestedQemu;
+import org.quorate.guest.migration.nodes.Cluster;
+import org.quorate.guest.remote.store.ReceivingNode.SourceDisk;
+import org.quorate.guest.remote.store.history.Segment;
+import org.quorate.guest.vm.GuestWiring;
+import org.quorate.model.GuestType;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.StorageId;
+import org.quorate.model.VmId;
+import org.quorate.model.io.FileTree;
+import org.quorate.model.process.Program;
+import org.quorate.model.remote.GuestIdentity;
+import org.quorate.model.remote.GuestOwnership;
+import org.quorate.model.remote.NameMapping;
+import org.quorate.model.remote.RemoteName;
+import org.quorate.model.remote.ReplicaIndex;
+import org.quorate.model.remote.ReplicaOptions;
+import org.quorate.model.tree.Quorum;
+import org.quorate.storage.Storage;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.VolumeName;
+import org.quorate.storage.node.Storages;
+
+/** What a cluster keeps for another one's guest, on a directory storage. */
+class RemoteReplicaStoreTest {
+  private final SourceDisk disk = new SourceDisk("a", 8);
+  private final List<String> log = new ArrayList<>();
+  private final Progress progress =
+      new Progress() {
+        @Override
+        public void line(String text) {
+          log.add(text);
+        }
+
+        @Override
+        public void warn(String text) {
+          log.add(text);
+        }
+      };
+  private ReceivingNode node;
+
+  @BeforeEach
+  void start(@TempDir Path dir) throws IOException {
+    node = new ReceivingNode(dir);
+    node.disks.put("scsi0", disk);
+    IntStream.range(0, 6).forEach(block -> disk.fill(block, 1 + block));
+  }
+
+  private String syncChange(int block, int value) throws Exception {
+    disk.fill(block, value);
+    node.now = node.now.plusSeconds(60);
+    return node.sync();
+  }
+
+  private void assertHas(VmId guest, String point) throws IOException {
+    assertThat(node.file(guest, "scsi0")).hasBinaryContent(node.sent.get(point).get("scsi0"));
+  }
+
+  private Map<String, String> config(VmId guest) throws IOException {
+    return node.wiring.runtime.store.require(guest).values();
+  }
+
+  @Test
+  void theNewestPointIsActivatedWithoutWritingData() throws Exception {
+    node.config +=
+        "ide0: store:100/vm-100-cloudinit.qcow2,media=cdrom\nide2: store:iso/a.iso,media=cdrom\n";
+    node.config += "scsi5: store:100/vm-100-disk-9.raw,replicate=0\n";
+    var first = node.sync();
+    String newest = syncChange(1, 42);
+    assertThatThrownBy(() -> node.store.activate(ID, newest, NameMapping.SAME, progress))
+        .hasMessageContaining("does not own");
+    assertThatThrownBy(() -> node.store.requireUsable(ID, newest, NameMapping.parse("lan")))
+        .hasMessageContaining("no bridge 'lan'");
+
+    node.role = GuestOwnership.Role.OWNER;
+    var guest = node.store.activate(ID, newest, NameMapping.parse("vmbr9"), progress);
+
+    assertHas(ID, newest);
+    assertThat(log).noneMatch(line -> line.contains("writing"));
+    assertThat(config(ID))
+        .containsEntry("scsi0", "store:100/vm-100-disk-0.raw,size=1M")
+        .containsEntry("net0", "virtio=BC:24:11:00:00:01,bridge=vmbr9,tag=7")
+        .containsEntry("ide2", "none,media=cdrom")
+        .doesNotContainKeys("lock", "scsi5");
+    assertThat(node.volumes())
+        .containsExactlyInAnyOrder("vm-100-disk-0.raw", "vm-100-cloudinit.raw");
+    assertThat(node.dir.resolve("pve/firewall/100.fw")).hasContent("[OPTIONS]");
+    assertThat(node.listed()).hasSize(2);
+  }
+
+  @Test
+  void anOlderPointRewritesOnlyWhatDiffersAndAnotherCanFollow() throws Exception {
+    String older = node.sync();
+    String newer = syncChange(1, 42);
+
+    var guest = node.activate(older, progress);
+    assertThat(log).contains("scsi0: writing 1 blocks that differ");
+    assertHas(ID, older);
+
+    guest = node.activate(newer, progress);
+    assertHas(ID, newer);
+    assertThat(config(ID)).containsEntry("unused0", "store:100/vm-100-disk-0.raw");
+  }
+
+  @Test
+  void anInterruptedSyncResumesAndAReplacedDiskStartsFromTheOldOne() throws Exception {
+    assertThat(node.sync(node.nextPoint(Duration.ZERO), 5, false)).isEmpty();
+    node.restart();
+    assertThat(node.store.intake().inventory(SOURCE, GUEST).interrupted()).isPresent();
+    assertThat(node.listed()).isEmpty();
+    String point = node.sync();
+    assertThat(node.blocksSent).isEqualTo(1);
+    assertThat(node.store.intake().inventory(SOURCE, GUEST).point()).contains(point);
+
+    disk.fill(2, 9);
+    node.disks.put("scsi0", new SourceDisk("b".repeat(16), disk.content(), new BitSet()));
+    point = node.sync();
+    assertThat(node.blocksSent).isEqualTo(1);
+  }
+
+  @Test
+  void aFloodOfPointsWithFalseAgesAndWithoutDisksRemovesNoOlderPoint() throws Exception {
+    node.options.put(ReplicaOptions.MAX_POINTS, "8");
+    String yesterday = node.sync();
+    node.now = node.now.plus(Duration.ofDays(1));
+    String lastHour = syncChange(1, 42);
+    node.now = node.now.plus(Duration.ofHours(1));
+    String recent = syncChange(2, 43);
+
+    node.disks.clear();
+    assertThatThrownBy(
+            () -> {
+              for (int days = 0; days < 100; days++) {
+                var flood = node.sync(node.nextPoint(Duration.ofDays(days)), 0, false);
+              }
+            })
+        .hasMessageContaining("maximum of 8 recovery points");
+    assertThat(node.index().problem().kind()).isEqualTo(ReplicaIndex.Kind.FULL);
+    assertThat(node.listed()).contains(yesterday, lastHour, recent);
+
+    node.now = node.now.plus(Duration.ofMinutes(16));
+    var accepted = node.sync();
+    assertThat(node.index().problem()).isNull();
+    var guest = node.activate(yesterday, progress);
+    assertHas(ID, yesterday);
+  }
+
+  @Test
+  void removedPointsFreeTheirSpace() throws Exception {
+    node.options.put(ReplicaOptions.KEEP, "keep-last=2");
+    for (int value = 1; value < 20; value++) {
+      var point = syncChange(value % 6, 50 + value);
+    }
+    assertThat(node.listed()).hasSize(2);
+    assertThat(node.history().manifest().bytes()).isLessThan(7L * BLOCK * 4 / 3);
+  }
+
+  @Test
+  void limitsOfSizeAndFreeSpaceRefuseTheSync() throws Exception {
+    node.options.put(ReplicaOptions.MAX_SIZE, "1M");
+    String point = node.sync();
+    IntStream.range(0, 6).forEach(block -> disk.fill(block, 99));
+    assertThatThrownBy(node::sync).hasMessageContaining("replica-max-size");
+    assertThat(node.listed()).containsExactly(point);
+    node.store.prune(ID, progress);
+    assertThat(node.history().manifest().bytes()).isLessThan(7L * BLOCK);
+
+    ReplicaPolicy defaults = ReplicaPolicy.of((_, _) -> Optional.empty(), SOURCE);
+    assertThat(defaults.hasRoom(new Storage.Space(1000, 940, 60), 10)).isTrue();
+    assertThat(defaults.hasRoom(new Storage.Space(1000, 940, 60), 11)).isFalse();
+  }
+
+  @Test
+  void invalidPointsAndBlocksAreRefused() throws Exception {
+    ReplicaIntake intake = node.store.intake();
+    ReplicaIntake.NewPoint good = node.nextPoint(Duration.ZERO);
+    for (ReplicaIntake.Disk bad :
+        List.of(
+            new ReplicaIntake.Disk("scsi1", disk.identity(), BLOCK),
+            new ReplicaIntake.Disk("scsi0", "../x", BLOCK),
+            new ReplicaIntake.Disk("scsi0", disk.identity(), Long.MAX_VALUE))) {
+      var point =
+          new ReplicaIntake.NewPoint(good.id(), good.age(), false, ID, good.guest(), List.of(bad));
+      assertThatThrownBy(() -> intake.begin(SOURCE, GUEST, point, progress))
+          .isInstanceOf(InvalidInput.class);
+    }
+    assertThatThrownBy(() -> intake.begin(new RemoteName("third"), GUEST, good, progress))
+        .hasMessageContaining("not its owner");
+
+    var earlier = intake.begin(SOURCE, GUEST, good, progress);
+    var later = intake.begin(SOURCE, GUEST, good, progress);
+    assertThatThrownBy(earlier::complete).hasMessageContaining("was ended");
+    assertThatThrownBy(() -> later.disk("scsi0").zero(7, 2))
+        .hasMessageContaining("outside the disk");
+    assertThatThrownBy(later::complete).hasMessageContaining("was ended");
+    var point = node.sync(good, 100, false);
+    assertThatThrownBy(() -> node.sync(good, 100, false)).isInstanceOf(InvalidInput.class);
+  }
+
+  @Test
+  void damageIsRefusedAndReportedAndTheNextSyncStartsAfresh() throws Exception {
+    String older = node.sync();
+    String newer = syncChange(0, 42);
+    Segment first = node.history().manifest().logs().getFirst().segments().getFirst();
+    try (var file =
+        new RandomAccessFile(
+            node.historyDirectory().resolve(first.name() + ".log").toFile(), "rw")) {
+      file.write(77);
+    }
+
+    assertThatThrownBy(() -> node.store.verify(ID, progress)).hasMessageContaining("damaged");
+    assertThat(node.index().problem().kind()).isEqualTo(ReplicaIndex.Kind.DAMAGED);
+    assertThatThrownBy(() -> node.store.copy(ID, older, NameMapping.SAME, "test", progress))
+        .hasMessageContaining("damaged");
+    assertThatThrownBy(() -> node.activate(older, progress)).hasMessageContaining("damaged");
+    assertThat(node.wiring.runtime.store.everywhere()).isEmpty();
+    node.store.requireUsable(ID, newer, NameMapping.SAME);
+
+    node.role = GuestOwnership.Role.STANDBY;
+    String fresh = node.sync();
+    assertThat(node.blocksSent).isEqualTo(6);
+    node.store.removePoint(ID, older, progress);
+    node.store.removePoint(ID, newer, progress);
+    assertThat(node.index().problem()).isNull();
+    var guest = node.activate(fresh, progress);
+    assertHas(ID, fresh);
+  }
+
+  @Test
+  void aLostVolumeIsRebuiltAndALostHistoryIsReported() throws Exception {
+    var point = node.sync();
+    Files.delete(node.dir.resolve("store/images/100").resolve(node.volumes().getFirst()));
+    node.store.survey();
+    assertThat(node.dir.resolve("store/images/100").resolve(node.volumes().getFirst()))
+        .hasBinaryContent(disk.content());
+
+    FileTree.remove(node.historyDirectory());
+    node.store.survey();
+    assertThat(node.index().problem().kind()).isEqualTo(ReplicaIndex.Kind.LOST);
+    assertThatThrownBy(node::sync).hasMessageContaining("missing or damaged");
+    node.store.remove(ID, progress);
+    assertThat(node.volumes()).isEmpty();
+    assertThat(node.store.indexes().all()).isEmpty();
+    assertThat(node.claims()).isEmpty();
+  }
+
+  @Test
+  void aCopyIsIsolatedAndLeavesTheReplicaAsItIs() throws Exception {
+    node.config += "hookscript: store:snippets/x\nprotection: 1\nusb0: host=1-2\n";
+    String older = node.sync();
+    String newer = syncChange(1, 42);
+    assertThat(node.store.bridges(ID, older)).containsExactly("vmbr0");
+
+    VmId copy = node.store.copy(ID, older, NameMapping.parse("isolated"), "drill", progress);
+
+    assertThat(copy).isEqualTo(new VmId(101));
+    assertHas(copy, older);
+    assertThat(config(copy))
+        .containsOnlyKeys("name", "net0", "scsi0", "tags")
+        .containsEntry("tags", "drill")
+        .containsEntry("net0", "virtio=BC:24:11:00:00:01,bridge=isolated,tag=7");
+    var guest = node.activate(newer, progress);
+    assertHas(ID, newer);
+  }
+
+  @Test
+  void theIdAndTheVolumesAreReserved() throws Exception {
+    var point = node.sync();
+    Storages storages = node.wiring.runtime.storages;
+    VolumeId head = storages.list(new StorageId("store")).getFirst().id();
+
+    assertThatThrownBy(() -> node.guests.create(ID, Map.of())).hasMessageContaining("is reserved");
+    assertThatThrownBy(() -> node.guests.create(new VmId(200), Map.of("scsi0", head.toString())))
+        .hasMessageContaining("belongs to the replica");
+    assertThatThrownBy(() -> storages.requireFreeable(head))
+        .hasMessageContaining("belongs to the replica");
+    assertThatThrownBy(() -> storages.mountSource(head, Optional.empty()))
+        .hasMessageContaining("belongs to the replica");
+    assertThatThrownBy(() -> VolumeName.of(ID, "vm-100-remote-replica-1"))
+        .isInstanceOf(InvalidInput.class);
+    assertThat(storages.of(ID)).isEmpty();
+    assertThatThrownBy(
+            () -> node.store.intake().requireFreeId(new GuestIdentity("f".repeat(16)), ID))
+        .hasMessageContaining("--id-map");
+  }
+
+  /** It has the source's content, in qcow2 on another storage, and a snapshot. */
+  private void leaveOldGuest() throws Exception {
+    Path raw = Files.write(node.dir.resolve("old.raw"), disk.content());
+    Path old =
+        Files.createDirectories(node.dir.resolve("other/images/100"))
+            .resolve("vm-100-disk-3.qcow2");
+    qemuImg("convert", "-O", "qcow2", raw.toString(), old.toString());
+    String options =
+        "net0: virtio=BC:24:11:00:00:01,bridge=vmbr5\nscsi0: other:100/vm-100-disk-3.qcow2,size=1M\n";
+    Files.createDirectories(node.guests.file(ID).getParent());
+    Files.writeString(node.guests.file(ID), options + "parent: before\n\n[before]\n" + options);
+    node.generation = 2;
+  }
+
+  private static void qemuImg(String... arguments) throws Exception {
+    List<String> command = Stream.concat(Stream.of("qemu-img"), Stream.of(arguments)).toList();
+    assertThat(Program.run(command, Duration.ofMinutes(1)).exitCode()).isZero();
+  }
+
+  private void assertSameImage(Path image, byte[] content) throws Exception {
+    qemuImg(
+        "compare", image.toString(), Files.write(node.dir.resolve("expected"), content).toString());
+  }
+
+  @Test
+  void aReleasedGuestReturnsIntoItsOldDisks() throws Exception {
+    leaveOldGuest();
+    String point = syncChange(7, 42);
+    assertThat(node.blocksSent).isEqualTo(1);
+    assertThat(config(ID)).containsEntry("lock", "migrate");
+
+    var guest = node.activate(point, progress);
+
+    assertThat(log).noneMatch(line -> line.contains("writing"));
+    assertThat(config(ID))
+        .containsEntry("scsi0", "other:100/vm-100-disk-3.qcow2,size=1M")
+        .containsEntry("net0", "virtio=BC:24:11:00:00:01,bridge=vmbr5,tag=7")
+        .containsEntry("name", "web")
+        .doesNotContainKeys("lock", "unused0");
+    assertThat(node.wiring.runtime.store.require(ID).snapshots()).containsExactly("before");
+    assertSameImage(node.file(ID, "scsi0"), disk.content());
+  }
+
+  @Test
+  void aSupersededGuestsDisksBecomeConflictCopies() throws Exception {
+    leaveOldGuest();
+    byte[] diverged = disk.content().clone();
+    node.role = GuestOwnership.Role.SUPERSEDED;
+    String point = syncChange(2, 42);
+    assertThat(node.blocksSent).isEqualTo(1);
+    assertThat(node.role).isEqualTo(GuestOwnership.Role.STANDBY);
+
+    var guest = node.activate(point, progress);
+
+    assertHas(ID, point);
+    assertThat(config(ID).get("scsi0")).startsWith("other:");
+    assertThat(node.wiring.runtime.store.require(ID).snapshots()).isEmpty();
+    try (Stream<Path> files = Files.list(node.dir.resolve("other/images/100"))) {
+      assertSameImage(
+          files.filter(file -> file.toString().contains("-conflict-")).findAny().orElseThrow(),
+          diverged);
+    }
+  }
+
+  @Test
+  void anotherGuestWithTheIdIsNotOverwritten() throws Exception {
+    node.guests.create(ID, Map.of("scsi0", "store:0.001"));
+    Map<String, String> before = config(ID);
+    assertThatThrownBy(node::sync).hasMessageContaining("--id-map");
+    assertThat(config(ID)).isEqualTo(before);
+  }
+
+  @Test
+  void anotherNodeActivatesAReplicaOnlyFromSharedStorage() throws Exception {
+    String point = node.sync();
+    NodeName second = new NodeName("node2");
+    Path cfg = node.dir.resolve("pve/storage.cfg");
+    node.online.clear();
+    node.store =
+        node.start(
+            new GuestWiring(
+                TestedQemu.settings(second, node.dir.resolve("pve"), node.dir.resolve("run2")),
+                new Storages(cfg, second),
+                Cluster.ALONE,
+                Quorum.of(() -> true)));
+    assertThatThrownBy(() -> node.activate(point, progress))
+        .hasMessageContaining("node 'node1', which is offline");
+
+    Files.writeString(cfg, Files.readString(cfg).replaceFirst("\n", "\n\tshared 1\n"));
+    var guest = node.activate(point, progress);
+
+    assertThat(node.index().keeper()).isEqualTo(second);
+    assertThat(node.dir.resolve("store/images/100/vm-100-disk-0.raw"))
+        .hasBinaryContent(disk.content());
+    assertThat(node.volumes()).as("the first node may still write its volume").hasSize(2);
+    node.online.add(StoppedGuests.NODE);
+    node.store.survey();
+    assertThat(node.volumes()).containsExactly("vm-100-disk-0.raw");
+  }
+
+  @Test
+  void aContainerIsActivatedWithoutTheMarkOfItsMount() throws Exception {
+    Path cfg = node.dir.resolve("pve/storage.cfg");
+    Files.writeString(cfg, Files.readString(cfg).replace("images,", "rootdir,"));
+    Path image = Files.write(node.dir.resolve("root.raw"), new byte[32 * BLOCK]);
+    Duration limit = Duration.ofMinutes(1);
+    assertThat(
+            Program.run(
+                    List.of("/sbin/mkfs.ext4", "-q", "-O", "mmp,^metadata_csum", image.toString()),
+                    limit)
+                .exitCode())
+        .isZero();
+    ByteBuffer content =
+        ByteBuffer.wrap(Files.readAllBytes(image)).order(java.nio.ByteOrder.LITTLE_ENDIAN);
+    int sequence = (int) content.getLong(1024 + 0x168) * (1024 << content.getInt(1024 + 0x18)) + 4;
+    int clean = content.getInt(sequence);
+    node.type = GuestType.CONTAINER;
+    node.config = "hostname: db\nmp0: /srv,mp=/srv\nnet0: name=eth0,bridge=vmbr0\n";
+    node.disks.clear();
+    node.disks.put(
+        "rootfs",
+        new SourceDisk(disk.identity(), content.putInt(sequence, 5).array(), new BitSet()));
+    String point = node.sync();
+
+    VmId copy = node.store.copy(ID, point, NameMapping.SAME, "drill", progress);
+    var guest = node.activate(point, progress);
+
+    assertThat(node.wiring.containers.store.require(copy).values()).doesNotContainKey("mp0");
+    assertThat(guest.config()).contains("rootfs: store:100/vm-100-disk-0.raw,size=4M");
+    content.putInt(sequence, clean);
+    for (String name : List.of("100/vm-100-disk-0.raw", "101/vm-101-disk-0.raw")) {
+      assertThat(node.dir.resolve("store/images").resolve(name)).hasBinaryContent(content.array());
+    }
+  }
+}
