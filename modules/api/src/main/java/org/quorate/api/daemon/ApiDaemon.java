@@ -138,6 +138,7 @@ public final class ApiDaemon implements AutoCloseable {
                 new NoticeMethods(ha.files())::all,
                 () -> HealthWiring.ownFileNotices(node, storage.storages()),
                 audit,
+                remote::offsiteCopies,
                 HealthWiring.addresses(access.users())));
     BackupWiring backup =
         new BackupWiring(

@@ -12,6 +12,7 @@ import org.quorate.api.MethodSet;
 import org.quorate.api.health.BackupResultMethods;
 import org.quorate.api.health.HealthMethods;
 import org.quorate.api.health.NotificationMethods;
+import org.quorate.api.health.ProtectionMethods;
 import org.quorate.api.host.ProductVersion;
 import org.quorate.api.overview.NoticeMethods;
 import org.quorate.cluster.clock.ClockHints;
@@ -20,16 +21,19 @@ import org.quorate.cluster.history.ClusterFsStatus;
 import org.quorate.guest.backup.job.BackupJobList;
 import org.quorate.health.metrics.ClusterMetrics;
 import org.quorate.health.node.HostReadings;
+import org.quorate.health.protection.RecoveryTargets;
 import org.quorate.health.service.HealthModule;
 import org.quorate.model.NodeName;
 import org.quorate.model.config.FileNotice;
 import org.quorate.model.config.Section;
+import org.quorate.model.config.Sites;
 import org.quorate.model.hold.HoldRecords;
 import org.quorate.model.json.JsonData;
 import org.quorate.model.replication.ReplicationJob;
 import org.quorate.notifications.Notification;
 import org.quorate.notifications.config.NotificationEditor;
 import org.quorate.notifications.send.TargetSender;
+import org.quorate.remote.pairing.Pairing;
 import org.quorate.storage.node.Storages;
 
 /** Builds the health checks, incidents and notifications. */
@@ -89,11 +93,18 @@ final class HealthWiring {
             health.incidents(),
             health.metrics(JsonData.read(ProductVersion.row(), ClusterMetrics.ApiRelease.class))),
         new BackupResultMethods(health::backupResults),
+        new ProtectionMethods(
+            health.protection(), node.sectionFile(RecoveryTargets.FILE), this::hasSecondSite),
         new NotificationMethods(
             new NotificationEditor(node.tree(), node.lock()),
             health.sender(),
             this::fieldValues,
             node.clock()));
+  }
+
+  private boolean hasSecondSite() throws IOException {
+    return !node.sectionFile(Pairing.FILE).read().sections().isEmpty()
+        || Sites.parse(node.tree().read(Sites.PATH).orElse("")).all().size() > 1;
   }
 
   private Map<String, List<String>> fieldValues() throws IOException {

@@ -8,6 +8,7 @@ import org.quorate.api.MethodSet;
 import org.quorate.api.Request;
 import org.quorate.api.remote.link.TunnelOffers;
 import org.quorate.clusterfs.client.ClusterEvent;
+import org.quorate.health.protection.OffsiteCopies;
 
 /** Builds the capabilities between this cluster and others, each after those that it uses. */
 final class RemoteWiring {
@@ -39,6 +40,10 @@ final class RemoteWiring {
         new RemoteStoreWiring(context, pairing.remotes(), ownership.ownership());
     methods.addAll(store.methods());
     schedules.add(store::schedule);
+  }
+
+  OffsiteCopies offsiteCopies() {
+    return OffsiteCopies.NONE;
   }
 
   TunnelOffers tunnels() {

@@ -12,6 +12,7 @@ import org.quorate.guest.edit.DestroyedGuests;
 import org.quorate.guest.vm.Guests;
 import org.quorate.guest.volume.GuestPlacement;
 import org.quorate.ha.manage.commands.HaGuestRules;
+import org.quorate.health.protection.RecoveryTargets;
 import org.quorate.model.GuestType;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -126,6 +127,7 @@ public record GuestRegistrations(Tree tree, FileLock lock) {
       throws InterruptedException {
     GuestEntries guest = new GuestEntries(tree, lock, type, vmid, log);
     GuestPools.forget(guest);
+    guest.removeFrom(RecoveryTargets.FILE, RecoveryTargets::withoutGuest);
     DestroyedGuests.forget(guest, purge);
     try {
       vacate(vmid);

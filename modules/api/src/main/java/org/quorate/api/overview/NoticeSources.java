@@ -23,6 +23,7 @@ import org.quorate.guest.lxc.catalog.Mirrors;
 import org.quorate.ha.files.HaFileNotices;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.ProfileFiles;
+import org.quorate.health.protection.RecoveryTargets;
 import org.quorate.host.hardware.CustomCpuModels;
 import org.quorate.host.hardware.MappingKind;
 import org.quorate.metrics.push.MetricNotices;
@@ -122,6 +123,9 @@ final class NoticeSources {
     add(JOBS, (_, file) -> jobs(SectionConfig.parse(file.text())));
     add("vzdump.cron", IN_GROUP);
     add(ReplicationJob.FILE, (_, file) -> ReplicationJob.notices(file.text()));
+    add(
+        RecoveryTargets.FILE,
+        (_, file) -> new RecoveryTargets(SectionConfig.parse(file.text())).notices());
     add(MetricServers.FILE, (_, file) -> MetricNotices.of(file.text()));
     add(PluginFile.PATH, (_, file) -> new PluginFile(SectionConfig.parse(file.text())).notices());
     add(Mirrors.FILE, (_, file) -> Mirrors.notices(file.text()));

@@ -78,6 +78,7 @@ public final class Quorate implements Program {
             .show(OperationsText::show)
             .example("quorate operations")
             .example("quorate operations --output-format json"));
+    program.addSubcommand("protection", ProtectionCommand.spec(session, arguments));
     program.addSubcommand("remote", RemoteCommands.spec(session, arguments));
     program.addSubcommand("fence", FenceCommands.spec(session));
     program.addSubcommand("api", ApiCommands.spec(session));

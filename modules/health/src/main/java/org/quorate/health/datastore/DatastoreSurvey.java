@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -29,6 +30,7 @@ import org.quorate.model.io.ErrorText;
  * @param writers the backups and syncs that have been unfinished for a long time
  * @param configurations the time of each cluster's newest configuration backup, in seconds since
  *     1970
+ * @param bootTests the last one of each group of backups
  */
 public record DatastoreSurvey(
     boolean readOnly,
@@ -39,6 +41,7 @@ public record DatastoreSurvey(
     List<Problem> problems,
     List<RunningWriter> writers,
     Map<String, Long> configurations,
+    Map<String, LastBoot> bootTests,
     Optional<DatastoreUsage> usage) {
   /** For each kind, since {@code /etc/pve} is small. The counts are complete. */
   private static final int MAX_PROBLEMS = 20;
@@ -47,6 +50,9 @@ public record DatastoreSurvey(
 
   /** Limits the record of a datastore that many clusters share. */
   private static final int MAX_CLUSTERS = 200;
+
+  /** About 60 KB. */
+  private static final int MAX_BOOT_TESTS = 1000;
 
   /** The backup that found it is sound, so nothing else would end the finding. */
   private static final Duration MISMATCH_SHOWN = Duration.ofDays(7);
@@ -67,6 +73,12 @@ public record DatastoreSurvey(
    */
   public record Problem(Kind kind, String backup, Message reason) {}
 
+  /**
+   * @param time in seconds since 1970
+   * @param seconds until the guest's agent answered
+   */
+  public record LastBoot(long time, long seconds, boolean passed) {}
+
   private record Examined(
       BackupId id,
       boolean verified,
@@ -82,6 +94,9 @@ public record DatastoreSurvey(
     problems = List.copyOf(problems);
     writers = List.copyOf(writers);
     configurations = Collections.unmodifiableMap(new TreeMap<>(configurations));
+    // Earlier records have none.
+    bootTests =
+        Collections.unmodifiableMap(new TreeMap<>(Objects.requireNonNullElse(bootTests, Map.of())));
   }
 
   static DatastoreSurvey of(Datastore store, boolean readOnly, Instant now) throws IOException {
@@ -95,6 +110,7 @@ public record DatastoreSurvey(
           0,
           List.of(),
           List.of(),
+          Map.of(),
           Map.of(),
           Optional.empty());
     }
@@ -127,6 +143,7 @@ public record DatastoreSurvey(
             .limit(MAX_PROBLEMS)
             .toList(),
         newestConfigurations(listed, now),
+        lastBoots(all),
         GarbageCollection.last(store)
             .map(
                 last ->
@@ -136,6 +153,21 @@ public record DatastoreSurvey(
                         last.bytes(),
                         last.chunks(),
                         last.removedBytes())));
+  }
+
+  private static Map<String, LastBoot> lastBoots(List<Examined> all) {
+    Map<String, LastBoot> last = new TreeMap<>();
+    for (Examined backup : all) {
+      String group = backup.id().group();
+      if (backup.boot().isPresent() && (last.size() < MAX_BOOT_TESTS || last.containsKey(group))) {
+        BootTest test = backup.boot().get();
+        last.merge(
+            group,
+            new LastBoot(test.time(), test.seconds(), test.state() == BootTest.State.PASSED),
+            (one, other) -> one.time() >= other.time() ? one : other);
+      }
+    }
+    return last;
   }
 
   /** A backup that is dated in the future must not hide missed runs. */

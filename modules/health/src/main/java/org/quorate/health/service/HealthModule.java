@@ -55,6 +55,8 @@ import org.quorate.health.node.HostReadings;
 import org.quorate.health.node.NodeReport;
 import org.quorate.health.node.NodeReporter;
 import org.quorate.health.node.ReportingNodes;
+import org.quorate.health.protection.OffsiteCopies;
+import org.quorate.health.protection.RecoveryStatements;
 import org.quorate.health.run.HealthCheck;
 import org.quorate.health.run.HealthMonitor;
 import org.quorate.health.settings.SettingsAudit;
@@ -119,6 +121,7 @@ public final class HealthModule {
       Callable<List<FileNotice>> notices,
       Callable<List<FileNotice>> ownFileNotices,
       SettingsAudit settings,
+      Callable<OffsiteCopies> offsite,
       TargetSender.UserAddresses users) {}
 
   private final Node node;
@@ -273,6 +276,7 @@ public final class HealthModule {
             REGULARLY,
             nodes,
             new RemoteReplicaCheck(cluster.ha().tree(), cluster::members)::run),
+        new HealthCheck("protection", RARELY, nodes, () -> protection().check()),
         HealthCheck.exact("firewall", RARELY, inputs::ofFirewall, new FirewallCheck(cluster)::run),
         new HealthCheck(
             "configuration",
@@ -360,6 +364,10 @@ public final class HealthModule {
               + ErrorText.describe(later));
     }
     saveBackups.run();
+  }
+
+  public RecoveryStatements protection() {
+    return new RecoveryStatements(cluster, backups, () -> incidents.incidents(), sources.offsite());
   }
 
   public ClusterFacts cluster() {

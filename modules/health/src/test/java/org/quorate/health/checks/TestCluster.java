@@ -57,6 +57,7 @@ import org.quorate.health.HealthReport;
 import org.quorate.health.metrics.ClusterMetrics;
 import org.quorate.health.node.HostReadings;
 import org.quorate.health.node.NodeReport;
+import org.quorate.health.protection.OffsiteCopies;
 import org.quorate.health.run.HealthCheck;
 import org.quorate.health.service.HealthModule;
 import org.quorate.health.settings.SettingsAudit;
@@ -110,6 +111,7 @@ final class TestCluster implements ClusterView, AutoCloseable {
   Map<String, Optional<List<String>>> archives = Map.of("nas", Optional.empty());
   boolean quorate;
   boolean foreign;
+  OffsiteCopies offsite = OffsiteCopies.NONE;
   Callable<Optional<List<Health>>> ceph = Optional::empty;
   private final Map<String, byte[]> values = new HashMap<>();
 
@@ -182,6 +184,7 @@ final class TestCluster implements ClusterView, AutoCloseable {
                 () -> notices,
                 List::of,
                 new SettingsAudit(tree, new GuestConfigs(tree.root()), Set.of()),
+                () -> offsite,
                 _ -> Optional.empty()));
     manager("started", "");
     pass(Duration.ZERO);

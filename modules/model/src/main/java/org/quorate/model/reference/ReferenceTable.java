@@ -179,6 +179,13 @@ public final class ReferenceTable {
               entries("guest", Message.of("reference.noun.ha-by-default", "HA by default for"))
                   .records(Kind.GUEST, ID)),
           sections(
+              "protection.cfg",
+              entries(
+                      "target",
+                      Message.of("reference.noun.recovery-target", "the recovery target of"))
+                  .needs(Kind.POOL, ID, "^pool/(.+)")
+                  .needs(Kind.GUEST, ID, "^" + VMID + "$")),
+          sections(
               Sites.PATH,
               entries(ANY, Message.of("reference.noun.site", "site")).needs(Kind.NODE, "nodes")),
           file(

@@ -73,6 +73,11 @@ public final class HaInsights {
     return cluster.info().foreign() ? ForecastTimings.ROUNDS : ForecastTimings.WATCHING;
   }
 
+  /** For a caller that forecasts several failures of nodes. */
+  public Forecasts nodeForecasts() throws IOException {
+    return new Forecasts(situation(), pace());
+  }
+
   public PlacementReport why(ServiceId sid, Evacuation evacuation) throws IOException {
     Situation situation = situation();
     Explainer.Facts facts =

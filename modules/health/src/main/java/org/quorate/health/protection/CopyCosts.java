@@ -1,0 +1,160 @@
+package org.quorate.health.protection;
+
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.quorate.datastore.BackupId;
+import org.quorate.health.backup.BackupRecord;
+import org.quorate.health.backup.KeptArchive;
+import org.quorate.health.datastore.DatastoreSurvey;
+import org.quorate.model.Message;
+import org.quorate.model.VmId;
+import org.quorate.remote.plan.GuestResult;
+import org.quorate.remote.plan.RunResults;
+
+/**
+ * What it costs to bring a guest back from another cluster or from a backup.
+ *
+ * @param surveys of the datastores, by their IDs
+ */
+record CopyCosts(
+    OffsiteCopies offsite,
+    Map<VmId, BackupRecord> backups,
+    Map<String, List<DatastoreSurvey>> surveys,
+    Instant now) {
+  RecoveryCost fromRemote(VmId guest) {
+    OffsiteCopies.Copy copy = offsite.copies().get(guest);
+    if (copy == null) {
+      return RecoveryCost.without(
+          RecoveryCost.Recovery.NONE,
+          Message.of("protection.no-remote", "it is not replicated to another cluster"));
+    }
+    if (copy.point().isEmpty()) {
+      return RecoveryCost.without(
+          RecoveryCost.Recovery.NONE,
+          Message.of(
+              "protection.no-point",
+              "remote '{remote}' has no recovery point of it yet",
+              copy.remote()));
+    }
+    Optional<RecoveryCost.RecoveryProof> shown =
+        copy.runs().stream().flatMap(run -> proof(run).stream()).findFirst();
+    return new RecoveryCost(
+        RecoveryCost.Recovery.MANUAL,
+        copy.plan()
+            .map(
+                plan ->
+                    Message.of(
+                        "protection.plan",
+                        "run 'quorate recovery failover {plan}' on remote '{remote}'",
+                        plan,
+                        copy.remote()))
+            .orElseGet(
+                () ->
+                    Message.of(
+                        "protection.no-plan",
+                        "remote '{remote}' has a replica, but no recovery plan for it",
+                        copy.remote())),
+        shown.filter(_ -> copy.plan().isPresent()).flatMap(RecoveryCost.RecoveryProof::seconds),
+        age(copy.point().get().getEpochSecond()),
+        shown);
+  }
+
+  /** A run that did not try to start the guest shows nothing. */
+  private static Optional<RecoveryCost.RecoveryProof> proof(RunResults.GuestRun run) {
+    GuestResult.State state = run.result().state();
+    if (state == GuestResult.State.STOPPED || state == GuestResult.State.UNKNOWN) {
+      return Optional.empty();
+    }
+    boolean passed = state != GuestResult.State.FAILED;
+    return Optional.of(
+        new RecoveryCost.RecoveryProof(
+            switch (run.kind()) {
+              case TEST -> RecoveryCost.RecoveryProof.Kind.TEST;
+              case SWITCHOVER -> RecoveryCost.RecoveryProof.Kind.SWITCHOVER;
+              case FAILOVER -> RecoveryCost.RecoveryProof.Kind.FAILOVER;
+              case FAILBACK -> RecoveryCost.RecoveryProof.Kind.FAILBACK;
+            },
+            run.when().getEpochSecond(),
+            passed,
+            run.result().elapsedMs().filter(_ -> passed).map(ms -> Math.ceilDiv(ms, 1000)),
+            run.plan().toString()));
+  }
+
+  /** From the backup or the remote's recovery point, whichever is newer. */
+  RecoveryCost afterDeletion(VmId guest) {
+    RecoveryCost backup = fromBackup(guest);
+    RecoveryCost remote = fromRemote(guest);
+    if (remote.dataLoss().filter(age -> age < backup.dataLoss().orElse(Long.MAX_VALUE)).isEmpty()) {
+      return backup;
+    }
+    return new RecoveryCost(
+        RecoveryCost.Recovery.MANUAL,
+        Message.of(
+            "protection.remote-point",
+            "remote '{remote}' keeps its recovery points",
+            Objects.requireNonNull(offsite.copies().get(guest)).remote()),
+        remote.downtime(),
+        remote.dataLoss(),
+        remote.shown());
+  }
+
+  /** Nothing measures a restore: a boot test starts the backup in place. */
+  private RecoveryCost fromBackup(VmId guest) {
+    KeptArchive kept = backups.getOrDefault(guest, BackupRecord.NONE).kept();
+    if (kept.time() == 0) {
+      return RecoveryCost.without(
+          RecoveryCost.Recovery.NONE,
+          Message.of("protection.no-backup", "no backup of it is recorded"));
+    }
+    String storage = kept.name().split(":", 2)[0];
+    List<DatastoreSurvey> found = surveys.getOrDefault(storage, List.of());
+    Optional<RecoveryCost.RecoveryProof> booted =
+        found.stream()
+            .flatMap(survey -> Stream.ofNullable(survey.bootTests().get(BackupId.VM + "/" + guest)))
+            .max(Comparator.comparing(DatastoreSurvey.LastBoot::time))
+            .map(
+                boot ->
+                    new RecoveryCost.RecoveryProof(
+                        RecoveryCost.RecoveryProof.Kind.BOOT_TEST,
+                        boot.time(),
+                        boot.passed(),
+                        Optional.of(boot.seconds()).filter(_ -> boot.passed()),
+                        storage));
+    boolean unusable =
+        found.stream()
+            .flatMap(survey -> survey.problems().stream())
+            .anyMatch(
+                problem ->
+                    problem.kind() != DatastoreSurvey.Kind.BITMAP_MISMATCH
+                        && kept.name().endsWith("/" + problem.backup()));
+    if (unusable) {
+      return RecoveryCost.without(
+              RecoveryCost.Recovery.UNKNOWN,
+              Message.of(
+                  "protection.backup-unusable",
+                  "its newest backup '{backup}' is damaged or does not boot",
+                  kept.name()))
+          .shownBy(booted);
+    }
+    return new RecoveryCost(
+        RecoveryCost.Recovery.MANUAL,
+        kept.name().isEmpty()
+            ? Message.of("protection.restore-newest", "restore its newest backup")
+            : Message.of("protection.restore", "restore '{backup}'", kept.name()),
+        Optional.empty(),
+        age(kept.time()),
+        booted);
+  }
+
+  /** Unknown for a time that lies further in the future than the nodes' clocks normally differ. */
+  private Optional<Long> age(long seconds) {
+    return Optional.of(now.getEpochSecond() - seconds)
+        .filter(age -> age > -60)
+        .map(age -> Math.max(0, age));
+  }
+}

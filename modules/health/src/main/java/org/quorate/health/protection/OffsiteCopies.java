@@ -1,0 +1,71 @@
+package org.quorate.health.protection;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.quorate.model.VmId;
+import org.quorate.model.remote.GuestIdentity;
+import org.quorate.model.remote.GuestOwnership;
+import org.quorate.model.remote.RemoteName;
+import org.quorate.model.remote.RemoteSyncs;
+import org.quorate.remote.plan.PlanName;
+import org.quorate.remote.plan.RecoveryFiles;
+import org.quorate.remote.plan.RunResults;
+import org.quorate.remote.plan.StoredPlan;
+import org.quorate.remote.plan.StoredPlans;
+
+/**
+ * What other clusters have of this cluster's guests.
+ *
+ * @param notOwned the guests that belong to another cluster, and have only their old disks here
+ */
+public record OffsiteCopies(Map<VmId, Copy> copies, Set<VmId> notOwned) {
+  public static final OffsiteCopies NONE = new OffsiteCopies(Map.of(), Set.of());
+
+  /**
+   * @param point when the newest recovery point was taken
+   * @param plan a recovery plan of the guest that the remote has received
+   * @param runs of recovery plans, the newest first
+   */
+  public record Copy(
+      RemoteName remote,
+      Optional<Instant> point,
+      Optional<PlanName> plan,
+      List<RunResults.GuestRun> runs) {}
+
+  public static OffsiteCopies read(RemoteSyncs syncs, GuestOwnership ownership, RecoveryFiles files)
+      throws IOException {
+    Map<VmId, GuestOwnership.Claim> claims = new HashMap<>();
+    ownership.claims().forEach(claim -> claims.put(claim.vmid(), claim));
+    Map<GuestIdentity, List<RunResults.GuestRun>> runs = new RunResults(files).byGuest();
+    List<StoredPlan> plans = new StoredPlans(files).all();
+    Map<VmId, Copy> copies = new HashMap<>();
+    for (RemoteSyncs.Status status : syncs.statuses()) {
+      Optional<GuestIdentity> identity =
+          Optional.ofNullable(claims.get(status.guest())).map(GuestOwnership.Claim::identity);
+      copies.put(
+          status.guest(),
+          new Copy(
+              status.remote(),
+              status.lastPoint(),
+              plans.stream()
+                  .filter(
+                      plan ->
+                          plan.isDelivered() && identity.flatMap(plan.plan()::guest).isPresent())
+                  .map(StoredPlan::name)
+                  .findFirst(),
+              identity.map(runs::get).orElse(List.of())));
+    }
+    return new OffsiteCopies(
+        copies,
+        claims.values().stream()
+            .filter(claim -> claim.role() != GuestOwnership.Role.OWNER)
+            .map(GuestOwnership.Claim::vmid)
+            .collect(Collectors.toSet()));
+  }
+}

@@ -1,0 +1,169 @@
+package org.quorate.health.protection;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.function.Predicate;
+import org.quorate.access.pool.GuestPools;
+import org.quorate.cluster.status.ReportedGuest;
+import org.quorate.ha.manage.report.HaInsights;
+import org.quorate.health.CheckOutcome;
+import org.quorate.health.Finding;
+import org.quorate.health.backup.BackupRecords;
+import org.quorate.health.checks.ClusterFacts;
+import org.quorate.health.datastore.DatastoreState;
+import org.quorate.health.datastore.DatastoreSurvey;
+import org.quorate.health.incident.Incident;
+import org.quorate.model.Message;
+import org.quorate.model.VmId;
+import org.quorate.model.config.Sites;
+
+/**
+ * Assembles the guests' recovery statements from replicated data; it asks no other node or cluster.
+ */
+public record RecoveryStatements(
+    ClusterFacts cluster,
+    BackupRecords backups,
+    Callable<List<Incident>> incidents,
+    Callable<OffsiteCopies> offsite) {
+  /** Templates have none, and neither have the guests that another cluster owns. */
+  public List<GuestProtection> of(Predicate<VmId> wanted) throws Exception {
+    return statements(wanted, RecoveryTargets.read(cluster.ha().tree()), false);
+  }
+
+  private List<GuestProtection> statements(
+      Predicate<VmId> wanted, RecoveryTargets targets, boolean onlyWithTarget) throws Exception {
+    Instant now = cluster.clock().instant();
+    CopyCosts copies = new CopyCosts(offsite.call(), backups.all(cluster.nodes()), surveys(), now);
+    FailoverCosts failovers =
+        new FailoverCosts(
+            new HaInsights(cluster.ha(), cluster.view(), cluster.clock()).nodeForecasts()::losing,
+            cluster.members(),
+            incidents.call());
+    Sites sites = Sites.parse(cluster.ha().tree().read(Sites.PATH).orElse(""));
+    Map<String, String> pools = GuestPools.byGuest(cluster.ha().tree());
+    List<GuestProtection> all = new ArrayList<>();
+    for (ReportedGuest guest : cluster.guests()) {
+      if (guest.template()
+          || !wanted.test(guest.vmid())
+          || copies.offsite().notOwned().contains(guest.vmid())) {
+        continue;
+      }
+      String pool = pools.getOrDefault(guest.vmid().toString(), "");
+      List<GuestProtection.LossStatement> losses = new ArrayList<>();
+      for (Loss loss : Loss.values()) {
+        RecoveryTarget target = targets.of(guest.vmid(), pool, loss);
+        if (onlyWithTarget && target.equals(RecoveryTarget.NONE)) {
+          continue;
+        }
+        RecoveryCost cost =
+            switch (loss) {
+              case HOST -> failovers.of(guest, new TreeSet<>(Set.of(guest.node())));
+              case SITE -> ofSite(guest, sites, failovers, copies);
+              case DELETION -> copies.afterDeletion(guest.vmid());
+            };
+        RecoveryTarget.Assessment found = target.assess(cost, now);
+        losses.add(
+            new GuestProtection.LossStatement(loss, cost, target, found.state(), found.reason()));
+      }
+      all.add(
+          new GuestProtection(
+              guest.vmid(), guest.kind(), guest.name(), guest.node(), pool, losses));
+    }
+    all.sort(Comparator.comparing(GuestProtection::vmid));
+    return all;
+  }
+
+  /** A cluster that spans several sites may recover the guest itself. */
+  private static RecoveryCost ofSite(
+      ReportedGuest guest, Sites sites, FailoverCosts failovers, CopyCosts copies) {
+    RecoveryCost remote = copies.fromRemote(guest.vmid());
+    return sites
+        .of(guest.node())
+        .filter(_ -> sites.all().size() > 1)
+        .map(site -> sites.all().get(site))
+        .map(nodes -> failovers.of(guest, nodes))
+        .filter(
+            own ->
+                own.recovery() == RecoveryCost.Recovery.AUTOMATIC
+                    || remote.recovery() == RecoveryCost.Recovery.NONE)
+        .orElse(remote);
+  }
+
+  private Map<String, List<DatastoreSurvey>> surveys() throws IOException {
+    Map<String, List<DatastoreSurvey>> surveys = new HashMap<>();
+    for (DatastoreState state : cluster.datastores().enabled()) {
+      state
+          .record()
+          .survey()
+          .ifPresent(
+              surveys.computeIfAbsent(state.instance().id().value(), _ -> new ArrayList<>())::add);
+    }
+    return surveys;
+  }
+
+  /** The health check {@code protection}. */
+  public CheckOutcome check() throws Exception {
+    RecoveryTargets targets = RecoveryTargets.read(cluster.ha().tree());
+    if (targets.isEmpty()) {
+      return CheckOutcome.unused(
+          Message.of("health.protection.unused", "no recovery targets are set"));
+    }
+    List<Finding> findings = new ArrayList<>();
+    int met = 0;
+    for (GuestProtection guest : statements(_ -> true, targets, true)) {
+      for (GuestProtection.LossStatement statement : guest.losses()) {
+        switch (statement.state()) {
+          case NONE -> {}
+          case MET -> met++;
+          case UNPROVEN, MISSED -> findings.add(finding(guest, statement));
+        }
+      }
+    }
+    return CheckOutcome.of(
+        Message.of(
+            "health.protection.ok", "{count} recovery {count|target is|targets are} met", met),
+        findings);
+  }
+
+  private static Finding finding(GuestProtection guest, GuestProtection.LossStatement statement) {
+    VmId vmid = guest.vmid();
+    String id = "protection/" + statement.loss().word() + ":" + vmid;
+    Finding finding =
+        statement.state() == RecoveryTarget.TargetState.MISSED
+            ? Finding.warning(
+                id,
+                Message.of(
+                    "finding.protection.missed",
+                    "guest {vmid} misses its target for {loss}: {reason}",
+                    vmid,
+                    statement.loss().label(),
+                    statement.reason()),
+                Message.of(
+                    "remedy.protection.missed",
+                    "See 'quorate protection {vmid}'. Put the guest under HA, replicate it or back it up more often, or change the target with 'quorate protection set'.",
+                    vmid))
+            : Finding.warning(
+                id,
+                Message.of(
+                    "finding.protection.unproven",
+                    "it is unknown whether guest {vmid} meets its target for {loss}: {reason}",
+                    vmid,
+                    statement.loss().label(),
+                    statement.reason()),
+                Message.of(
+                    "remedy.protection.unproven",
+                    "See 'quorate protection {vmid}'. 'quorate recovery test' measures the downtime of a guest that is replicated to another cluster.",
+                    vmid));
+    // A failover or a slow sync must not be notified twice.
+    return finding.about(Finding.VMID, vmid.value()).notifiedAfter(Duration.ofMinutes(5));
+  }
+}
