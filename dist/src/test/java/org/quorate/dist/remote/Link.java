@@ -8,6 +8,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntSupplier;
@@ -27,6 +28,7 @@ public final class Link implements Closeable {
   private final AtomicLong connections = new AtomicLong();
   private volatile State state = State.UP;
   private volatile long cutAt = Long.MAX_VALUE;
+  private volatile Callable<Boolean> cutWhen = () -> false;
 
   /**
    * @param target the API's current port
@@ -62,6 +64,23 @@ public final class Link implements Closeable {
     cutAt = sent.get() + bytes;
   }
 
+  /**
+   * As {@link #cut}, instead of carrying the first data, in any direction, for which this holds.
+   */
+  public void cutWhen(Callable<Boolean> condition) {
+    cutWhen = condition;
+  }
+
+  private synchronized void cutIfDue() {
+    try {
+      if (state == State.UP && cutWhen.call()) {
+        cut();
+      }
+    } catch (Exception failed) {
+      throw new AssertionError(failed);
+    }
+  }
+
   /** Discards everything, so that both sides have to wait for their limits. */
   public void silence() {
     state = State.SILENT;
@@ -76,6 +95,7 @@ public final class Link implements Closeable {
       sockets.forEach(this::drop);
     }
     cutAt = Long.MAX_VALUE;
+    cutWhen = () -> false;
     state = State.UP;
   }
 
@@ -115,6 +135,7 @@ public final class Link implements Closeable {
     try {
       byte[] data = new byte[64 << 10];
       for (int count; (count = from.getInputStream().read(data)) > 0; ) {
+        cutIfDue();
         if (state == State.UP && counter == sent && sent.get() + count > cutAt) {
           cut();
         } else if (state == State.UP) {

@@ -30,13 +30,8 @@ public final class KnownMethods {
           Map.entry(
               "other-clusters",
               Message.of(
-                  "unsupported.remote-vm-migration",
-                  "Quorate migrates VMs only within a cluster; use backup and restore between clusters")),
-          Map.entry(
-              "lxc-other-clusters",
-              Message.of(
-                  "unsupported.remote-container-migration",
-                  "Quorate migrates containers only within a cluster; use backup and restore between clusters")),
+                  "unsupported.migration-tunnel",
+                  "Quorate receives guests only from other Quorate clusters; use backup and restore for those of Proxmox VE")),
           Map.entry(
               "lxc-screens",
               Message.of(

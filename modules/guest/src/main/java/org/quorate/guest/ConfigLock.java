@@ -11,6 +11,10 @@ import org.quorate.storage.usage.UnfinishedVolumes;
 public final class ConfigLock {
   public static final String BACKUP = "backup";
   public static final String MIGRATE = "migrate";
+
+  /** The source that a migration to another cluster has kept. Only an administrator removes it. */
+  public static final String MIGRATED = "migrated";
+
   public static final String SUSPENDED = "suspended";
 
   /** Both the lock and the {@link #SNAPSHOT_STATE} of a rollback. */
@@ -91,6 +95,7 @@ public final class ConfigLock {
                   "guest.lock.suspended",
                   "start it, or discard its saved state with '{command}'",
                   type.command("unlock", vmid));
+          case MIGRATED -> keptSourceRemedy(type, vmid);
           case "mounted" ->
               Message.of(
                   "guest.lock.mounted",
@@ -108,6 +113,15 @@ public final class ConfigLock {
         type.label(vmid),
         lock,
         remedy);
+  }
+
+  /** What to do with a guest that has the lock {@link #MIGRATED}. */
+  public static Message keptSourceRemedy(GuestType type, VmId vmid) {
+    return Message.of(
+        "guest.lock.migrated",
+        "it was migrated to another cluster, and has the same MAC addresses as the guest there. Run '{unlock}', then remove it with '{destroy}', or change its addresses to reuse it",
+        type.command("unlock", vmid),
+        type.command("destroy", vmid));
   }
 
   /** Whether the configuration has a migration's lock. */

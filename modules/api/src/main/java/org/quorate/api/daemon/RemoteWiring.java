@@ -40,6 +40,9 @@ final class RemoteWiring {
         new RemoteStoreWiring(context, pairing.remotes(), ownership.ownership());
     methods.addAll(store.methods());
     schedules.add(store::schedule);
+    RemoteMigrationWiring migration = new RemoteMigrationWiring(context, pairing, ownership);
+    methods.addAll(migration.methods());
+    schedules.add(migration::schedule);
   }
 
   OffsiteCopies offsiteCopies() {

@@ -5,6 +5,7 @@ import org.quorate.api.Call;
 import org.quorate.guest.ConfigStore;
 import org.quorate.guest.lifecycle.GuestRemoval;
 import org.quorate.ha.manage.commands.HaGuestRules;
+import org.quorate.model.GuestType;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.model.process.Uninterruptible;
@@ -34,10 +35,21 @@ public record RemovalMethods(
     return GuestTasks.start(
         call,
         taskType,
-        log -> removal.destroy(unreferenced, deregistration(vmid, purge, log), log));
+        log ->
+            removal.destroy(
+                unreferenced,
+                deregistration(ha, registrations, configs.type(), vmid, purge, log),
+                log));
   }
 
-  private GuestRemoval.BeforeRemoval deregistration(VmId vmid, boolean purge, Progress log) {
+  /** Removes a guest that is being destroyed from HA, its pool and its jobs. */
+  public static GuestRemoval.BeforeRemoval deregistration(
+      HaGuestRules ha,
+      GuestRegistrations registrations,
+      GuestType type,
+      VmId vmid,
+      boolean purge,
+      Progress log) {
     return new GuestRemoval.BeforeRemoval() {
       @Override
       public void run() throws IOException, InterruptedException {
@@ -47,7 +59,7 @@ public record RemovalMethods(
       /** Otherwise the next guest with this ID would inherit what an interruption leaves. */
       @Override
       public void beforeIdIsFree() throws InterruptedException {
-        registrations.remove(configs.type(), vmid, purge, log);
+        registrations.remove(type, vmid, purge, log);
         ha.destroyed(vmid, log);
       }
     };

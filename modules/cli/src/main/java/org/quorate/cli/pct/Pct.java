@@ -8,7 +8,7 @@ import org.quorate.cli.guests.SnapshotCommands;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.Program;
-import org.quorate.cli.schema.Unsupported;
+import org.quorate.cli.schema.RemoteMigrateCommand;
 import org.quorate.model.GuestType;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -34,8 +34,7 @@ public final class Pct implements Program {
             () -> TerminalCommands.add(pct, session),
             () -> CreationCommands.add(pct, session, arguments),
             () -> VolumeCommands.add(pct, session, arguments),
-            () -> SnapshotCommands.add(pct, GuestType.CONTAINER, session, arguments),
-            () -> Unsupported.commands(pct, Unsupported.OTHER_CLUSTER, "remote-migrate"));
+            () -> SnapshotCommands.add(pct, GuestType.CONTAINER, session, arguments));
     for (Runnable group : groups) {
       group.run();
       if (!arguments.isEmpty() && pct.subcommands().containsKey(arguments.getFirst())) {
@@ -93,6 +92,7 @@ public final class Pct implements Program {
         ApiCommand.of("migrate", Verb.POST, CONTAINER + "/migrate")
             .arguments("vmid", "target")
             .example("pct migrate 200 node2 --restart"),
+        RemoteMigrateCommand.of(GuestType.CONTAINER, session),
         ApiCommand.of("clone", Verb.POST, CONTAINER + "/clone")
             .arguments("vmid", "newid")
             .example("pct clone 200 201 --hostname web2"),

@@ -9,6 +9,7 @@ import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.KeyFile;
 import org.quorate.cli.schema.Program;
+import org.quorate.cli.schema.RemoteMigrateCommand;
 import org.quorate.cli.schema.Unsupported;
 import org.quorate.model.GuestType;
 import picocli.CommandLine.Model.CommandSpec;
@@ -61,6 +62,7 @@ public final class Qm implements Program {
         ApiCommand.of("migrate", Verb.POST, GUEST + "/migrate")
             .arguments("vmid", "target")
             .example("qm migrate 100 node2 --online"),
+        RemoteMigrateCommand.of(GuestType.VM, session),
         ApiCommand.of("unlock", Verb.PUT, GUEST + "/config")
             .arguments("vmid")
             .fixed("delete", "lock")
@@ -138,7 +140,6 @@ public final class Qm implements Program {
     qm.addSubcommand("guest", AgentCommands.spec(session, arguments));
     qm.addSubcommand("wait", WaitCommand.spec(session));
     qm.addSubcommand("import", ImportCommand.spec(session, arguments));
-    Unsupported.commands(qm, Unsupported.OTHER_CLUSTER, "remote-migrate");
     Unsupported.commands(
         qm,
         "it is a step of Proxmox VE's migration over SSH. Between Quorate nodes, use 'qm migrate'",

@@ -10,10 +10,6 @@ import picocli.CommandLine.Model.OptionSpec;
 
 /** Commands and options in Proxmox VE's manual pages that Quorate does not implement. */
 public final class Unsupported {
-  /** The reason for {@code remote-migrate}. */
-  public static final String OTHER_CLUSTER =
-      "guests migrate only within a cluster. Back the guest up with vzdump, and restore it in the other cluster";
-
   private Unsupported() {}
 
   /** Adds hidden commands that take any arguments and fail with the reason. */

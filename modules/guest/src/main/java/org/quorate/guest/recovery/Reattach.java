@@ -240,6 +240,9 @@ public record Reattach(
 
   private Optional<Operation> lockOwner(VmId vmid, VmConfig config, Progress findings)
       throws IOException {
+    if (migrations.isLockedByRemote(vmid)) {
+      return Optional.empty(); // the migration has a record of its own
+    }
     Optional<Operation> change = InterruptedChanges.detect(vmid, config);
     Optional<String> lock = config.get("lock");
     if (change.isEmpty() && lock.isPresent() && !allocations.isBeingCreated(vmid)) {

@@ -34,6 +34,7 @@ import org.quorate.guest.ovf.OvfImport;
 import org.quorate.guest.reconfigure.DeviceWatch;
 import org.quorate.guest.reconfigure.GuestChange;
 import org.quorate.guest.recovery.GuestRecovery;
+import org.quorate.guest.remote.migration.MigratingGuests;
 import org.quorate.guest.remote.store.ReplicaNode;
 import org.quorate.guest.replication.source.Replication;
 import org.quorate.guest.runtime.ConsoleSockets;
@@ -317,6 +318,17 @@ public final class Guests {
   /** Migrates stopped VMs. */
   public OfflineMigration offlineMigration() {
     return wiring.migration.offlineMigration;
+  }
+
+  /** For the migration of VMs from and to other clusters. */
+  public MigratingGuests<VmConfig> remoteMigration() {
+    return MigratingGuests.ofVms(
+        wiring.volumes.vms,
+        wiring.volumes.diskCopy,
+        driver,
+        wiring.lifecycle.guestRemoval,
+        ownership(),
+        bootQueue());
   }
 
   /** Finds this node's volumes for the source of a migration. */

@@ -25,7 +25,7 @@ public interface ThisCluster {
 
   boolean exists(VmId guest) throws IOException;
 
-  /** Whether the guest has the lock of a migration, which keeps it from starting. */
+  /** Whether the guest is the source that a migration has kept, whose lock prevents its start. */
   boolean isLockedByMigration(VmId guest) throws IOException;
 
   /** Whether an online node reports that the guest executes. */

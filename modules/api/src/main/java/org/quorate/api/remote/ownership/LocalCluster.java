@@ -17,6 +17,7 @@ import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.clusterfs.client.status.GuestState;
 import org.quorate.clusterfs.client.status.PublishedStatus;
+import org.quorate.guest.ConfigLock;
 import org.quorate.guest.GuestConfig;
 import org.quorate.guest.vm.Guests;
 import org.quorate.model.NodeName;
@@ -91,7 +92,10 @@ public record LocalCluster(
     if (config.isEmpty()) {
       config = guests.containers().configs().readOnAnyNode(guest);
     }
-    return config.flatMap(found -> found.get("lock")).filter("migrate"::equals).isPresent();
+    return config
+        .flatMap(found -> found.get("lock"))
+        .filter(ConfigLock.MIGRATED::equals)
+        .isPresent();
   }
 
   @Override

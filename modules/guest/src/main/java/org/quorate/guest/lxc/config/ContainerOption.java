@@ -236,7 +236,7 @@ public record ContainerOption(String name, int family, Kind kind) {
     all.add(
         choice(
             "lock",
-            "backup create destroyed disk fstrim migrate mounted rollback snapshot snapshot-delete"));
+            "backup create destroyed disk fstrim migrate migrated mounted rollback snapshot snapshot-delete"));
     all.add(
         choice(
             "ostype",

@@ -32,6 +32,7 @@ import org.quorate.guest.lxc.migration.IncomingContainers;
 import org.quorate.guest.lxc.replication.SyncViews;
 import org.quorate.guest.lxc.snapshot.ContainerSnapshots;
 import org.quorate.guest.migration.files.DepartureRecords;
+import org.quorate.guest.remote.migration.MigratingGuests;
 import org.quorate.model.VmId;
 import org.quorate.model.kernel.ChangeWatch;
 import org.quorate.operations.schedule.Scheduler;
@@ -151,6 +152,17 @@ public final class Containers {
   /** What a container needs in order to migrate. */
   public ContainerMigrationConditions migrationConditions() {
     return migration().conditions();
+  }
+
+  /** For the migration of containers from and to other clusters. */
+  public MigratingGuests<ContainerConfig> remoteMigration() {
+    return MigratingGuests.ofContainers(
+        wiring.edit.containers,
+        wiring.volumes,
+        driver,
+        removal(),
+        ownership(),
+        wiring.node.bootQueue());
   }
 
   /** Receives the containers that migrate to this node. */

@@ -77,7 +77,31 @@ public final class RootArchive {
       Progress progress)
       throws IOException, InterruptedException {
     requireOnlyVolumes(root, config);
-    IdMap ids = config.idMap();
+    extract(
+        entries,
+        entry -> selected.test(entry) && !isSkipped(entry.path(), options),
+        root,
+        config.idMap(),
+        options,
+        progress);
+  }
+
+  /** Unpacks all of a stream into one volume that is mounted by itself. */
+  public static void unpackVolume(InputStream archive, Path root, IdMap ids, Progress progress)
+      throws IOException, InterruptedException {
+    try (TarReader entries = new TarReader(archive, new ArchiveBudget(UnpackOptions.BACKUP))) {
+      extract(entries, _ -> true, root, ids, UnpackOptions.BACKUP, progress);
+    }
+  }
+
+  private static void extract(
+      TarReader entries,
+      Predicate<TarEntry> selected,
+      Path root,
+      IdMap ids,
+      UnpackOptions options,
+      Progress progress)
+      throws IOException, InterruptedException {
     ExtendedAttributes attributes = new ExtendedAttributes(ids, progress);
     List<String> arguments = new ArrayList<>(attributes.unpackOptions());
     arguments.addAll(
@@ -95,7 +119,7 @@ public final class RootArchive {
         TarEntry entry = next.get();
         requireInside(entry);
         String path = entry.path();
-        if (!selected.test(entry) || isSkipped(path, options)) {
+        if (!selected.test(entry)) {
           continue;
         }
         if (!entry.isDevice() || ids.isIdentity() || entries.isWhiteout()) {

@@ -14,10 +14,12 @@ import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
+import org.quorate.model.config.StorageTrait;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.kernel.PathHandle;
 import org.quorate.model.process.Program;
 import org.quorate.storage.DiskSize;
+import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
@@ -193,6 +195,26 @@ public record ContainerVolumes(Storages storages, ContainerMounts mounts) {
               mark.get().clear(device);
             }
           });
+    }
+  }
+
+  /** Whether the storage can have volumes without a size. */
+  public boolean hasUnlimited(StorageId storage) throws IOException {
+    StorageDefinition definition = storages.definition(storage);
+    return definition.isDirectory() || definition.has(StorageTrait.DATASETS);
+  }
+
+  /** The volume's size; for one without a limit, that of an image that would hold its files. */
+  public DiskSize sizeAsImage(Volume volume) throws IOException, InterruptedException {
+    if (volume.size().bytes() > 0) {
+      return volume.size();
+    }
+    VolumeId id = volume.id();
+    if (storages.definition(id.storage()).isDirectory()) {
+      return VolumeCopy.sizeOfFiles(storages.path(id));
+    }
+    try (MountedTree tree = mounts.mount(owner(id), "size", id, Access.READ, Progress.SILENT)) {
+      return VolumeCopy.sizeOfFiles(tree.root());
     }
   }
 

@@ -16,12 +16,10 @@ import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
-import org.quorate.model.config.StorageTrait;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.process.Program;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
-import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.VolumeSnapshots;
@@ -132,10 +130,13 @@ record VolumeCopy(
 
   /** A directory without a limit needs a size on a storage of block devices. */
   private DiskSize size(Volume source, Path root) throws IOException, InterruptedException {
-    StorageDefinition target = storages().definition(storage);
-    if (source.size().bytes() > 0 || target.isDirectory() || target.has(StorageTrait.DATASETS)) {
-      return source.size();
-    }
+    return source.size().bytes() > 0 || volumes.hasUnlimited(storage)
+        ? source.size()
+        : sizeOfFiles(root);
+  }
+
+  /** The size of an image that holds these files, with room to grow. */
+  static DiskSize sizeOfFiles(Path root) throws IOException, InterruptedException {
     String used = Tools.run(List.of("du", "-s", "-B1", root.toString()), Program.NO_LIMIT);
     long bytes = Long.parseLong(used.split("\\s", 2)[0]);
     return new DiskSize((Math.ceilDiv(bytes + bytes / 2, GIB) + 1) * GIB);

@@ -42,7 +42,8 @@ public final class DepartureRecords {
 
   /** Whether a migration of the container is neither rolled back nor adopted by its target. */
   public static boolean isUndecided(Journal journal, VmId vmid) throws IOException {
-    return journal.list(CONTAINER).stream()
-        .anyMatch(one -> one.subject().startsWith(vmid + ".") && !one.phase().equals(ARRIVED));
+    return RemoteMigrationRecords.locks(journal, vmid)
+        || journal.list(CONTAINER).stream()
+            .anyMatch(one -> one.subject().startsWith(vmid + ".") && !one.phase().equals(ARRIVED));
   }
 }

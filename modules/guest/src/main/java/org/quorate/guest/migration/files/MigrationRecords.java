@@ -98,6 +98,11 @@ public final class MigrationRecords {
     return incoming(vmid).isPresent() || outgoing(vmid).isPresent();
   }
 
+  /** As {@link RemoteMigrationRecords#locks}. */
+  public boolean isLockedByRemote(VmId vmid) throws IOException {
+    return RemoteMigrationRecords.locks(journal, vmid);
+  }
+
   public Optional<Entry> incoming(VmId vmid) throws IOException {
     return journal.find(INCOMING, vmid.toString()).map(Entry::of);
   }

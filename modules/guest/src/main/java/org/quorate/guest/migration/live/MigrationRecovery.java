@@ -70,7 +70,9 @@ public record MigrationRecovery(
   public Outcome recoverLock(Operation operation) throws IOException, InterruptedException {
     VmId vmid = VmId.parse(operation.subject());
     try (GuestLocks.Held held = locker.lock(vmid)) {
-      incomingQemu.unlockNow(vmid);
+      if (!records.isLockedByRemote(vmid)) {
+        incomingQemu.unlockNow(vmid);
+      }
       return Outcome.DONE;
     }
   }

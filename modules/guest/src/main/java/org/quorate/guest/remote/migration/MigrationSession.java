@@ -24,11 +24,13 @@ public interface MigrationSession {
   Progress progress();
 
   /**
-   * Opens a connection to the target's {@link GuestReceiver.Reception}. It is closed when the
-   * target has not responded for a minute, and when {@link GuestSender#send} has ended.
+   * Opens a connection to the target's {@link GuestReceiver.Reception}. It is closed at the latest
+   * when the target has answered the request to accept the guest.
    */
   Tunnel tunnel() throws IOException, InterruptedException;
 
-  /** Copies these of the {@link #volumes}, which nothing writes to; returns when they are durable. */
+  /**
+   * Copies these of the {@link #volumes}, which nothing writes to; returns when they are durable.
+   */
   void copy(Collection<String> keys) throws IOException, InterruptedException;
 }

@@ -1,0 +1,62 @@
+package org.quorate.dist.remote;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.quorate.guest.migration.files.RemoteMigrationRecords;
+import org.quorate.model.process.Program;
+import org.quorate.operations.journal.Journal;
+import org.quorate.operations.journal.Operation;
+
+/** What the tests of remote migrations observe of a site. */
+final class Migrations {
+  private Migrations() {}
+
+  /** The phases of the migrations in the site's journal. */
+  static List<String> phases(Site site) {
+    try (Journal journal =
+        Journal.ofNode(
+            site.directory().resolve("state"), site.directory().resolve("run"), (_, _) -> {})) {
+      return Stream.concat(
+              journal.list(RemoteMigrationRecords.OUTGOING).stream(),
+              journal.list(RemoteMigrationRecords.INCOMING).stream())
+          .map(Operation::phase)
+          .toList();
+    } catch (IOException unreadable) {
+      throw new UncheckedIOException(unreadable);
+    }
+  }
+
+  /** Waits until neither side has a record, and checks that no claim is left. */
+  static void awaitEnd(TwoClusters clusters) throws IOException {
+    await().until(() -> phases(clusters.east()).isEmpty() && phases(clusters.west()).isEmpty());
+    for (Site site : List.of(clusters.east(), clusters.west())) {
+      assertThat(site.call("GET", "/cluster/remote-guests", Map.of()).get("data")).isEmpty();
+    }
+  }
+
+  /** Waits until the site has neither a configuration nor a volume with that ID. */
+  static void awaitAbsent(Site site, int vmid) {
+    await()
+        .untilAsserted(
+            () -> {
+              assertThat(site.run("pvesm list local")).doesNotContain("-" + vmid + "-");
+              assertThat(site.run("qm list") + site.run("pct list"))
+                  .doesNotContainPattern("(?m)^ *" + vmid + " ");
+            });
+  }
+
+  static String program(String... argv) throws IOException, InterruptedException {
+    Program.Result result = Program.run(List.of(argv), Duration.ofMinutes(2));
+    assertThat(result.exitCode())
+        .as("%s: %s%s", List.of(argv), result.output(), result.errors())
+        .isZero();
+    return result.output();
+  }
+}

@@ -1,0 +1,328 @@
+package org.quorate.dist.remote;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+import static org.quorate.dist.remote.Migrations.awaitAbsent;
+import static org.quorate.dist.remote.Migrations.awaitEnd;
+import static org.quorate.dist.remote.Migrations.phases;
+import static org.quorate.dist.remote.Migrations.program;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.quorate.model.Refused;
+import org.quorate.model.process.Program;
+import org.quorate.model.remote.RemoteApi;
+import org.quorate.testing.Suite;
+
+/** Stopped VMs migrate from east to west, and stay on exactly one side whatever fails. */
+@Tag(Suite.GUESTS)
+class StoppedVmMigrationTest {
+  private static final Duration LIMIT = Duration.ofMinutes(1);
+
+  @TempDir static Path directory;
+  private static TwoClusters clusters;
+  private static Site east;
+  private static Site west;
+
+  @BeforeAll
+  static void start() throws IOException {
+    clusters = TwoClusters.paired(directory);
+    east = clusters.east();
+    west = clusters.west();
+  }
+
+  @AfterAll
+  static void stop() throws IOException {
+    clusters.close();
+  }
+
+  @AfterEach
+  void nothingIsLeft() throws IOException {
+    clusters.heal();
+    awaitEnd(clusters);
+  }
+
+  private static String disk(Site site, int vmid, String key) throws IOException {
+    String value = site.json("qm config " + vmid).path(key).asString();
+    return site.run("pvesm path " + value.split(",", -1)[0]).strip();
+  }
+
+  private static void write(String image, int pattern) throws Exception {
+    String format = image.endsWith("qcow2") ? "qcow2" : "raw";
+    program("qemu-io", "-f", format, "-c", "write -P " + pattern + " 1M 2M", image);
+  }
+
+  private static void create(int vmid) throws Exception {
+    east.run("qm create " + vmid + " --scsi0 local:0.01,format=raw --onboot 1");
+    write(disk(east, vmid, "scsi0"), vmid % 256);
+  }
+
+  private static void assertWhole(Site site, int vmid) throws Exception {
+    assertThat(site.json("qm config " + vmid).has("lock")).isFalse();
+    String read = "read -P " + vmid % 256 + " 1M 2M";
+    program("qemu-io", "-r", "-f", "raw", "-c", read, disk(site, vmid, "scsi0"));
+  }
+
+  @Test
+  void everyKindOfDiskArrivesThinAndTheSourceIsKeptLocked() throws Exception {
+    east.run("qm create 190 --scsi0 local:1,format=qcow2");
+    write(disk(east, 190, "scsi0"), 1);
+    east.run("qm template 190");
+    east.run("qm clone 190 100");
+    east.run(
+        "qm set 100 --virtio1 local:1,format=raw --sata2 local:0.01,format=qcow2 --ide2 local:cloudinit"
+            + " --bios ovmf --efidisk0 local:1,efitype=4m --tpmstate0 local:1 --onboot 1");
+    write(disk(east, 100, "virtio1"), 2);
+    write(disk(east, 100, "sata2"), 3);
+    east.run("qm set 100 --delete sata2");
+    east.run("qm set 100 --protection 1");
+    Files.writeString(Path.of(disk(east, 100, "tpmstate0")), "the state of a TPM");
+    String rules = "[RULES]\nIN ACCEPT -p tcp -dport 22\n";
+    Files.writeString(
+        Files.createDirectories(east.etcPve().resolve("firewall")).resolve("100.fw"), rules);
+    long before = west.link().bytes();
+
+    String log = east.run("qm remote-migrate 100 500 west");
+
+    assertThat(log).contains("virtio1: 100 %", "qm unlock 100", "qm destroy 100");
+    assertThat(west.link().bytes() - before).isLessThan(10 << 20);
+    for (String key : List.of("scsi0", "virtio1", "unused0", "efidisk0", "tpmstate0")) {
+      program("qemu-img", "compare", disk(east, 100, key), disk(west, 500, key));
+    }
+    assertThat(program("qemu-img", "info", disk(west, 500, "scsi0")))
+        .contains("qcow2")
+        .doesNotContain("backing");
+    assertThat(Path.of(disk(west, 500, "ide2"))).exists();
+    String used = program("du", "-sk", west.storage().resolve("images/500").toString());
+    assertThat(Long.parseLong(used.split("\\s", -1)[0])).isLessThan(16 << 10);
+    assertThat(west.run("qm config 500"))
+        .contains("onboot: 1", "protection: 1")
+        .doesNotContain("lock", "-100-");
+    assertThat(west.etcPve().resolve("firewall/500.fw")).hasContent(rules);
+
+    awaitEnd(clusters);
+    east.restart();
+    await().until(() -> !east.run("quorate operations").contains("guest-reattach"));
+    assertThat(east.run("qm config 100")).contains("lock: migrated").doesNotContain("onboot");
+    assertThat(east.refusal("qm start 100"))
+        .contains("migrated to another cluster", "qm unlock 100");
+    east.run("qm unlock 100");
+    east.run("qm set 100 --protection 0");
+    east.run("qm destroy 100");
+  }
+
+  @Test
+  void anEndpointWithItsOwnTokenLeavesItsSecretNowhere() throws Exception {
+    create(101);
+    String secret =
+        west.json("pveum user token add root@pam mover --privsep 0").path("value").asString();
+    String fingerprint =
+        program(
+                "openssl",
+                "x509",
+                "-noout",
+                "-fingerprint",
+                "-sha256",
+                "-in",
+                west.etcPve().resolve("nodes/west1/pve-ssl.pem").toString())
+            .strip()
+            .split("=", -1)[1];
+    String endpoint =
+        "apitoken=PVEAPIToken=root@pam!mover=%s,host=%s,fingerprint=%s"
+            .formatted(secret, west.link().address().replace(":", ",port="), fingerprint);
+    assertThat(east.refusal("qm remote-migrate 101 " + endpoint))
+        .contains("target-storage")
+        .doesNotContain(secret);
+
+    String log =
+        east.run(
+            "qm remote-migrate 101 " + endpoint + " --target-storage 1 --target-bridge 1 --delete");
+
+    assertWhole(west, 101);
+    awaitAbsent(east, 101);
+    assertThat(log).doesNotContain(secret);
+    List<String> search =
+        List.of("grep", "-rlF", "-D", "skip", "-e", secret, east.directory().toString());
+    assertThat(Program.run(search, LIMIT).output()).isEmpty();
+  }
+
+  @Test
+  void refusalsNameTheRemedyAndChangeNothing() throws Exception {
+    east.run("qm create 102 --scsi0 local:0.01,format=qcow2");
+    east.run("qm snapshot 102 before");
+    assertThat(east.refusal("qm remote-migrate 102 west")).contains("qm delsnapshot 102");
+    east.run("qm delsnapshot 102 before");
+    west.run("qm create 502 --scsi0 local:0.01");
+    assertThat(east.refusal("qm remote-migrate 102 502 west"))
+        .contains("choose another target VMID");
+    assertThat(east.refusal("qm remote-migrate 102 west --target-storage other")).contains("other");
+    east.run("qm set 102 --args=-S");
+    assertThat(east.refusal("qm remote-migrate 102 west")).contains("args");
+    east.run("qm set 102 --protection 1");
+    assertThat(east.refusal("qm remote-migrate 102 west --delete")).contains("protect");
+
+    assertThat(east.run("qm config 102")).doesNotContain("lock");
+    assertThat(Path.of(disk(west, 502, "scsi0"))).exists();
+    awaitAbsent(west, 102);
+  }
+
+  @Test
+  void theTargetAcceptsOnlyACompleteGuest() throws Exception {
+    String offer =
+        """
+        {"identity": "00000000000000aa", "generation": 1, "type": "qemu", "source-vmid": "103",
+         "config": "scsi0: local:103/vm-103-disk-0.raw\\nprotection: 1\\n", "ha": false, "vmid": "103",
+         "storages": "1", "bridges": "1", "method": "offline", "start": false, "details": {},
+         "volumes": {"scsi0": {"bytes": 1048576, "needed-bytes": 1048576, "format": "raw"}}}
+        """;
+    RemoteApi api = east.api(west);
+    String all = "/cluster/remote-peer/migrations";
+    for (String damaged :
+        List.of(
+            "[",
+            offer.replace("\"scsi0\":", "\"scsi1\":"),
+            offer.replace("1048576", "-1"),
+            offer.replace("offline", "other"))) {
+      assertThatThrownBy(() -> api.call("POST", all, Map.of("offer", damaged), LIMIT))
+          .isInstanceOf(Refused.class);
+    }
+    api.call("POST", all, Map.of("offer", offer), LIMIT);
+    String path = "/nodes/west1/remote-peer/migrations/00000000000000aa";
+
+    assertThatThrownBy(() -> api.call("POST", path + "/commit", Map.of("generation", "2"), LIMIT))
+        .hasMessageContaining("not all volumes");
+    west.run("qm unlock 103");
+    assertThat(west.refusal("qm start 103")).contains("east");
+    assertThat(api.call("DELETE", path, Map.of(), LIMIT).path("accepted").asInt()).isZero();
+    awaitAbsent(west, 103);
+  }
+
+  @Test
+  void aLinkThatBreaksDuringTheCopyLeavesTheSource() throws Exception {
+    create(104);
+    west.link().cutAfter(1 << 20);
+
+    assertThat(east.refusal("qm remote-migrate 104 west --delete"))
+        .contains("cannot copy scsi0", "stays in this cluster");
+
+    assertWhole(east, 104);
+    awaitAbsent(west, 104);
+    clusters.heal();
+    awaitEnd(clusters);
+    east.run("qm remote-migrate 104 west --delete");
+    assertWhole(west, 104);
+  }
+
+  /** The link breaks with the first message after one side has reached the phase. */
+  @ParameterizedTest
+  @CsvSource({
+    "110, west, receiving, none, east",
+    "111, east, releasing, none, east",
+    "112, west, arrived,   none, west",
+    "113, east, moved,     none, west",
+    "114, west, copying,   east, east",
+    "115, west, copying,   west, east",
+    "116, east, releasing, east, east",
+    "117, east, releasing, west, east",
+    "118, west, arrived,   east, west",
+    "119, west, arrived,   west, west",
+    "120, east, moved,     east, west"
+  })
+  void theGuestEndsOnOneSide(int vmid, String side, String phase, String killed, String owner)
+      throws Exception {
+    create(vmid);
+    Site watched = side.equals("east") ? east : west;
+    Site victim = killed.equals("east") ? east : west;
+    Path image = directory.resolve("image-" + vmid);
+    long halfway = west.link().bytes() + (1 << 20);
+    west.link()
+        .cutWhen(
+            () -> {
+              boolean reached =
+                  phase.equals("copying")
+                      ? west.link().bytes() > halfway
+                      : phases(watched).contains(phase);
+              if (reached) {
+                save(victim, image);
+              }
+              return reached;
+            });
+
+    var unused = east.attempt("qm remote-migrate " + vmid + " west --delete");
+    assertThat(image).exists();
+    if (!killed.equals("none")) {
+      restartFrom(victim, image);
+    }
+    if (!List.of("receiving", "copying").contains(phase)) { // the source has released the guest
+      east.refusal("qm start " + vmid + " --skiplock");
+      assertThat(east.run("qm config " + vmid)).contains("lock: migrate");
+    }
+    clusters.heal();
+
+    awaitEnd(clusters);
+    assertWhole(owner.equals("east") ? east : west, vmid);
+    awaitAbsent(owner.equals("east") ? west : east, vmid);
+  }
+
+  @Test
+  void aSourceThatHasFailedOverAfterItsReleaseCannotStart() throws Exception {
+    create(130);
+    west.link().cutWhen(() -> phases(west).contains("arrived"));
+    assertThat(east.refusal("qm remote-migrate 130 west --delete"))
+        .contains("quorate remote resolve 130");
+    Path here = east.etcPve().resolve("nodes/east1/qemu-server/130.conf");
+    Path there =
+        Files.createDirectories(east.etcPve().resolve("nodes/east2/qemu-server"))
+            .resolve("130.conf");
+    Files.move(here, there);
+    Files.writeString(there, Files.readString(there).replace("lock: migrate\n", ""));
+
+    clusters.heal();
+    await().until(() -> phases(east).isEmpty());
+
+    Files.move(there, here);
+    assertThat(east.refusal("qm start 130")).contains("west");
+    east.run("qm destroy 130");
+    assertWhole(west, 130);
+  }
+
+  /** Copies what a daemon that is killed now leaves on its disks. */
+  private static void save(Site site, Path image) throws Exception {
+    Files.createDirectories(image);
+    program(
+        "cp",
+        "-a",
+        site.etcPve().toString(),
+        site.directory().resolve("state").toString(),
+        site.storage().toString(),
+        image.toString());
+  }
+
+  private static void restartFrom(Site site, Path image) throws Exception {
+    site.stop();
+    for (String name : List.of("pve", "state", "local")) {
+      program(
+          "rsync",
+          "-a",
+          "-I",
+          "--sparse",
+          "--delete",
+          image.resolve(name).toString(),
+          site.directory().toString());
+    }
+    site.start();
+  }
+}

@@ -1,0 +1,73 @@
+package org.quorate.api.daemon;
+
+import java.util.List;
+import java.util.Optional;
+import org.quorate.api.MethodSet;
+import org.quorate.api.guests.BandwidthLimit;
+import org.quorate.api.guests.GuestRegistrations;
+import org.quorate.api.remote.migration.ArrivalMethods;
+import org.quorate.api.remote.migration.MigratedGuestRegistry;
+import org.quorate.api.remote.migration.RemoteMigrateMethods;
+import org.quorate.cluster.status.GuestConfigs;
+import org.quorate.guest.migration.files.RemoteMigrationRecords;
+import org.quorate.guest.remote.migration.Arrivals;
+import org.quorate.guest.remote.migration.ClusterLink;
+import org.quorate.guest.remote.migration.GuestReceiver;
+import org.quorate.guest.remote.migration.GuestSender;
+import org.quorate.guest.remote.migration.MigratingGuests;
+import org.quorate.guest.remote.migration.RemoteDepartures;
+import org.quorate.guest.vm.Guests;
+import org.quorate.model.remote.Remotes;
+import org.quorate.operations.journal.Journal;
+
+/** Builds both sides of the migration of guests between clusters. */
+final class RemoteMigrationWiring {
+  private final Journal journal;
+  private final RemoteDepartures<?> vms;
+  private final RemoteDepartures<?> containers;
+  private final Arrivals arrivals;
+  private final List<MethodSet> methods;
+
+  RemoteMigrationWiring(
+      RemoteWiring.Context context, RemotePairingWiring pairing, RemoteOwnershipWiring ownership) {
+    NodeContext node = context.node();
+    Guests guests = context.guest().guests();
+    Remotes remotes = pairing.remotes();
+    journal = node.journal();
+    ClusterLink link =
+        new ClusterLink(
+            remotes,
+            pairing.tunnels(),
+            ownership.ownership(),
+            ownership.admission(),
+            new MigratedGuestRegistry(
+                context.ha().requests(),
+                new GuestRegistrations(node.tree(), node.lock()),
+                remotes,
+                node.clock()));
+    MigratingGuests<?> qemu = guests.remoteMigration();
+    MigratingGuests<?> lxc = guests.containers().remoteMigration();
+    Optional<GuestSender> liveSender = Optional.empty();
+    Optional<GuestReceiver> liveReceiver = Optional.empty();
+    vms = new RemoteDepartures<>(qemu, link, liveSender);
+    containers = new RemoteDepartures<>(lxc, link, Optional.empty());
+    arrivals = new Arrivals(journal, link, List.of(qemu, lxc), liveReceiver);
+    BandwidthLimit bandwidth =
+        new BandwidthLimit(guests, new GuestConfigs(node.tree())::datacenterCfg);
+    methods =
+        List.of(
+            new RemoteMigrateMethods(vms, containers, remotes, bandwidth),
+            new ArrivalMethods(arrivals, remotes));
+  }
+
+  List<MethodSet> methods() {
+    return methods;
+  }
+
+  void schedule() {
+    journal.register(
+        RemoteMigrationRecords.OUTGOING,
+        (record, log) -> (vms.handles(record) ? vms : containers).recover(record, log));
+    journal.register(RemoteMigrationRecords.INCOMING, (record, _) -> arrivals.recover(record));
+  }
+}

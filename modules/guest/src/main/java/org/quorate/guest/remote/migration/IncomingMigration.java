@@ -1,0 +1,390 @@
+package org.quorate.guest.remote.migration;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+import org.quorate.guest.ConfigLock;
+import org.quorate.guest.GuestLocks;
+import org.quorate.guest.LoggedProgress;
+import org.quorate.guest.config.EditableConfig;
+import org.quorate.guest.files.RulesFile;
+import org.quorate.guest.migration.files.RemoteMigrationRecords;
+import org.quorate.guest.volume.RecordedVolumes;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.VmId;
+import org.quorate.model.config.FileText;
+import org.quorate.model.io.ErrorText;
+import org.quorate.model.remote.GuestDefinition;
+import org.quorate.model.remote.GuestIdentity;
+import org.quorate.model.remote.GuestOwnership;
+import org.quorate.model.remote.Peer;
+import org.quorate.model.remote.RemoteName;
+import org.quorate.operations.journal.Operation;
+
+/**
+ * One migration on its target. Only {@link #commit} accepts the guest, so until then the target may
+ * give up by itself:
+ *
+ * <pre>
+ * | phase      | when                               | action
+ * | allocating | a failure, or a new daemon         | discard
+ * | receiving  | the source is gone, or a new daemon| discard
+ * | accepting  | the claim is not the owner's       | discard
+ * | accepting  | it is                              | activate, add to the pool, unlock
+ * | starting   |                                    | start a container that ran before
+ * | arrived    | the source has learned the outcome | remove the claim
+ * | discarding |                                    | remove the guest, its volumes and its claim
+ * </pre>
+ */
+final class IncomingMigration<C extends EditableConfig<C>> {
+  /** Held for every call but {@link #isFrom}. The guest's lock is taken inside it. */
+  final ReentrantLock turn = new ReentrantLock();
+
+  private final MigratingGuests<C> guests;
+  private final ClusterLink link;
+  private final GuestReceiver receiver;
+  private final VmId vmid;
+  private final RemoteName from;
+  private final GuestIdentity identity;
+  private final Progress log;
+
+  /** As it was last written, or is about to be. */
+  private Arrival arrival;
+
+  /** False before the first record and after its removal. */
+  private boolean recorded = true;
+
+  /** From the preparation until the guest is accepted or discarded. */
+  private @Nullable IncomingSession<C> session;
+
+  IncomingMigration(
+      MigratingGuests<C> guests, ClusterLink link, GuestReceiver receiver, Arrival arrival) {
+    this.guests = guests;
+    this.link = link;
+    this.receiver = receiver;
+    this.arrival = arrival;
+    vmid = arrival.vmid();
+    from = arrival.from();
+    identity = arrival.identity();
+    log = new LoggedProgress(guests.type(), vmid);
+  }
+
+  boolean isFrom(Peer peer) {
+    return from.equals(peer.name());
+  }
+
+  boolean isRecorded() {
+    return recorded;
+  }
+
+  static Refused givenUp() {
+    return new Refused(
+        Message.of(
+            "remote-migration.given-up",
+            "the target has given the migration up, because its daemon was restarted or the link was interrupted: try again"));
+  }
+
+  private void write(Operation record) throws IOException {
+    recorded = true;
+    guests.journal().write(record);
+    arrival = new Arrival(record);
+  }
+
+  private void advance(String phase) throws IOException {
+    write(arrival.record().inPhase(phase));
+  }
+
+  Arrivals.Prepared prepare(Peer peer, MigrationOffer offer)
+      throws IOException, InterruptedException {
+    recorded = false;
+    guests.requireQuorum(vmid);
+    GuestDefinition admitted =
+        link.admission().admit(peer, offer.guest(), vmid, guests.node(), offer.mappings());
+    C config = guests.store().parse(admitted.config());
+    if (config.isTemplate()
+        || !guests.transport.copied(config).keySet().equals(offer.volumes().keySet())
+        || link.claims().of(identity).isPresent()) {
+      throw MigrationOffer.invalid();
+    }
+    Optional<FileText> rules =
+        admitted.firewall().map(text -> FileText.of(text.getBytes(StandardCharsets.UTF_8)));
+    CollectedLog report = new CollectedLog();
+    boolean prepared = false;
+    try (GuestLocks.Held held = guests.volumes.locker().lock(vmid)) {
+      requireFreeId(rules);
+      write(arrival.record());
+      C locked = allocate(config, offer, rules, report);
+      SortedMap<String, MigratedVolume> volumes = new TreeMap<>();
+      guests
+          .transport
+          .copied(locked)
+          .forEach(
+              (key, id) -> {
+                long bytes = Objects.requireNonNull(offer.volumes().get(key)).bytes();
+                volumes.put(key, new MigratedVolume(id, bytes));
+                report.line(key + " is stored as '" + id + "'");
+              });
+      if (admitted.highlyAvailable()) {
+        report.line(
+            "HA is not configured for the guest: run 'ha-manager add %s' there"
+                .formatted(guests.type().service(vmid)));
+      }
+      IncomingGuest guest = new IncomingGuest(identity, vmid, volumes, offer.details());
+      GuestReceiver.Reception reception = receiver.open(guest, report);
+      IncomingSession<C> opened =
+          new IncomingSession<>(
+              guests, locked, guest, reception, server -> link.tunnels().offer(peer, server));
+      session = opened;
+      prepared = true;
+      return new Arrivals.Prepared(
+          guests.node(), opened.ticket(), reception.answer(), report.lines());
+    } finally {
+      if (!prepared && recorded) {
+        tryToDiscard();
+      }
+    }
+  }
+
+  private void requireFreeId(Optional<FileText> rules) throws IOException {
+    if (guests.store().everywhere().containsKey(vmid) || link.claims().of(vmid).isPresent()) {
+      throw taken();
+    }
+    RulesFile file = guests.store().rules(vmid);
+    if (file.read().isPresent() && !file.read().equals(rules)) {
+      throw new Refused(
+          Message.of(
+              "remote-migration.rules-exist",
+              "the target cluster has other firewall rules for the ID {vmid}: remove {file} there, or choose another target VMID",
+              vmid,
+              file.name()));
+    }
+  }
+
+  private Refused taken() {
+    return new Refused(
+        Message.of(
+            "remote-migration.id-taken",
+            "the ID {vmid} is in use in the target cluster: choose another target VMID",
+            vmid));
+  }
+
+  /** Returns the configuration that it has written. */
+  private C allocate(C admitted, MigrationOffer offer, Optional<FileText> rules, Progress report)
+      throws IOException, InterruptedException {
+    RecordedVolumes<C> allocated;
+    try {
+      allocated = guests.volumes.reserve(vmid, vmid);
+    } catch (FileAlreadyExistsException meanwhile) {
+      throw taken();
+    }
+    boolean named = false;
+    try {
+      var claim = link.claims().expect(identity, vmid, from, offer.generation());
+      C config =
+          guests
+              .transport
+              .allocate(vmid, admitted, offer.volumes(), allocated, report)
+              .with("lock", ConfigLock.MIGRATE);
+      allocated.copyRules(rules, report);
+      write(
+          arrival
+              .record()
+              .inPhase(RemoteMigrationRecords.RECEIVING)
+              .withAllocated(guests.transport.copied(config).values())
+              .with(Arrival.DIGEST, Arrival.digest(config)));
+      allocated.name(config);
+      named = true;
+      return config;
+    } finally {
+      if (named) {
+        allocated.keep();
+      } else {
+        allocated.undoEvenIfCancelled();
+      }
+    }
+  }
+
+  void commit(long generation) throws IOException, InterruptedException {
+    if (recorded && arrival.isIn(RemoteMigrationRecords.RECEIVING)) {
+      accept(generation);
+    }
+    if (!recorded || !complete()) {
+      throw givenUp();
+    }
+  }
+
+  private void accept(long generation) throws IOException, InterruptedException {
+    IncomingSession<C> open = session;
+    if (open == null) {
+      throw givenUp();
+    }
+    try (GuestLocks.Held held = guests.volumes.locker().lock(vmid)) {
+      if (!guests.isRecorded(arrival.record(), guests.store().require(vmid), ConfigLock.MIGRATE)) {
+        throw new Refused(
+            Message.of(
+                "migration.config-changed",
+                "the configuration of {guest} was changed during its migration: try again",
+                arrival.label()));
+      }
+      open.requireComplete();
+      advance(RemoteMigrationRecords.ACCEPTING);
+      var claim = link.claims().accept(identity, from, generation);
+    }
+  }
+
+  /** Takes an accepted guest as far as it goes without the source; false for any other. */
+  private boolean complete() throws IOException, InterruptedException {
+    if (arrival.isIn(RemoteMigrationRecords.ACCEPTING)) {
+      guests.requireQuorum(vmid);
+      try (GuestLocks.Held held = guests.volumes.locker().lock(vmid)) {
+        if (!isAccepted()) {
+          return false;
+        }
+        activate();
+      }
+    }
+    if (arrival.isIn(RemoteMigrationRecords.STARTING)) {
+      start();
+    }
+    return arrival.isIn(RemoteMigrationRecords.ARRIVED);
+  }
+
+  private boolean isAccepted() throws IOException {
+    if (isOwner()) {
+      return true;
+    }
+    // An acceptance whose outcome was unknown takes effect before this write, or never.
+    Optional<C> config = guests.store().read(vmid);
+    if (config.isPresent()) {
+      guests.store().write(vmid, config.get());
+    }
+    return isOwner();
+  }
+
+  private boolean isOwner() throws IOException {
+    return link.claims()
+        .of(identity)
+        .filter(claim -> claim.role() == GuestOwnership.Role.OWNER)
+        .isPresent();
+  }
+
+  private void activate() throws IOException, InterruptedException {
+    Operation record = arrival.record();
+    if (guests.store().read(vmid).filter(ConfigLock::isMigrating).isPresent()) {
+      receiver.activate(vmid, log);
+      if (!(receiver instanceof OfflineTransfer) && !guests.driver.running(vmid)) {
+        record = record.with(Arrival.PROBLEM, "its process has ended, start it there");
+      }
+      closeSession();
+      link.registry().register(guests.type(), vmid, from, log);
+      guests.store().write(vmid, guests.store().require(vmid).without("lock"));
+    }
+    write(record.inPhase(RemoteMigrationRecords.STARTING));
+    log.line("it has arrived from remote '" + from + "'");
+  }
+
+  /** A failed start is not repeated, unless it lacked quorum. */
+  private void start() throws IOException, InterruptedException {
+    Operation record = arrival.record();
+    try {
+      if (arrival.starts() && !guests.driver.running(vmid)) {
+        guests.driver.startAfterShutdown(vmid, log);
+      }
+    } catch (IOException | Refused | InvalidInput failed) {
+      guests.requireQuorum(vmid);
+      log.warn("its start after the migration failed: " + ErrorText.describe(failed));
+      record = record.with(Arrival.PROBLEM, ErrorText.describe(failed));
+    }
+    write(record.inPhase(RemoteMigrationRecords.ARRIVED));
+  }
+
+  Arrivals.Ended end() throws IOException, InterruptedException {
+    if (recorded && complete()) {
+      forget();
+    } else if (recorded) {
+      discard();
+    }
+    return new Arrivals.Ended(arrival.isIn(RemoteMigrationRecords.ARRIVED), arrival.problem());
+  }
+
+  /** Does what the source may never ask for. */
+  void supervise() throws IOException, InterruptedException {
+    boolean receiving =
+        arrival.isIn(RemoteMigrationRecords.RECEIVING) && session != null && !session.isAbandoned();
+    if (!recorded || receiving) {
+      return;
+    }
+    if (!complete()) {
+      discard();
+    } else if (guests.ownership.isPresent() && link.claims().of(identity).isEmpty()) {
+      forget(); // an administrator has ended the claim
+    }
+  }
+
+  private void tryToDiscard() throws InterruptedException {
+    try {
+      discard();
+    } catch (IOException | Refused | InvalidInput later) {
+      log.warn("cannot remove its incomplete copy, will retry: " + ErrorText.describe(later));
+    }
+  }
+
+  private void discard() throws IOException, InterruptedException {
+    if (!arrival.isIn(RemoteMigrationRecords.DISCARDING)) {
+      advance(RemoteMigrationRecords.DISCARDING);
+    }
+    closeSession();
+    boolean present;
+    try (GuestLocks.Held held = guests.volumes.locker().lock(vmid)) {
+      present = isIncompleteCopy();
+      if (present) {
+        receiver.discard(vmid, log);
+        guests.transport.release(vmid);
+        guests.store().write(vmid, guests.store().require(vmid).without("protection"));
+      }
+    }
+    guests.requireQuorum(vmid);
+    if (present) {
+      guests.remove(vmid, this::isIncompleteCopy, link.registry(), log);
+      log.line("removed the copy of the aborted migration from remote '" + from + "'");
+    }
+    forget();
+  }
+
+  /** A guest with only a lock is left to the recovery of its allocation. */
+  private boolean isIncompleteCopy() throws IOException {
+    String digest = arrival.record().details().get(Arrival.DIGEST);
+    return digest != null
+        && guests
+            .store()
+            .read(vmid)
+            .filter(
+                config ->
+                    Arrival.digest(config).equals(digest)
+                        || guests.isRecorded(arrival.record(), config, ConfigLock.MIGRATE))
+            .isPresent();
+  }
+
+  private void closeSession() throws IOException, InterruptedException {
+    if (session != null) {
+      session.close();
+      session = null;
+    }
+  }
+
+  private void forget() throws IOException, InterruptedException {
+    closeSession();
+    link.claims().forget(identity);
+    guests.journal().remove(RemoteMigrationRecords.INCOMING, arrival.record().subject());
+    recorded = false;
+  }
+}
