@@ -135,6 +135,7 @@ class ConfigRestoreTest {
             "ha/ledger/node2",
             "ha/quorate-held.cfg",
             "replicas/100",
+            "remote-guests/confirmations",
             "nodes/node1/replicas",
             "nodes/node1/lrm_status",
             "nodes/node1/local-data",

@@ -12,6 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.quorate.guest.GuestDriver;
 import org.quorate.guest.Ownership;
+import org.quorate.guest.StartObstacle;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.Startup;
 import org.quorate.guest.bulk.BulkScheduler;
@@ -137,7 +138,9 @@ public final class BulkActions {
       for (BulkGuest guest : local.values()) {
         try {
           BootOptions options = BootOptions.read(guest);
-          if (isWanted(guest, options, selection) && !isRunning(guest, selection, log)) {
+          if (isWanted(guest, options, selection)
+              && !isRunning(guest, selection, log)
+              && !(selection.everything() && isAway(guest, log))) {
             wanted.put(guest.vmid(), startup(guest, options, log));
           }
         } catch (IOException | Refused | InvalidInput unreadable) {
@@ -150,6 +153,18 @@ public final class BulkActions {
     } finally {
       starting.remove(Thread.currentThread());
     }
+  }
+
+  /** A guest that another cluster owns is no failure, unless it was named. */
+  private static boolean isAway(BulkGuest guest, Progress log) throws IOException {
+    List<StartObstacle> away =
+        guest.driver().unfinishedOperations(guest.vmid()).stream()
+            .filter(obstacle -> obstacle.kind() == StartObstacle.Kind.REMOTE)
+            .toList();
+    if (!away.isEmpty()) {
+      log.line(guest.label() + ": not started: " + StartObstacle.joined(away));
+    }
+    return !away.isEmpty();
   }
 
   private boolean isRunning(BulkGuest guest, GuestSelection selection, Progress log)

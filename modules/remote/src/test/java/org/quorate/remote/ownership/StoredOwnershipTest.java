@@ -25,7 +25,7 @@ import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Property;
 
 /** Site a owns a guest, of which site b has a replica. Only a has a token for the other. */
-class OwnershipTest {
+class StoredOwnershipTest {
   private static final VmId GUEST = new VmId(100);
   private static final VmId THERE = new VmId(5100);
   private static final GuestIdentity ID = new GuestIdentity("0123456789abcdef");
