@@ -24,6 +24,7 @@ const TITLES: Record<string, () => string> = {
   backups: () => t('Backups'),
   datastores: () => t('Datastores'),
   replication: () => t('Replication'),
+  ownership: () => t('Ownership between clusters'),
   firewall: () => t('Firewall'),
   configuration: () => t('Configuration'),
   references: () => t('References'),

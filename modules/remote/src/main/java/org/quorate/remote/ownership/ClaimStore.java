@@ -17,6 +17,7 @@ import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.remote.ClaimFiles;
+import org.quorate.model.remote.ReplicaIndex;
 import org.quorate.model.tree.Batch;
 import org.quorate.model.tree.FileLock;
 import org.quorate.model.tree.Tree;
@@ -72,7 +73,7 @@ public final class ClaimStore {
   }
 
   boolean hasReplica(VmId vmid) throws IOException {
-    return tree.exists("remote-replicas/" + vmid);
+    return tree.exists(ReplicaIndex.DIRECTORY + "/" + vmid);
   }
 
   /** Whether no guest has a claim, readable or not. */
