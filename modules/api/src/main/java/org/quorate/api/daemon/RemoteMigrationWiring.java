@@ -47,8 +47,8 @@ final class RemoteMigrationWiring {
                 node.clock()));
     MigratingGuests<?> qemu = guests.remoteMigration();
     MigratingGuests<?> lxc = guests.containers().remoteMigration();
-    Optional<GuestSender> liveSender = Optional.empty();
-    Optional<GuestReceiver> liveReceiver = Optional.empty();
+    Optional<GuestSender> liveSender = Optional.of(guests.liveSender());
+    Optional<GuestReceiver> liveReceiver = Optional.of(guests.liveReceiver());
     vms = new RemoteDepartures<>(qemu, link, liveSender);
     containers = new RemoteDepartures<>(lxc, link, Optional.empty());
     arrivals = new Arrivals(journal, link, List.of(qemu, lxc), liveReceiver);

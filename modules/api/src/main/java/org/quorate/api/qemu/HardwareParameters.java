@@ -1,10 +1,7 @@
 package org.quorate.api.qemu;
 
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Parameters;
@@ -31,25 +28,6 @@ final class HardwareParameters {
             "arrangement",
             Type.text(8192),
             "Device layout of the running VM: generation=2,dimms=512,scsihw1=pci.1/0x7.0");
-  }
-
-  static Map<String, String> of(RunningHardware hardware) {
-    Map<String, String> parameters = new LinkedHashMap<>();
-    parameters.put(MACHINE, hardware.machine());
-    parameters.put("kvm", hardware.kvm() ? "1" : "0");
-    parameters.put("memory", Long.toString(hardware.memoryKibibytes()));
-    if (!hardware.mtus().isEmpty()) {
-      parameters.put("mtus", MigrationTargetMethods.text(hardware.mtus()));
-    }
-    if (!hardware.arrangement().equals(DeviceTopology.FIRST)) {
-      // A node that does not know this yet cannot build such a machine, and says so.
-      parameters.put("arrangement", hardware.arrangement().toString());
-    }
-    if (!hardware.ejected().isEmpty()) {
-      parameters.put(
-          MigrationTargetMethods.EJECTED, String.join(",", new TreeSet<>(hardware.ejected())));
-    }
-    return parameters;
   }
 
   static RunningHardware read(Call call) {

@@ -7,7 +7,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
@@ -252,14 +251,6 @@ final class MigrationTargetMethods {
         streamAddress.encrypted() ? 1 : 0,
         MULTIFD,
         streamAddress.multifd() ? 1 : 0);
-  }
-
-  /** As {@code net0=9000,net1=1400}. */
-  static String text(Map<String, Integer> mtus) {
-    return new TreeMap<>(mtus)
-        .entrySet().stream()
-            .map(card -> card.getKey() + "=" + card.getValue())
-            .collect(Collectors.joining(","));
   }
 
   static Map<String, Integer> mtus(String text) {

@@ -87,7 +87,7 @@ final class RemoteTargetNode implements TargetNode {
 
   @Override
   public Optional<List<Message>> arrivalObstacles(VmId vmid, Arrival arrival) throws IOException {
-    Map<String, String> parameters = HardwareParameters.of(arrival.hardware());
+    Map<String, String> parameters = arrival.hardware().parameters();
     arrival.network().ifPresent(cidr -> parameters.put("network", cidr));
     if (!arrival.needsFreeMemory()) {
       parameters.put("running", "0");
@@ -168,7 +168,7 @@ final class RemoteTargetNode implements TargetNode {
       throws IOException {
     Map<String, String> parameters = new LinkedHashMap<>();
     parameters.put("source", migration.source().value());
-    parameters.putAll(HardwareParameters.of(hardware));
+    parameters.putAll(hardware.parameters());
     options.network().ifPresent(cidr -> parameters.put("network", cidr));
     if (options.compressed()) {
       parameters.put("compressed", "1");

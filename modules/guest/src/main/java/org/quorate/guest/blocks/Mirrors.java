@@ -1,6 +1,7 @@
 package org.quorate.guest.blocks;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -35,8 +36,18 @@ public final class Mirrors {
    *
    * @param name the name in its certificate
    * @param zeroed the keys of the drives whose target volumes are known to read as zeros
+   * @param relay a Unix socket that leads to it securely; it replaces the address, the port and TLS
    */
-  public record Peer(String address, int port, String name, Set<String> zeroed) {
+  public record Peer(
+      String address, int port, String name, Set<String> zeroed, Optional<Path> relay) {
+    public Peer(String address, int port, String name, Set<String> zeroed) {
+      this(address, port, name, zeroed, Optional.empty());
+    }
+
+    public static Peer behind(Path relay, String name, Set<String> zeroed) {
+      return new Peer("", 0, name, zeroed, Optional.of(relay));
+    }
+
     /** A peer without volumes that are known to be zeroed. */
     public Peer(String address, int port, String name) {
       this(address, port, name, Set.of());
@@ -107,7 +118,9 @@ public final class Mirrors {
 
   private RemoteDisk connect(String drive, Peer peer, String export)
       throws IOException, InterruptedException {
-    RemoteDisk.requireListening(peer);
+    if (peer.relay().isEmpty()) {
+      RemoteDisk.requireListening(peer);
+    }
     RemoteDisk copy = new RemoteDisk(blocks, node(drive));
     copy.open(peer, export);
     return copy;

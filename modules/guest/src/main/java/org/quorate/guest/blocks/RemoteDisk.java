@@ -62,10 +62,15 @@ record RemoteDisk(BlockLayer blocks, String node) {
     disk.put("driver", "nbd");
     disk.put("node-name", node);
     disk.put("discard", "unmap"); // else zeros are sent with NO_HOLE and take space
+    disk.put("export", export);
+    if (peer.relay().isPresent()) { // the relay has the time limits, so QEMU must not reconnect
+      disk.put("server", Map.of("type", "unix", "path", peer.relay().get().toString()));
+      blocks.add(disk);
+      return;
+    }
     disk.put(
         "server",
         Map.of("type", "inet", "host", peer.address(), "port", Integer.toString(peer.port())));
-    disk.put("export", export);
     disk.put("tls-creds", Mirrors.TLS);
     disk.put("tls-hostname", peer.name());
     disk.put("open-timeout", OPEN_SECONDS);

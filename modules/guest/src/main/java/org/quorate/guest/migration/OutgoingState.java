@@ -94,10 +94,27 @@ import java.util.Map;
  * | RELEASE  | NOT_DONE  | STAYED   |
  * </pre>
  *
+ * <p>In {@link Scope#REMOTE}, SETTLE is the handover between the clusters: the source releases the
+ * guest, and the target accepts or declines it. Only its answer ends that stage, never a timeout. A
+ * guest that is the source's continues at once, since the target's QEMU holds none of its disks.
+ * These rows replace those above:
+ *
+ * <pre>
+ * ! CANCEL   ! DONE      ! CONTINUE !
+ * ! CHECK    ! NOT_DONE  ! CONTINUE !
+ * ! COMMIT   ! DONE      ! SETTLE   ! it may be released
+ * ! COMMIT   ! NOT_DONE  ! CONTINUE !
+ * ! SETTLE   ! THERE     ! QUIT     ! the target has accepted it, and resumes it by itself
+ * ! SETTLE   ! HERE      ! CONTINUE ! it was not released, or the target has declined it permanently
+ * ! SETTLE   ! ENDED     ! SETTLE   ! its disks still belong to one side only
+ * ! CONTINUE ! NOT_DONE  ! CONTINUE !
+ * ! CONTINUE ! UNKNOWN   ! CONTINUE !
+ * </pre>
+ *
  * @param reason why it fails, the first reason; empty while it does not
  * @param sinceMs when the stage was entered, on a monotonic clock
  */
-public record OutgoingState(Stage stage, String reason, long sinceMs) {
+public record OutgoingState(Scope scope, Stage stage, String reason, long sinceMs) {
   /**
    * After this time without a heartbeat the target has stopped its QEMU: {@link
    * IncomingState#SILENCE_MAX} plus a margin for clock drift and a slow exit.
@@ -196,8 +213,18 @@ public record OutgoingState(Stage stage, String reason, long sinceMs) {
     return Map.entry(stage, Map.ofEntries(rows));
   }
 
+  /** A state of a migration within the cluster. */
+  public OutgoingState(Stage stage, String reason, long sinceMs) {
+    this(Scope.CLUSTER, stage, reason, sinceMs);
+  }
+
   public static OutgoingState begin(long nowMs) {
     return new OutgoingState(ASK, "", nowMs);
+  }
+
+  /** The same first state, for a migration of that scope. */
+  public OutgoingState in(Scope wanted) {
+    return new OutgoingState(wanted, stage, reason, sinceMs);
   }
 
   /**
@@ -239,6 +266,11 @@ public record OutgoingState(Stage stage, String reason, long sinceMs) {
     return standsStill ? !mayCommit(toldMs, nowMs) : nowMs - toldMs > PATIENCE.toMillis();
   }
 
+  /** Whether the next step is the handover between two clusters, which the caller carries out. */
+  public boolean awaitsRemote() {
+    return scope == Scope.REMOTE && stage == SETTLE;
+  }
+
   public boolean over() {
     return stage == MOVED || stage == STAYED || stage == LEFT;
   }
@@ -247,8 +279,8 @@ public record OutgoingState(Stage stage, String reason, long sinceMs) {
   public OutgoingState cancelled(long nowMs) {
     return switch (stage) {
       // It may have begun to send: a second command would be refused while the first continues.
-      case SEND, WATCH -> new OutgoingState(CANCEL, CANCELLED, nowMs);
-      case ASK -> new OutgoingState(stage, CANCELLED, sinceMs);
+      case SEND, WATCH -> new OutgoingState(scope, CANCEL, CANCELLED, nowMs);
+      case ASK -> new OutgoingState(scope, stage, CANCELLED, sinceMs);
       case CANCEL, CHECK, COMMIT, SETTLE, RECLAIM, CONTINUE, RESUME, QUIT, ABANDON, RELEASE -> this;
       case MOVED, STAYED, LEFT -> this;
     };
@@ -261,7 +293,8 @@ public record OutgoingState(Stage stage, String reason, long sinceMs) {
    * @throws IllegalStateException for an answer that is impossible in this stage
    */
   public OutgoingState answered(StageOutcome answer, String why, long nowMs) {
-    Stage next = next(answer, nowMs);
+    Stage usual = next(answer, nowMs);
+    Stage next = scope == Scope.REMOTE ? betweenClusters(answer, usual) : usual;
     boolean failing =
         switch (next) {
           case RELEASE, CANCEL, CHECK, RECLAIM, CONTINUE, SETTLE, ABANDON -> true;
@@ -270,7 +303,17 @@ public record OutgoingState(Stage stage, String reason, long sinceMs) {
     String kept = reason.isEmpty() && failing ? why : reason;
     // Heartbeats continue during post-copy, so the target's timeout has not started.
     boolean begins = next != stage || (stage == RECLAIM && answer == GOING_ON);
-    return new OutgoingState(next, kept, begins ? nowMs : sinceMs);
+    return new OutgoingState(scope, next, kept, begins ? nowMs : sinceMs);
+  }
+
+  private Stage betweenClusters(StageOutcome answer, Stage usual) {
+    if (usual == RECLAIM) {
+      return CONTINUE;
+    }
+    if (usual == RESUME) {
+      return stage == COMMIT ? SETTLE : QUIT;
+    }
+    return stage == SETTLE && answer == ENDED ? SETTLE : usual;
   }
 
   private Stage next(StageOutcome answer, long nowMs) {

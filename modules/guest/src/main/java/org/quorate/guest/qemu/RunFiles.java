@@ -106,6 +106,21 @@ public record RunFiles(String directory) {
     return file(vmid, "relay");
   }
 
+  /** The directory, for root only, of the sockets that lead to another cluster. */
+  public String tunnels() {
+    return directory + "/tunnels";
+  }
+
+  /** Carries the memory of a migration between clusters. */
+  public String memoryTunnel(VmId vmid) {
+    return tunnels() + "/" + vmid + ".ram";
+  }
+
+  /** Carries its disks. */
+  public String diskTunnel(VmId vmid) {
+    return tunnels() + "/" + vmid + ".nbd";
+  }
+
   /** The record of the options on the guest's cloud-init drive. */
   public String seed(VmId vmid) {
     return file(vmid, "cloudinit");
@@ -132,6 +147,8 @@ public record RunFiles(String directory) {
                 vnc(vmid),
                 spice(vmid),
                 relay(vmid),
+                memoryTunnel(vmid),
+                diskTunnel(vmid),
                 seed(vmid)),
             Stream.concat(
                 IntStream.range(0, SERIAL_PORTS).mapToObj(port -> serial(vmid, port)),

@@ -1,12 +1,15 @@
 package org.quorate.guest.qemu;
 
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.quorate.guest.config.Layout;
 import org.quorate.guest.config.MachineType;
 import org.quorate.model.InvalidInput;
@@ -87,6 +90,30 @@ public record RunningHardware(
         Long.parseLong(memory.group(1)),
         mtus(argv),
         DeviceTopology.of(argv));
+  }
+
+  /** As it is sent to the target of a migration, without the parts that have their usual values. */
+  public Map<String, String> parameters() {
+    Map<String, String> parameters = new LinkedHashMap<>();
+    parameters.put("machine", machine);
+    parameters.put("kvm", Flag.text(kvm));
+    parameters.put("memory", Long.toString(memoryKibibytes));
+    if (!mtus.isEmpty()) {
+      parameters.put(
+          "mtus",
+          new TreeMap<>(mtus)
+              .entrySet().stream()
+                  .map(card -> card.getKey() + "=" + card.getValue())
+                  .collect(Collectors.joining(",")));
+    }
+    if (!arrangement.equals(DeviceTopology.FIRST)) {
+      // A node that does not know this yet cannot build such a machine, and says so.
+      parameters.put("arrangement", arrangement.toString());
+    }
+    if (!ejected.isEmpty()) {
+      parameters.put("ejected", String.join(",", new TreeSet<>(ejected)));
+    }
+    return parameters;
   }
 
   /** A copy with the hotplug changes since the guest's start. */

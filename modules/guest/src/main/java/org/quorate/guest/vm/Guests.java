@@ -34,6 +34,8 @@ import org.quorate.guest.ovf.OvfImport;
 import org.quorate.guest.reconfigure.DeviceWatch;
 import org.quorate.guest.reconfigure.GuestChange;
 import org.quorate.guest.recovery.GuestRecovery;
+import org.quorate.guest.remote.live.LiveReceiver;
+import org.quorate.guest.remote.live.LiveSender;
 import org.quorate.guest.remote.migration.MigratingGuests;
 import org.quorate.guest.remote.store.ReplicaNode;
 import org.quorate.guest.replication.source.Replication;
@@ -313,6 +315,16 @@ public final class Guests {
   /** Migrates running VMs, as source or target. */
   public LiveMigration liveMigration() {
     return wiring.migration.liveMigration;
+  }
+
+  /** Sends running VMs to other clusters. */
+  public LiveSender liveSender() {
+    return wiring.migration.liveSender;
+  }
+
+  /** Receives them from other clusters. */
+  public LiveReceiver liveReceiver() {
+    return wiring.migration.liveReceiver;
   }
 
   /** Migrates stopped VMs. */

@@ -15,9 +15,13 @@ import org.quorate.guest.migration.live.MigrationSource;
 import org.quorate.guest.migration.live.MigrationTarget;
 import org.quorate.guest.migration.live.OrphanedMigrationDisks;
 import org.quorate.guest.migration.live.OutgoingDisks;
+import org.quorate.guest.migration.live.RemoteSource;
+import org.quorate.guest.migration.live.RemoteTarget;
 import org.quorate.guest.migration.live.TargetPreparation;
 import org.quorate.guest.migration.offline.OfflineMigration;
 import org.quorate.guest.migration.offline.VmDepartures;
+import org.quorate.guest.remote.live.LiveReceiver;
+import org.quorate.guest.remote.live.LiveSender;
 import org.quorate.guest.volume.OpenVolumes;
 
 /** Builds live and offline migration, for both the source and the target. */
@@ -34,6 +38,8 @@ public final class MigrationWiring {
   public final MigrationSource.Factory migrationSourceFactory;
   public final LiveMigration liveMigration;
   public final OfflineMigration offlineMigration;
+  public final LiveSender liveSender;
+  public final LiveReceiver liveReceiver;
 
   /** Replaced once, by {@link Guests#migrateWith}. */
   final AtomicReference<GuestConnections> connections =
@@ -153,6 +159,26 @@ public final class MigrationWiring {
             replicating.replicaHandOverFactory,
             runtime.cluster,
             migrationPreconditions);
+    liveSender =
+        new LiveSender(
+            runtime.settings.node(),
+            runtime.store,
+            runtime.processes,
+            runtime.runFiles,
+            new OpenVolumes(runtime.storages, runtime.processes),
+            runtime.guestFreeze,
+            migrationPreconditions,
+            new RemoteSource(migrationSourceFactory, runtime.exitWatcher::expect));
+    liveReceiver =
+        new LiveReceiver(
+            runtime.settings.node(),
+            runtime.store,
+            runtime.storages,
+            runtime.processes,
+            runtime.runFiles,
+            configuration.launchPlanner,
+            configuration.cloudInit,
+            new RemoteTarget(runtime.migrationRecords, lifecycle.guestStart, incomingQemu));
     SourceNode<VmConfig> source =
         new SourceNode<>(
             runtime.settings.node(),

@@ -6,7 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.TreeSet;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** The source of a migration, step by step. */
@@ -25,26 +28,56 @@ class OutgoingStateTest {
     return now;
   }
 
-  @Test
-  void theTableInTheDocumentIsTheMachine() throws IOException {
-    TreeSet<String> written = new TreeSet<>();
+  /** The rows of the Javadoc whose cells have that separator. */
+  private static Map<String, String> written(String separator) throws IOException {
+    Map<String, String> rows = new TreeMap<>();
     for (String line : Files.readAllLines(SOURCE.resolve("OutgoingState.java"))) {
-      String[] cells = line.split("\\|");
-      if (line.startsWith(" * |") && !cells[1].strip().equals("from")) {
-        written.add(cells[1].strip() + " " + cells[2].strip() + " " + cells[3].strip());
+      String[] cells = line.split("[" + separator + "]");
+      if (line.startsWith(" * " + separator) && !cells[1].strip().equals("from")) {
+        assertThat(rows.put(cells[1].strip() + " " + cells[2].strip(), cells[3].strip())).isNull();
       }
     }
-    TreeSet<String> done = new TreeSet<>();
+    return rows;
+  }
+
+  private static Map<String, String> done(Scope scope) {
+    Map<String, String> rows = new TreeMap<>();
     for (Stage stage : Stage.values()) {
       for (StageOutcome answer : StageOutcome.values()) {
         try {
-          done.add(stage + " " + answer + " " + answered(at(stage), answer).stage());
+          rows.put(stage + " " + answer, answered(at(stage).in(scope), answer).stage().name());
         } catch (IllegalStateException cannotBe) {
           continue;
         }
       }
     }
-    assertThat(done).isEqualTo(written).hasSizeGreaterThan(45);
+    return rows;
+  }
+
+  @Test
+  void theTableInTheDocumentIsTheMachine() throws IOException {
+    assertThat(done(Scope.CLUSTER)).isEqualTo(written("|")).hasSizeGreaterThan(45);
+  }
+
+  @Test
+  void theSecondTableHasAllThatDiffersBetweenClusters() throws IOException {
+    Map<String, String> written = written("|");
+    written.putAll(written("!"));
+    Map<String, String> done = done(Scope.REMOTE);
+    for (Map<String, String> rows : List.of(written, done)) {
+      rows.keySet().removeIf(row -> row.matches("(RECLAIM|RESUME) .*"));
+    }
+    assertThat(done).isEqualTo(written);
+    assertThat(done.values()).as("the rows left out").doesNotContain("RECLAIM", "RESUME");
+  }
+
+  @Test
+  void noTimeoutReturnsAGuestThatMayHaveGoneToAnotherCluster() {
+    OutgoingState released = answered(at(Stage.COMMIT).in(Scope.REMOTE), StageOutcome.DONE);
+    long aYear = Duration.ofDays(365).toMillis();
+    assertThat(released.awaitsRemote()).isTrue();
+    assertThat(released.cancelled(aYear).answered(StageOutcome.UNKNOWN, "", aYear))
+        .isEqualTo(released);
   }
 
   @Test

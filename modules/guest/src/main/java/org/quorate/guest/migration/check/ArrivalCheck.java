@@ -243,9 +243,17 @@ public record ArrivalCheck(
     if (there.isEmpty()) {
       return MigrationVerdict.undecided(unknown);
     }
-    Set<String> missing =
-        CpuFlags.missing(
-            CpuFlags.of(ReadLimit.DEFAULT.readString(Path.of("/proc/cpuinfo"))), there);
+    Set<String> missing = CpuFlags.missing(cpuFlags(), there);
+    return lacking(vmid, target, missing);
+  }
+
+  /** The flags of this host's CPU. */
+  public static Set<String> cpuFlags() throws IOException {
+    return CpuFlags.of(ReadLimit.DEFAULT.readString(Path.of("/proc/cpuinfo")));
+  }
+
+  /** The verdict for a VM with the CPU type {@code host}, if the target lacks these flags. */
+  public static MigrationVerdict lacking(VmId vmid, NodeName target, Set<String> missing) {
     return MigrationVerdict.refusing(
         missing.isEmpty()
             ? List.of()

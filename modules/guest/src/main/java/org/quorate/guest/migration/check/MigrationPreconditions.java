@@ -530,10 +530,15 @@ public final class MigrationPreconditions {
     VmConfig config = store.require(vmid);
     requireTarget(config, vmid, target);
     requireState(vmid, config, ignoreLock);
+    requireNoLocalDevices(config);
+    requireDisks(vmid, config, target, options);
+  }
+
+  /** Refuses with the first of {@link #localDevices}. */
+  public void requireNoLocalDevices(VmConfig config) {
     for (String device : localDevices(config)) {
       throw new Refused(stays(device));
     }
-    requireDisks(vmid, config, target, options);
   }
 
   /** Refuses a guest with a disk that the target would not get with these options. */

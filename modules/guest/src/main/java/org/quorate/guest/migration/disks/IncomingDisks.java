@@ -254,7 +254,7 @@ public final class IncomingDisks {
   }
 
   /** With cache=unsafe QEMU would ignore the flush after which the source is freed. */
-  private static String flushing(Drive drive) {
+  public static String flushing(Drive drive) {
     return drive.toString().replaceFirst("(^|,)cache=unsafe(?=,|$)", "$1cache=writeback");
   }
 

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.quorate.guest.migration.MigrationId;
+import org.quorate.guest.migration.Scope;
 import org.quorate.guest.qemu.RunFiles;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
@@ -56,8 +57,13 @@ public final class MigrationRecords {
    *
    * @param other the node on the other side
    * @param paused the guest was paused before, and stays so on whichever side has it in the end
+   * @param scope in {@link Scope#REMOTE}, the other node is one of another cluster
    */
-  public record Entry(NodeName other, MigrationId id, Phase phase, boolean paused) {
+  public record Entry(NodeName other, MigrationId id, Phase phase, boolean paused, Scope scope) {
+    public Entry(NodeName other, MigrationId id, Phase phase, boolean paused) {
+      this(other, id, phase, paused, Scope.CLUSTER);
+    }
+
     public Entry(NodeName other, MigrationId id, Phase phase) {
       this(other, id, phase, false);
     }
@@ -71,11 +77,16 @@ public final class MigrationRecords {
           new NodeName(operation.detail("node")),
           new MigrationId(operation.detail("id")),
           Phase.valueOf(operation.phase().toUpperCase(Locale.ROOT)),
-          operation.details().containsKey("paused"));
+          operation.details().containsKey("paused"),
+          operation.details().containsKey("remote") ? Scope.REMOTE : Scope.CLUSTER);
     }
 
     public Entry in(Phase now) {
-      return new Entry(other, id, now, paused);
+      return new Entry(other, id, now, paused, scope);
+    }
+
+    public boolean isRemote() {
+      return scope == Scope.REMOTE;
     }
 
     public Operation toOperation(OperationKind kind, VmId vmid) {
@@ -84,7 +95,8 @@ public final class MigrationRecords {
               .inPhase(phase.name().toLowerCase(Locale.ROOT))
               .with("node", other)
               .with("id", id);
-      return paused ? operation.with("paused", 1) : operation;
+      Operation scoped = isRemote() ? operation.with("remote", 1) : operation;
+      return paused ? scoped.with("paused", 1) : scoped;
     }
   }
 

@@ -204,7 +204,9 @@ public final class IncomingQemu {
             .find(vmid)
             .orElseThrow(() -> new IOException("the QEMU process of VM " + vmid + " exited"));
     ReceivingQemu qemu = new ReceivingQemu(qmp);
-    replicas.promote(vmid); // its writes are tracked from the first one
+    if (!mark.isRemote()) {
+      replicas.promote(vmid); // its writes are tracked from the first one
+    }
     migrationRecords.writeIncoming(vmid, mark.in(Phase.TRIED));
     try {
       if (mark.paused()) {
@@ -216,7 +218,7 @@ public final class IncomingQemu {
     } catch (QmpException surelyNot) {
       log.warn("cannot resume VM {} on this node: {}", vmid, ErrorText.describe(surelyNot));
       if (mark.phase() != Phase.WAITING) {
-        drop(vmid);
+        drop(vmid, mark);
         return Resumption.NOTHING;
       }
       if (sourceAsks) {
@@ -228,7 +230,7 @@ public final class IncomingQemu {
     }
     announce(vmid, qemu);
     processes.tryRecordDisks(vmid); // QEMU may have reopened them for writing
-    runs(vmid, process);
+    runs(vmid, mark, process);
     return Resumption.RUNNING;
   }
 
@@ -243,13 +245,16 @@ public final class IncomingQemu {
     }
   }
 
-  private void runs(VmId vmid, QemuProcess process) throws IOException {
+  private void runs(VmId vmid, Entry mark, QemuProcess process) throws IOException {
     migrationRecords.removeIncoming(vmid);
     log.info("VM {} is running on this node with PID {}", vmid, process.pid());
     if (!followed.contains(vmid) && mayBeEmulated(process)) {
       awaitTranslation();
     }
     arrived.accept(vmid, process);
+    if (mark.isRemote()) {
+      return;
+    }
     Thread.ofVirtual()
         .name("unlock-" + vmid)
         .start(
@@ -305,11 +310,11 @@ public final class IncomingQemu {
     return Resumption.RETURNED;
   }
 
-  void forget(VmId vmid) throws IOException, InterruptedException {
+  void forget(VmId vmid, Entry mark) throws IOException, InterruptedException {
     Optional<QemuProcess> process = processes.find(vmid);
     if (process.isEmpty()) {
       disks.discard(vmid);
-      drop(vmid);
+      drop(vmid, mark);
       return;
     }
     try (QmpClient qmp = processes.qmp(vmid)) { // the daemon that resumed it may have died at once
@@ -319,13 +324,20 @@ public final class IncomingQemu {
     }
     migrationRecords.removeIncoming(vmid);
     arrived.accept(vmid, process.get());
-    Thread.ofVirtual().name("unlock-" + vmid).start(() -> unlock(vmid));
+    unlockLater(vmid, mark);
   }
 
   /** This node owns the guest, but it is not running and has to be restarted. */
-  void drop(VmId vmid) throws IOException, InterruptedException {
+  void drop(VmId vmid, Entry mark) throws IOException, InterruptedException {
     end(vmid);
-    Thread.ofVirtual().name("unlock-" + vmid).start(() -> unlock(vmid));
+    unlockLater(vmid, mark);
+  }
+
+  /** The lock of a guest from another cluster belongs to the remote migration. */
+  private void unlockLater(VmId vmid, Entry mark) {
+    if (!mark.isRemote()) {
+      Thread.ofVirtual().name("unlock-" + vmid).start(() -> unlock(vmid));
+    }
   }
 
   void end(VmId vmid) throws IOException, InterruptedException {

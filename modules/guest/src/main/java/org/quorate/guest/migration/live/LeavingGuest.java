@@ -2,7 +2,9 @@ package org.quorate.guest.migration.live;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
 import org.quorate.guest.migration.StageOutcome;
+import org.quorate.guest.migration.TransferStats;
 import org.quorate.guest.migration.qmp.SendingQemu;
 import org.quorate.guest.monitor.PauseState;
 import org.quorate.guest.qmp.QmpClient;
@@ -65,6 +67,16 @@ record LeavingGuest(QemuProcesses processes, VmId vmid, Progress progress) {
     } catch (IOException unknown) {
       Thread.sleep(RETRY);
       return silent(unknown);
+    }
+  }
+
+  /** The state of its stream; empty without a QEMU. */
+  Optional<TransferStats> transfer() throws IOException, InterruptedException {
+    if (processes.find(vmid).isEmpty()) {
+      return Optional.empty();
+    }
+    try (QmpClient qmp = processes.qmp(vmid)) {
+      return Optional.of(new SendingQemu(qmp).transfer());
     }
   }
 

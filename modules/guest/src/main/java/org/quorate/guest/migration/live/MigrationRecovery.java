@@ -13,9 +13,7 @@ import org.quorate.guest.migration.TransferStats;
 import org.quorate.guest.migration.files.MigrationRecords;
 import org.quorate.guest.migration.files.MigrationRecords.Entry;
 import org.quorate.guest.migration.nodes.Cluster;
-import org.quorate.guest.migration.qmp.SendingQemu;
 import org.quorate.guest.process.QemuProcess;
-import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.model.Progress;
@@ -24,7 +22,8 @@ import org.quorate.operations.journal.Operation;
 import org.quorate.operations.journal.Recovery.Outcome;
 
 /**
- * Completes or aborts the live migrations that no task drives.
+ * Completes or aborts the live migrations that no task drives. One between two clusters is left to
+ * the recovery of the remote migration, which also removes its record here.
  *
  * @param running receives each guest that runs here after a migration
  */
@@ -45,7 +44,10 @@ public record MigrationRecovery(
    */
   public Outcome recoverIncoming(Operation operation) throws IOException, InterruptedException {
     VmId vmid = VmId.parse(operation.subject());
-    target.look(vmid, Entry.of(operation));
+    Entry mark = Entry.of(operation);
+    if (!mark.isRemote()) {
+      target.look(vmid, mark);
+    }
     return records.incoming(vmid).isPresent() ? Outcome.RETRY : Outcome.DONE;
   }
 
@@ -58,6 +60,9 @@ public record MigrationRecovery(
       return Outcome.RETRY;
     }
     Entry mark = Entry.of(operation);
+    if (mark.isRemote()) {
+      return records.outgoing(vmid).isPresent() ? Outcome.RETRY : Outcome.DONE;
+    }
     try (GuestLocks.Held held = locker.lock(vmid)) {
       if (records.outgoing(vmid).equals(Optional.of(mark))) {
         takeOver(vmid, mark, progress);
@@ -80,7 +85,7 @@ public record MigrationRecovery(
   private void takeOver(VmId vmid, Entry mark, Progress progress)
       throws IOException, InterruptedException {
     Migration migration = new Migration(vmid, mark.id(), settings.node());
-    Optional<TransferStats> transfer = transfer(vmid);
+    Optional<TransferStats> transfer = new LeavingGuest(processes, vmid, progress).transfer();
     MigrationOptions usual =
         new MigrationOptions(0, MigrationOptions.DOWNTIME_MS, Optional.empty());
     MigrationOptions options =
@@ -97,15 +102,5 @@ public record MigrationRecovery(
           default -> "the VM's state is unknown: run 'qm list' on node '" + mark.other() + "'";
         });
     processes.find(vmid).ifPresent(process -> running.accept(vmid, process));
-  }
-
-  /** Empty without a QEMU. */
-  private Optional<TransferStats> transfer(VmId vmid) throws IOException, InterruptedException {
-    if (processes.find(vmid).isEmpty()) {
-      return Optional.empty();
-    }
-    try (QmpClient qmp = processes.qmp(vmid)) {
-      return Optional.of(new SendingQemu(qmp).transfer());
-    }
   }
 }

@@ -2,16 +2,11 @@ package org.quorate.guest.migration.live;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
-import org.quorate.guest.ConfigLock;
 import org.quorate.guest.cleanup.RuntimeCleanup;
-import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.firewall.GuestConnections;
 import org.quorate.guest.lifecycle.GuestStop;
 import org.quorate.guest.migration.Migration;
@@ -22,7 +17,7 @@ import org.quorate.guest.migration.StageOutcome;
 import org.quorate.guest.migration.StreamOptions;
 import org.quorate.guest.migration.files.MigrationRecords;
 import org.quorate.guest.migration.nodes.Cluster;
-import org.quorate.guest.migration.nodes.StreamAddress;
+import org.quorate.guest.migration.nodes.LiveTarget;
 import org.quorate.guest.migration.nodes.TargetNode;
 import org.quorate.guest.qemu.RunningHardware;
 import org.quorate.guest.replication.source.ReplicaHandOver;
@@ -35,7 +30,6 @@ import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.kernel.SystemCalls;
-import org.quorate.model.process.OperationGuard;
 
 /**
  * The source side of one live migration: executes the decisions of {@link OutgoingState}, with the
@@ -43,10 +37,6 @@ import org.quorate.model.process.OperationGuard;
  */
 public final class MigrationSource {
   private static final Duration RETRY = Duration.ofSeconds(1);
-  private static final Duration POLL = Duration.ofMillis(5);
-
-  /** A write to /etc/pve takes milliseconds; a target that cannot write unlocks the guest later. */
-  private static final Duration UNLOCKED_WITHIN = Duration.ofSeconds(5);
 
   private final GuestSettings settings;
   private final VmConfigStore store;
@@ -60,7 +50,16 @@ public final class MigrationSource {
   private final VmId vmid;
   private final NodeName there;
   private final boolean paused;
-  private final TargetNode target;
+
+  /** Empty for a target in this cluster. */
+  private final Optional<Destination> remote;
+
+  private final LiveTarget target;
+
+  /** Empty, as {@link #resumeRequest}, for a target in another cluster. */
+  private final Optional<ConfigHandover> handover;
+
+  private final Transport transport;
   private final MigrationOptions terms;
   private final Progress progress;
   private final TargetHeartbeat contact;
@@ -70,20 +69,19 @@ public final class MigrationSource {
   private final OutgoingMemory memory;
   private final LeavingGuest guest;
   private final OutgoingConnections connections;
-  private final ResumeRequest resumeRequest;
+  private final Optional<ResumeRequest> resumeRequest;
   private final long beganBootMs = SystemCalls.bootMs();
-
-  /** The address of the target's QEMU, once the target has reported it. */
-  private @Nullable StreamAddress streamAddress;
 
   /**
    * @param hardware of the running QEMU; empty where an earlier daemon asked the target already
+   * @param remote empty for a target in this cluster
    */
   private MigrationSource(
       Factory factory,
       Migration migration,
       Optional<RunningHardware> hardware,
       MigrationRecords.Entry mark,
+      Optional<Destination> remote,
       MigrationOptions terms,
       Progress progress) {
     this.settings = factory.settings;
@@ -99,11 +97,31 @@ public final class MigrationSource {
     this.vmid = migration.vmid();
     this.there = mark.other();
     this.paused = mark.paused();
-    this.target = cluster.target(there);
+    this.guest = new LeavingGuest(processes, vmid, progress);
+    this.remote = remote;
+    if (remote.isPresent()) {
+      this.target = remote.get().target();
+      this.handover = Optional.empty();
+      this.resumeRequest = Optional.empty();
+      this.transport = remote.get().transport();
+      this.disks = factory.outgoingDisksFactory.toRemote(vmid, there, progress);
+    } else {
+      TargetNode node = cluster.target(there);
+      this.target = node;
+      this.handover =
+          Optional.of(new ConfigHandover(settings.node(), store, cluster, guest, there, progress));
+      this.resumeRequest = Optional.of(new ResumeRequest(node, migration));
+      this.transport =
+          new StreamConnection(settings, processes, migration, node, there, terms, progress);
+      ReplicaHandOver replica =
+          factory.replicaHandOverFactory.create(
+              vmid, there, () -> cluster.replicas(there), terms, progress);
+      this.disks =
+          factory.outgoingDisksFactory.create(vmid, there, replica, terms.storages(), progress);
+    }
     this.terms = terms;
     this.progress = progress;
     this.contact = new TargetHeartbeat(target, migration);
-    this.guest = new LeavingGuest(processes, vmid, progress);
     this.connections =
         new OutgoingConnections(
             terms.connectionState() ? factory.connections.get() : GuestConnections.NONE,
@@ -111,13 +129,7 @@ public final class MigrationSource {
             migration,
             OutgoingConnections.LIMIT,
             progress);
-    this.resumeRequest = new ResumeRequest(target, migration);
     this.quorum = new SwitchoverQuorum(cluster::quorate, TargetHeartbeat::now);
-    ReplicaHandOver replica =
-        factory.replicaHandOverFactory.create(
-            vmid, there, () -> cluster.replicas(there), terms, progress);
-    this.disks =
-        factory.outgoingDisksFactory.create(vmid, there, replica, terms.storages(), progress);
     this.bitmaps = new OutgoingBitmaps(processes.blocks(vmid), target, migration, progress);
     this.memory =
         new OutgoingMemory(
@@ -125,19 +137,20 @@ public final class MigrationSource {
             processes,
             migration,
             there,
-            target,
+            transport,
             contact,
             terms,
             progress,
             disks,
             bitmaps,
             connections,
-            resumeRequest::send,
+            this::askAhead,
             quorum::look);
   }
 
   /**
-   * Runs to completion. An interrupt requests cancellation, which may come too late.
+   * Runs to completion, or until {@link OutgoingState#awaitsRemote}. An interrupt requests
+   * cancellation, which may come too late.
    *
    * @return the final state
    */
@@ -145,7 +158,7 @@ public final class MigrationSource {
     OutgoingState machine = from;
     boolean interrupted = false;
     try {
-      while (!machine.over()) {
+      while (!machine.over() && !machine.awaitsRemote()) {
         if (Thread.interrupted()) {
           interrupted = true;
           machine = machine.cancelled(TargetHeartbeat.now());
@@ -181,16 +194,12 @@ public final class MigrationSource {
     }
     return switch (stage) {
       case ASK -> ask();
-      case SEND ->
-          memory.send(
-              Objects.requireNonNull(
-                  streamAddress, "the target node did not report a migration address"),
-              cluster.migratesInSinglePass(there)); // the same release introduced both
+      case SEND -> memory.send(isUpToDate());
       case WATCH -> memory.watch();
       case CANCEL -> memory.cancel();
       case CHECK -> guest.check(paused);
       case COMMIT -> commit();
-      case SETTLE -> settle();
+      case SETTLE -> handover.orElseThrow().settle();
       case RECLAIM -> reclaim();
       case CONTINUE -> guest.goOn(paused);
       case RESUME -> resume();
@@ -202,18 +211,29 @@ public final class MigrationSource {
     };
   }
 
+  /** Whether the target has the single pass and the early request, which came in one release. */
+  private boolean isUpToDate() {
+    return remote.isPresent() || cluster.migratesInSinglePass(there);
+  }
+
+  private void askAhead() {
+    resumeRequest.ifPresent(ResumeRequest::send);
+  }
+
   private StageResult ask() throws InterruptedException {
     progress.line("starting VM " + vmid + " on remote node '" + there + "'");
     bitmaps.detach(() -> store.require(vmid));
     long asked = TargetHeartbeat.now();
     try {
-      if (terms.localDisks()) {
-        target.allocateDisks(migration, disks.rooms());
+      if (remote.isPresent()) {
+        disks.mirror(store.require(vmid), remote.get().disks());
+      } else if (terms.localDisks()) {
+        cluster.target(there).allocateDisks(migration, disks.rooms());
       }
       StreamOptions options = memory.plan(hardware.orElseThrow()).leavingPaused(paused);
       FutureTask<StageResult> ready = new FutureTask<>(memory::prepare);
       Thread.ofVirtual().name("prepare-" + vmid).start(ready);
-      streamAddress = target.prepare(migration, hardware.orElseThrow(), options);
+      transport.request(hardware.orElseThrow(), options);
       StageResult here = ready.get();
       if (here.answer() != StageOutcome.DONE) {
         return here;
@@ -231,7 +251,7 @@ public final class MigrationSource {
       return new StageResult(StageOutcome.UNKNOWN, ErrorText.describe(unknown));
     }
     contact.begin(asked);
-    if (memory.isSinglePass() && !cluster.migratesInSinglePass(there)) {
+    if (memory.isSinglePass() && !isUpToDate()) {
       progress.line(
           "WARN: node '%s' runs Quorate 0.2.0 or earlier, which can corrupt this emulated VM's memory in a live migration: upgrade that node or restart the VM before it leaves there"
               .formatted(there));
@@ -273,57 +293,22 @@ public final class MigrationSource {
       if (settings.heldGuests().wasHeldSince(vmid, beganBootMs)) {
         return new StageResult(StageOutcome.NOT_DONE, "the VM was held during the migration");
       }
-      resumeRequest.send();
-      store.handOver(vmid, there);
-      progress.line("moved the VM configuration to node '" + there + "'");
+      askAhead();
+      if (handover.isPresent()) {
+        handover.get().give();
+      }
       return StageResult.of(StageOutcome.DONE);
     } catch (IOException unknown) {
-      return new StageResult(
-          StageOutcome.UNKNOWN, "cannot move the VM configuration: " + ErrorText.describe(unknown));
+      return new StageResult(StageOutcome.UNKNOWN, ErrorText.describe(unknown));
     }
-  }
-
-  /**
-   * Determines the file's final location. A file that is still here is rewritten, which is ordered
-   * after all earlier requests of this node.
-   */
-  private StageResult settle() throws InterruptedException {
-    try {
-      if (cluster.quorate()) {
-        Optional<VmConfig> here = store.read(vmid);
-        if (here.isPresent()) {
-          store.write(vmid, here.get().with("lock", ConfigLock.MIGRATE));
-          return StageResult.of(StageOutcome.HERE);
-        }
-        SortedMap<VmId, NodeName> all = store.everywhere();
-        NodeName owner = all.get(vmid);
-        if (owner == null || owner.equals(settings.node())) {
-          progress.line(
-              "the VM configuration was not found on any node: check that /etc/pve is mounted");
-          Thread.sleep(RETRY);
-          return all.isEmpty()
-              ? StageResult.of(StageOutcome.UNKNOWN)
-              : guest.silent(new IOException("the VM was not found on any node"));
-        }
-        StageOutcome whose = owner.equals(there) ? StageOutcome.THERE : StageOutcome.ELSEWHERE;
-        return new StageResult(whose, "the VM now belongs to node '" + owner + "'");
-      }
-    } catch (OperationGuard.Revoked discarded) {
-      return new StageResult(StageOutcome.ENDED, ErrorText.describe(discarded));
-    } catch (IOException again) {
-      progress.line("cannot determine which node owns the VM: " + ErrorText.describe(again));
-      Thread.sleep(RETRY);
-      return StageResult.of(StageOutcome.UNKNOWN);
-    }
-    Thread.sleep(RETRY);
-    return guest.silent(new IOException("the cluster has no quorum"));
   }
 
   private StageResult reclaim() throws InterruptedException {
     contact.end();
     progress.line("stopping the VM's QEMU process on node '" + there + "'");
     try {
-      return StageResult.of(target.drop(migration) ? StageOutcome.DONE : StageOutcome.ELSEWHERE);
+      return StageResult.of(
+          cluster.target(there).drop(migration) ? StageOutcome.DONE : StageOutcome.ELSEWHERE);
     } catch (Refused | IOException unknown) {
       progress.line("node '" + there + "' is unreachable: " + ErrorText.describe(unknown));
       Thread.sleep(RETRY);
@@ -333,7 +318,7 @@ public final class MigrationSource {
 
   private StageResult resume() throws InterruptedException {
     try {
-      return switch (resumeRequest.answer()) {
+      return switch (resumeRequest.orElseThrow().answer()) {
         case RUNNING -> {
           connections.switchedOver();
           yield StageResult.of(StageOutcome.DONE);
@@ -354,18 +339,6 @@ public final class MigrationSource {
   }
 
   /**
-   * Waits for the unlock, so that the caller can use the guest immediately; it overlaps with QEMU's
-   * exit here.
-   */
-  private void awaitUnlocked() throws IOException, InterruptedException {
-    long end = TargetHeartbeat.now() + UNLOCKED_WITHIN.toMillis();
-    while (TargetHeartbeat.now() < end
-        && store.read(there, vmid).filter(ConfigLock::isMigrating).isPresent()) {
-      Thread.sleep(POLL);
-    }
-  }
-
-  /**
    * @param runs whether the guest is known to run on the target, with its disks
    */
   private StageResult quit(boolean runs) throws InterruptedException {
@@ -377,9 +350,9 @@ public final class MigrationSource {
         bitmaps.read();
       }
       guestStop.stop(vmid, progress);
-      if (runs) {
+      if (runs && handover.isPresent()) {
         disks.keepReplica();
-        awaitUnlocked(); // until then the configuration names the former volumes
+        handover.get().awaitArrival(); // until then the configuration names the former volumes
         bitmaps.send();
         disks.free();
       }
@@ -393,7 +366,9 @@ public final class MigrationSource {
   private StageResult release() throws InterruptedException {
     contact.end();
     try {
-      var unused = target.drop(migration);
+      if (remote.isEmpty()) {
+        var unused = cluster.target(there).drop(migration);
+      }
     } catch (Refused | IOException byItself) {
       progress.line(
           "node '"
@@ -404,9 +379,8 @@ public final class MigrationSource {
     disks.release();
     bitmaps.reattach();
     try {
-      Optional<VmConfig> here = store.read(vmid);
-      if (here.filter(ConfigLock::isMigrating).isPresent()) {
-        store.write(vmid, here.get().without("lock"));
+      if (handover.isPresent()) {
+        handover.get().keep();
       }
       if (processes.find(vmid).isEmpty()) {
         cleanup.afterExit(vmid);
@@ -437,7 +411,18 @@ public final class MigrationSource {
         MigrationRecords.Entry mark,
         MigrationOptions terms,
         Progress progress) {
-      return new MigrationSource(this, migration, hardware, mark, terms, progress);
+      return new MigrationSource(
+          this, migration, hardware, mark, Optional.empty(), terms, progress);
+    }
+
+    MigrationSource create(
+        Migration migration,
+        Optional<RunningHardware> hardware,
+        MigrationRecords.Entry mark,
+        Optional<Destination> remote,
+        MigrationOptions terms,
+        Progress progress) {
+      return new MigrationSource(this, migration, hardware, mark, remote, terms, progress);
     }
   }
 }

@@ -169,7 +169,7 @@ public final class MigrationTarget {
           qmp.close(); // QEMU serves one connection at a time
         }
         if (mark.isPresent()) {
-          awaited.forget(vmid);
+          awaited.forget(vmid, mark.get());
         }
         yield Resumption.RUNNING;
       }
@@ -177,7 +177,7 @@ public final class MigrationTarget {
       case GIVEN_BACK -> Resumption.RETURNED;
       case NOTHING -> {
         if (mark.isPresent()) {
-          awaited.drop(vmid);
+          awaited.drop(vmid, mark.get());
         }
         yield Resumption.NOTHING;
       }
@@ -280,7 +280,7 @@ public final class MigrationTarget {
             awaited.end(vmid);
           }
         }
-        case FORGET -> awaited.forget(vmid);
+        case FORGET -> awaited.forget(vmid, mark);
         case WAIT -> {}
       }
     }

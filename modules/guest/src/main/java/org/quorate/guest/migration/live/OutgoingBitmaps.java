@@ -17,7 +17,7 @@ import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.nodes.ChangedChunks;
-import org.quorate.guest.migration.nodes.TargetNode;
+import org.quorate.guest.migration.nodes.LiveTarget;
 import org.quorate.model.Progress;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.process.OperationGuard;
@@ -36,7 +36,7 @@ final class OutgoingBitmaps {
 
   private final BlockLayer blocks;
   private final Bitmaps bitmaps;
-  private final TargetNode target;
+  private final LiveTarget target;
   private final Migration migration;
   private final Progress progress;
 
@@ -49,7 +49,7 @@ final class OutgoingBitmaps {
   /** Set by {@link #announce} once the target tracks the guest's writes, reset by {@link #read}. */
   private volatile boolean announced;
 
-  OutgoingBitmaps(BlockLayer blocks, TargetNode target, Migration migration, Progress progress) {
+  OutgoingBitmaps(BlockLayer blocks, LiveTarget target, Migration migration, Progress progress) {
     this.blocks = blocks;
     this.bitmaps = new Bitmaps(blocks);
     this.target = target;

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.quorate.guest.firewall.GuestConnections;
 import org.quorate.guest.migration.Migration;
-import org.quorate.guest.migration.nodes.TargetNode;
+import org.quorate.guest.migration.nodes.LiveTarget;
 import org.quorate.model.Progress;
 import org.quorate.model.io.ErrorText;
 
@@ -32,7 +32,7 @@ final class OutgoingConnections {
   private static final int PER_REQUEST = 1000;
 
   private final GuestConnections connections;
-  private final TargetNode target;
+  private final LiveTarget target;
   private final Migration migration;
   private final Duration limit;
   private final Progress progress;
@@ -51,7 +51,7 @@ final class OutgoingConnections {
 
   OutgoingConnections(
       GuestConnections connections,
-      TargetNode target,
+      LiveTarget target,
       Migration migration,
       Duration limit,
       Progress progress) {

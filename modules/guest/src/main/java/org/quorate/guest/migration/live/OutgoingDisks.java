@@ -44,13 +44,16 @@ public final class OutgoingDisks {
   private final NodeName there;
   private final Progress progress;
   private final BlockLayer blocks;
-  private final ReplicaHandOver replica;
+
+  /** Empty if the disks go to another cluster. */
+  private final Optional<ReplicaHandOver> replica;
+
   private final CopiedDisks copied;
 
   /** Whether some go by syncing a replica on the target; set by {@link #rooms}. */
   private boolean replicated;
 
-  /** The options of those that are mirrored; set by {@link #rooms}. */
+  /** The options of those that are mirrored; set by {@link #mirror}. */
   private List<String> mirrored = List.of();
 
   /** The options of those that are freed here in the end; set by {@link #rooms}. */
@@ -66,7 +69,7 @@ public final class OutgoingDisks {
       Factory factory,
       VmId vmid,
       NodeName there,
-      ReplicaHandOver replica,
+      Optional<ReplicaHandOver> replica,
       TargetStorages storages,
       Progress progress) {
     this.settings = factory.settings;
@@ -90,12 +93,17 @@ public final class OutgoingDisks {
     replicated = !synced.disks().isEmpty();
     SortedMap<String, DiskRequest> rooms = copied.except(synced.keys(config)).rooms(vmid, config);
     leaving = rooms.keySet();
+    mirror(config, leaving);
+    return rooms;
+  }
+
+  /** Chooses the drives to mirror among those that have a new volume on the target. */
+  void mirror(VmConfig config, Set<String> allocated) {
     mirrored =
         Drive.in(config.values()).stream()
-            .filter(drive -> rooms.containsKey(drive.key()) && !drive.cdrom() && !isTpm(drive))
+            .filter(drive -> allocated.contains(drive.key()) && !drive.cdrom() && !isTpm(drive))
             .map(Drive::key)
             .toList();
-    return rooms;
   }
 
   private static boolean isTpm(Drive drive) {
@@ -110,7 +118,7 @@ public final class OutgoingDisks {
   /** Prepares the last sync of the replicated ones. */
   void prepareSync(BooleanSupplier alive) throws IOException, InterruptedException {
     if (replicated) {
-      replica.prepare(alive, !mirrored.isEmpty());
+      replica.orElseThrow().prepare(alive, !mirrored.isEmpty());
     }
   }
 
@@ -123,9 +131,11 @@ public final class OutgoingDisks {
   void copy(Mirrors.Peer peer, long bytesPerSecond, BooleanSupplier alive)
       throws IOException, InterruptedException {
     requireConfiguredVolumes();
-    try (TlsDirectory identity = TlsDirectory.of(settings);
-        QmpClient qmp = processes.qmp(vmid)) {
-      identity.offer(qmp, Mirrors.TLS, "client");
+    if (peer.relay().isEmpty()) {
+      try (TlsDirectory identity = TlsDirectory.of(settings);
+          QmpClient qmp = processes.qmp(vmid)) {
+        identity.offer(qmp, Mirrors.TLS, "client");
+      }
     }
     for (String key : mirrored) {
       progress.line(key + ": copying to node '" + there + "' (NBD, TLS)");
@@ -160,7 +170,7 @@ public final class OutgoingDisks {
       return true;
     }
     if (!new Mirrors(blocks).finish(mirrored, alive)
-        || (replicated && !replica.finishLive(alive))) {
+        || (replicated && !replica.orElseThrow().finishLive(alive))) {
       return false;
     }
     confirmation = new DiskConfirmation(vmid, alive, () -> confirm(migration));
@@ -170,7 +180,9 @@ public final class OutgoingDisks {
   }
 
   private void confirm(Migration migration) throws IOException, InterruptedException {
-    replica.confirm();
+    if (replica.isPresent()) {
+      replica.get().confirm();
+    }
     if (!leaving.isEmpty()) {
       sourceDiskCleanup.note(migration, there, store.require(vmid), leaving);
     }
@@ -184,14 +196,14 @@ public final class OutgoingDisks {
   void awaitConfirmed(BooleanSupplier quorate) throws IOException {
     if (confirmation != null) {
       confirmation.await(quorate);
-    } else if (replicated || !leaving.isEmpty()) {
+    } else if (replicated || !leaving.isEmpty() || !mirrored.isEmpty()) {
       throw new IOException("the disks of VM " + vmid + " have not been copied completely");
     }
   }
 
   /** The guest runs on the target: its replicated disks here become its replica. */
   void keepReplica() throws IOException {
-    if (replica.keepAsReplica()) {
+    if (replica.isPresent() && replica.get().keepAsReplica()) {
       progress.line("the VM's replicated disks stay on this node as its replica");
     }
   }
@@ -211,7 +223,9 @@ public final class OutgoingDisks {
       if (processes.find(vmid).isPresent()) {
         new Mirrors(blocks).release();
       }
-      replica.release();
+      if (replica.isPresent()) {
+        replica.get().release();
+      }
     } catch (IOException left) {
       progress.warn("a disk mirror job is still running: " + ErrorText.describe(left));
     }
@@ -230,7 +244,12 @@ public final class OutgoingDisks {
         ReplicaHandOver replica,
         TargetStorages storages,
         Progress progress) {
-      return new OutgoingDisks(this, vmid, there, replica, storages, progress);
+      return new OutgoingDisks(this, vmid, there, Optional.of(replica), storages, progress);
+    }
+
+    /** For a node of another cluster, which has allocated the volumes already. */
+    OutgoingDisks toRemote(VmId vmid, NodeName there, Progress progress) {
+      return new OutgoingDisks(this, vmid, there, Optional.empty(), TargetStorages.SAME, progress);
     }
   }
 }

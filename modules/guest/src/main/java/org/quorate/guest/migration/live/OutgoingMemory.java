@@ -3,15 +3,12 @@ package org.quorate.guest.migration.live;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
-import org.quorate.guest.blocks.Mirrors;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.MigrationOptions;
 import org.quorate.guest.migration.Passes;
 import org.quorate.guest.migration.StageOutcome;
 import org.quorate.guest.migration.StreamOptions;
 import org.quorate.guest.migration.TransferStats;
-import org.quorate.guest.migration.nodes.StreamAddress;
-import org.quorate.guest.migration.nodes.TargetNode;
 import org.quorate.guest.migration.qmp.SendingQemu;
 import org.quorate.guest.migration.tls.TlsDirectory;
 import org.quorate.guest.qemu.RunningHardware;
@@ -46,7 +43,6 @@ final class OutgoingMemory {
   private final Migration migration;
   private final VmId vmid;
   private final NodeName there;
-  private final TargetNode target;
   private final TargetHeartbeat contact;
   private final MigrationOptions options;
   private final Progress progress;
@@ -66,7 +62,7 @@ final class OutgoingMemory {
   /** A single pass, which is always safe, until {@link #plan} has asked QEMU. */
   private Passes passes;
 
-  private final StreamConnection connection;
+  private final Transport connection;
 
   /** The current downtime limit. */
   private int downtimeMs;
@@ -84,7 +80,7 @@ final class OutgoingMemory {
       QemuProcesses processes,
       Migration migration,
       NodeName there,
-      TargetNode target,
+      Transport connection,
       TargetHeartbeat contact,
       MigrationOptions options,
       Progress progress,
@@ -99,7 +95,6 @@ final class OutgoingMemory {
     this.migration = migration;
     this.vmid = migration.vmid();
     this.there = there;
-    this.target = target;
     this.contact = contact;
     this.options = options;
     this.progress = progress;
@@ -107,7 +102,7 @@ final class OutgoingMemory {
     this.disks = disks;
     this.bitmaps = bitmaps;
     this.conntrack = conntrack;
-    this.connection = new StreamConnection(settings, processes, vmid, there, options, progress);
+    this.connection = connection;
     this.switchesOver = switchesOver;
     this.paused = paused;
     this.passes = new Passes(options, true);
@@ -119,7 +114,7 @@ final class OutgoingMemory {
       SendingQemu qemu = new SendingQemu(qmp);
       passes = qemu.passes(hardware, options);
       downtimeMs = passes.downtimeMs(0);
-      return options.stream().offeringMultifd(!connection.prefersRelay() && qemu.canUseMultifd());
+      return options.stream().offeringMultifd(connection.allowsMultifd() && qemu.canUseMultifd());
     } catch (IOException silent) {
       throw new Refused(
           Message.of(
@@ -161,14 +156,10 @@ final class OutgoingMemory {
    *
    * @param targetWaits whether the target accepts a resume request while the guest still runs here
    */
-  StageResult send(StreamAddress to, boolean targetWaits) throws InterruptedException {
+  StageResult send(boolean targetWaits) throws InterruptedException {
     announcesEnd = targetWaits && !options.localDisks();
-    String how = to.encrypted() ? " (TLS)" : " (not encrypted)";
-    progress.line("starting online/live migration on " + to.uri() + how);
-    if (to.multifd()) {
-      progress.line("using several connections for the memory transfer (multifd)");
-    }
-    if (to.encrypted() && !options.encrypted()) { // a node of 0.1.0 always encrypts
+    connection.announce();
+    if (connection.needsTls() && !options.encrypted()) { // a node of 0.1.0 always encrypts
       StageResult again = prepare(true);
       if (again.answer() != StageOutcome.DONE) {
         return again;
@@ -179,7 +170,7 @@ final class OutgoingMemory {
       progress.line("migration speed limit: " + options.bytesPerSecond() / 1024 + " KiB/s");
     }
     if (options.localDisks()) {
-      StageResult copied = copyDisks(to);
+      StageResult copied = copyDisks();
       if (copied.answer() != StageOutcome.DONE) {
         return copied;
       }
@@ -187,7 +178,7 @@ final class OutgoingMemory {
     bitmaps.announce();
     conntrack.begin(TargetHeartbeat.now());
     try {
-      connection.open(to);
+      connection.open();
       return StageResult.of(StageOutcome.DONE);
     } catch (QmpException no) {
       return new StageResult(
@@ -198,17 +189,11 @@ final class OutgoingMemory {
   }
 
   /** Nothing was sent yet: when this fails, the guest never stopped. */
-  private StageResult copyDisks(StreamAddress to) throws InterruptedException {
+  private StageResult copyDisks() throws InterruptedException {
     try {
       if (disks.needsMirrors()) {
         disks.copy(
-            new Mirrors.Peer(
-                to.address(),
-                target.openDisks(migration, Optional.empty()),
-                there.value(),
-                target.zeroedDisks(migration)),
-            options.bytesPerSecond(),
-            () -> !contact.isSilent(false));
+            connection.openDisks(), connection.mirrorLimit(), () -> !contact.isSilent(false));
       }
       disks.prepareSync(() -> !contact.isSilent(false));
       return StageResult.of(StageOutcome.DONE);
@@ -231,7 +216,9 @@ final class OutgoingMemory {
   }
 
   private StageResult failed(String what, Exception reason, StageOutcome answer) {
-    StageResult reply = guest.silent(new IOException(what + ErrorText.describe(reason), reason));
+    StageResult reply =
+        guest.silent(
+            new IOException(what + connection.explain(ErrorText.describe(reason)), reason));
     return reply.answer() == StageOutcome.ENDED ? reply : new StageResult(answer, reply.why());
   }
 

@@ -3,16 +3,23 @@ package org.quorate.guest.migration.live;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.quorate.guest.blocks.Mirrors;
+import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.MigrationOptions;
 import org.quorate.guest.migration.OutgoingState;
 import org.quorate.guest.migration.Passes;
+import org.quorate.guest.migration.StreamOptions;
 import org.quorate.guest.migration.nodes.StreamAddress;
+import org.quorate.guest.migration.nodes.TargetNode;
 import org.quorate.guest.migration.qmp.SendingQemu;
 import org.quorate.guest.migration.tls.TlsDirectory;
 import org.quorate.guest.migration.tls.TlsRelay;
 import org.quorate.guest.process.QemuProcess;
 import org.quorate.guest.process.TcpOptions;
+import org.quorate.guest.qemu.RunningHardware;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.vmfiles.GuestSettings;
@@ -21,8 +28,8 @@ import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
 
-/** Connects the source's QEMU to the target's, directly or through a {@link TlsRelay}. */
-final class StreamConnection {
+/** The transport within a cluster: TCP, directly or through a {@link TlsRelay}. */
+final class StreamConnection implements Transport {
   /** Multifd takes more CPU time than a relay, and is faster only if each thread has a CPU. */
   private static final int MULTIFD_MIN_CPUS = 4;
 
@@ -35,9 +42,14 @@ final class StreamConnection {
   private final GuestSettings settings;
   private final QemuProcesses processes;
   private final VmId vmid;
+  private final Migration migration;
+  private final TargetNode target;
   private final NodeName there;
   private final MigrationOptions options;
   private final Progress progress;
+
+  /** The address of the target's QEMU; set by {@link #request}. */
+  private @Nullable StreamAddress address;
 
   /** From {@link #open} until {@link #close}, if the stream has one. */
   private Optional<TlsRelay> relay = Optional.empty();
@@ -56,25 +68,67 @@ final class StreamConnection {
   StreamConnection(
       GuestSettings settings,
       QemuProcesses processes,
-      VmId vmid,
+      Migration migration,
+      TargetNode target,
       NodeName there,
       MigrationOptions options,
       Progress progress) {
     this.settings = settings;
     this.processes = processes;
-    this.vmid = vmid;
+    this.vmid = migration.vmid();
+    this.migration = migration;
+    this.target = target;
     this.there = there;
     this.options = options;
     this.progress = progress;
   }
 
-  /** Whether a relay is faster on this node than several connections. */
-  boolean prefersRelay() {
-    return options.encrypted() && settings.cpus() < MULTIFD_MIN_CPUS && TlsRelay.isInstalled();
+  /** Not if a relay is faster on this node. */
+  @Override
+  public boolean allowsMultifd() {
+    return !(options.encrypted() && settings.cpus() < MULTIFD_MIN_CPUS && TlsRelay.isInstalled());
   }
 
-  /** Starts the stream, after {@link SendingQemu#prepare}. */
-  void open(StreamAddress to) throws IOException, InterruptedException {
+  @Override
+  public void request(RunningHardware hardware, StreamOptions wanted) throws IOException {
+    address = target.prepare(migration, hardware, wanted);
+  }
+
+  private StreamAddress address() {
+    return Objects.requireNonNull(address, "the target node did not report a migration address");
+  }
+
+  @Override
+  public void announce() {
+    String how = needsTls() ? " (TLS)" : " (not encrypted)";
+    progress.line("starting online/live migration on " + address().uri() + how);
+    if (address().multifd()) {
+      progress.line("using several connections for the memory transfer (multifd)");
+    }
+  }
+
+  @Override
+  public boolean needsTls() {
+    return address().encrypted();
+  }
+
+  @Override
+  public Mirrors.Peer openDisks() throws IOException {
+    return new Mirrors.Peer(
+        address().address(),
+        target.openDisks(migration, Optional.empty()),
+        there.value(),
+        target.zeroedDisks(migration));
+  }
+
+  @Override
+  public long mirrorLimit() {
+    return options.bytesPerSecond();
+  }
+
+  @Override
+  public void open() throws IOException, InterruptedException {
+    StreamAddress to = address();
     close();
     // A relay has one connection, and its end would lose a guest in post-copy.
     if (to.encrypted() && !to.multifd() && !options.compressed() && !options.postCopy()) {
@@ -82,7 +136,7 @@ final class StreamConnection {
     }
     try (QmpClient qmp = processes.qmp(vmid)) {
       if (relay.isPresent()) {
-        new SendingQemu(qmp).sendThrough(relay.get());
+        new SendingQemu(qmp).sendThrough(relay.get().socket());
       } else {
         new SendingQemu(qmp).send(to);
       }
@@ -107,7 +161,8 @@ final class StreamConnection {
   }
 
   /** Call when the stream is connected. If the kernel denies these options, QEMU is only slower. */
-  void tuneOnce(Passes passes) throws IOException {
+  @Override
+  public void tuneOnce(Passes passes) throws IOException {
     if (untuned.isEmpty()) {
       return;
     }
@@ -132,7 +187,8 @@ final class StreamConnection {
   }
 
   /** Call repeatedly. QEMU would wait for a stalled relay forever, even with its guest paused. */
-  void endStalledRelay() {
+  @Override
+  public void endStalledRelay() {
     String now = relay.map(TlsRelay::activity).orElse("");
     if (now.isEmpty() || !now.equals(activity)) {
       activity = now;
@@ -144,18 +200,20 @@ final class StreamConnection {
   }
 
   /** The time until the next {@link #endStalledRelay} is no stall. */
-  void expectPause() {
+  @Override
+  public void expectPause() {
     activity = "";
   }
 
   /** Adds the relay's error to QEMU's, which then knows nothing of the network. */
-  String explain(String error) {
+  @Override
+  public String explain(String error) {
     String cause = relay.map(TlsRelay::error).orElse(relayFailure);
     return cause.isEmpty() ? error : error + " (" + cause + ")";
   }
 
-  /** Ends the relay, if there is one. */
-  void close() {
+  @Override
+  public void close() {
     relay.ifPresent(TlsRelay::close);
     relay = Optional.empty();
   }

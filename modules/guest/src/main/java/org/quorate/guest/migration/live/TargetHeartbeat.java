@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.OutgoingState;
-import org.quorate.guest.migration.nodes.TargetNode;
+import org.quorate.guest.migration.nodes.LiveTarget;
 import org.quorate.model.Refused;
 import org.quorate.model.io.ErrorText;
 import org.slf4j.Logger;
@@ -15,7 +15,7 @@ final class TargetHeartbeat {
   private static final Duration TELL_EVERY = Duration.ofSeconds(3);
   private static final Logger log = LoggerFactory.getLogger(TargetHeartbeat.class);
 
-  private final TargetNode target;
+  private final LiveTarget target;
   private final Migration migration;
 
   /** Whether heartbeats are sent: from the target's first response until its part is finished. */
@@ -24,7 +24,7 @@ final class TargetHeartbeat {
   /** When the last acknowledged heartbeat was sent. */
   private volatile long toldMs;
 
-  TargetHeartbeat(TargetNode target, Migration migration) {
+  TargetHeartbeat(LiveTarget target, Migration migration) {
     this.target = target;
     this.migration = migration;
   }

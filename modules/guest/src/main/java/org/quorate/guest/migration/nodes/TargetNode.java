@@ -19,7 +19,7 @@ import org.quorate.storage.VolumeId;
  * The source's client for the target. Every method throws {@link Refused} if the target rejected
  * the call (certainly not done) and {@link IOException} if the outcome is unknown.
  */
-public interface TargetNode {
+public interface TargetNode extends LiveTarget {
   /** The call did not arrive, or the target is not ready yet: nothing was started, so retry. */
   final class Unreachable extends ExplainedIOException {
     private static final long serialVersionUID = 1L;
@@ -119,27 +119,6 @@ public interface TargetNode {
    */
   StreamAddress prepare(Migration migration, RunningHardware hardware, StreamOptions options)
       throws IOException;
-
-  /** Gives the target's firewall the state of connections. Call after {@link #prepare}. */
-  default void adoptConnections(Migration migration, List<String> connections) throws IOException {
-    throw new IOException("the target node has no firewall");
-  }
-
-  /** Has the waiting QEMU track all writes to these drives. Release 0.3.0 refuses. */
-  default void trackWrites(Migration migration, List<String> drives) throws IOException {
-    throw new IOException("the target node does not support incremental backups");
-  }
-
-  /**
-   * Completes a drive's backup bitmaps, after {@link #trackWrites} and {@link #resume} succeeded.
-   */
-  default void adoptBitmaps(Migration migration, String drive, ChangedChunks changes)
-      throws IOException {
-    throw new IOException("the target node does not support incremental backups");
-  }
-
-  /** Sends a heartbeat. */
-  void tell(Migration migration) throws IOException;
 
   /** Resumes the guest, after its configuration file was handed over to the target. */
   Resumption resume(Migration migration) throws IOException;

@@ -61,12 +61,7 @@ public final class ReceivingQemu {
     if (multifd || options.compressed()) {
       Multifd.enable(qmp, options.compressed());
     }
-    // QEMU holds this announcement back until the guest runs. With 0 rounds, it frees the timer of
-    // each virtio NIC, and crashes when the NIC is next reset, as in a reboot of the guest.
-    qmp.execute(
-        "migrate-set-parameters",
-        Map.of("tls-creds", identity.isPresent() ? TLS : "", "announce-rounds", 1),
-        LIMIT);
+    setParameters(identity.isPresent());
     StreamAddress first = new StreamAddress(address, StreamAddress.FIRST_PORT);
     try {
       // QEMU searches for the port: since 10.0 it accepts this command only once.
@@ -86,6 +81,25 @@ public final class ReceivingQemu {
     }
     return new StreamAddress(
         address, port(qmp.execute("query-migrate", LIMIT)), identity.isPresent(), multifd);
+  }
+
+  /** Listens on a Unix socket instead, for one connection without TLS. */
+  public void listen(Path socket) throws IOException, InterruptedException {
+    qmp.execute(
+        "migrate-set-capabilities",
+        Map.of("capabilities", capabilities(StreamOptions.USUAL)),
+        LIMIT);
+    setParameters(false);
+    qmp.execute("migrate-incoming", Map.of("uri", "unix:" + socket), LIMIT);
+  }
+
+  private void setParameters(boolean encrypted) throws IOException, InterruptedException {
+    // QEMU holds this announcement back until the guest runs. With 0 rounds, it frees the timer of
+    // each virtio NIC, and crashes when the NIC is next reset, as in a reboot of the guest.
+    qmp.execute(
+        "migrate-set-parameters",
+        Map.of("tls-creds", encrypted ? TLS : "", "announce-rounds", 1),
+        LIMIT);
   }
 
   /**
@@ -136,20 +150,7 @@ public final class ReceivingQemu {
                 tls),
             LIMIT);
         for (String drive : drives) {
-          qmp.execute(
-              "block-export-add",
-              Map.of(
-                  "type",
-                  "nbd",
-                  "id",
-                  drive,
-                  "node-name",
-                  "drive-" + drive,
-                  "name",
-                  drive,
-                  "writable",
-                  true),
-              LIMIT);
+          export(drive, "drive-" + drive);
         }
         return port;
       } catch (QmpException refused) {
@@ -159,6 +160,33 @@ public final class ReceivingQemu {
         }
       }
     }
+  }
+
+  /**
+   * Exports the guest's disks on a Unix socket, without TLS.
+   *
+   * @param nodes the block node of each drive
+   */
+  public void openDisks(Path socket, Map<String, String> nodes)
+      throws IOException, InterruptedException {
+    serve(socket);
+    for (Map.Entry<String, String> drive : nodes.entrySet()) {
+      export(drive.getKey(), drive.getValue());
+    }
+  }
+
+  private void serve(Path socket) throws IOException, InterruptedException {
+    qmp.execute(
+        "nbd-server-start",
+        Map.of("addr", Map.of("type", "unix", "data", Map.of("path", socket.toString()))),
+        LIMIT);
+  }
+
+  private void export(String drive, String node) throws IOException, InterruptedException {
+    qmp.execute(
+        "block-export-add",
+        Map.of("type", "nbd", "id", drive, "node-name", node, "name", drive, "writable", true),
+        LIMIT);
   }
 
   /**
@@ -230,10 +258,7 @@ public final class ReceivingQemu {
       return;
     }
     // Earlier versions lack that command, but activate a node when it is exported.
-    qmp.execute(
-        "nbd-server-start",
-        Map.of("addr", Map.of("type", "unix", "data", Map.of("path", socket.toString()))),
-        LIMIT);
+    serve(socket);
     try {
       int exports = 0;
       for (String node : topNodes()) {

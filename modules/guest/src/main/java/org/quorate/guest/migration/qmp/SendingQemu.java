@@ -1,6 +1,7 @@
 package org.quorate.guest.migration.qmp;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -11,7 +12,6 @@ import org.quorate.guest.migration.Passes;
 import org.quorate.guest.migration.TransferStats;
 import org.quorate.guest.migration.nodes.StreamAddress;
 import org.quorate.guest.migration.tls.TlsDirectory;
-import org.quorate.guest.migration.tls.TlsRelay;
 import org.quorate.guest.qemu.EmulatedMemory;
 import org.quorate.guest.qemu.RunningHardware;
 import org.quorate.guest.qmp.QmpClient;
@@ -129,10 +129,10 @@ public final class SendingQemu {
     qmp.execute("migrate", Map.of("uri", streamAddress.uri()), LIMIT);
   }
 
-  /** As {@link #send}, but the relay encrypts the stream. */
-  public void sendThrough(TlsRelay relay) throws IOException, InterruptedException {
+  /** As {@link #send}, but to the Unix socket of a relay, which encrypts the stream. */
+  public void sendThrough(Path socket) throws IOException, InterruptedException {
     qmp.execute("migrate-set-parameters", Map.of("tls-creds", "", "tls-hostname", ""), LIMIT);
-    qmp.execute("migrate", Map.of("uri", "unix:" + relay.socket()), LIMIT);
+    qmp.execute("migrate", Map.of("uri", "unix:" + socket), LIMIT);
   }
 
   /**

@@ -24,7 +24,7 @@ import org.quorate.model.VmId;
  * debugger port reads and writes them. TCG PC Client Platform TPM Profile, FIFO interface; the
  * commands are of the TPM 2.0 Library, part 3.
  */
-final class TpmOfGuest implements AutoCloseable {
+public final class TpmOfGuest implements AutoCloseable {
   private static final long ACCESS = 0xfed40000L;
   private static final long STATUS = ACCESS + 0x18;
   private static final long FIFO = ACCESS + 0x24;
@@ -47,7 +47,7 @@ final class TpmOfGuest implements AutoCloseable {
   private final SocketChannel debugger;
 
   /** The guest is paused until this is closed. */
-  TpmOfGuest(Guests node, VmId vmid, Path socket) throws IOException, InterruptedException {
+  public TpmOfGuest(Guests node, VmId vmid, Path socket) throws IOException, InterruptedException {
     this.node = node;
     this.vmid = vmid;
     this.socket = socket;
@@ -73,7 +73,7 @@ final class TpmOfGuest implements AutoCloseable {
   }
 
   /** Stores 8 bytes that outlive the guest, and extends a register that does not. */
-  void write(String eightBytes) throws IOException {
+  public void write(String eightBytes) throws IOException {
     var taken =
         command("8002", "00000122", OWNER + INDEX + EMPTY_PASSWORD); // undefine, if it is defined
     String area = INDEX + "000b" + "00060006" + "0000" + "0008";
@@ -85,14 +85,14 @@ final class TpmOfGuest implements AutoCloseable {
   }
 
   /** The stored bytes. */
-  String read() throws IOException {
+  public String read() throws IOException {
     byte[] answer = command("8002", "0000014e", OWNER + INDEX + EMPTY_PASSWORD + "0008" + "0000");
     succeeds(answer);
     return new String(answer, HEADER + 6, 8, StandardCharsets.US_ASCII);
   }
 
   /** The register's value, which only a guest that never stopped still has. */
-  String register() throws IOException {
+  public String register() throws IOException {
     byte[] answer = command("8001", "0000017e", "00000001" + "000b" + "03" + "000001");
     succeeds(answer);
     return HexFormat.of().formatHex(answer, answer.length - 32, answer.length);
