@@ -2,6 +2,7 @@ package org.quorate.dist.remote;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -165,6 +166,36 @@ class PairingTest {
         .contains("is not the cluster that it was", "--new-cluster");
     east.run("quorate remote set west --new-cluster --token " + token);
     greet(east.api(west));
+  }
+
+  @Test
+  void theProbeReportsTheLinkAndTheToken() throws Exception {
+    TwoClusters.pair(east, west);
+    awaitState("ok");
+    assertThat(east.run("quorate remote status")).containsPattern("west +east1 +ok +[0-9]+ ms +0");
+    assertThat(west.run("quorate remote status")).containsPattern("east +- +receiving only");
+
+    west.link().cut();
+    east.run("quorate remote set west --comment cut");
+    awaitState("unreachable");
+    awaitFinding("remote 'west' is unreachable from east1");
+
+    west.link().heal();
+    east.run("quorate remote set west --storage-map tank");
+    awaitState("unusable");
+    awaitFinding("may not use storage 'tank'");
+  }
+
+  private static void awaitFinding(String words) {
+    await()
+        .untilAsserted(() -> assertThat(east.attempt("quorate doctor").output()).contains(words));
+  }
+
+  private static void awaitState(String state) {
+    await()
+        .until(
+            () -> east.json("quorate remote status").at("/0/probes/0/state").asString(""),
+            state::equals);
   }
 
   @Test

@@ -2,16 +2,19 @@ package org.quorate.api.daemon;
 
 import java.util.List;
 import org.quorate.api.MethodSet;
+import org.quorate.api.host.ProductVersion;
 import org.quorate.api.remote.link.RemoteClients;
 import org.quorate.api.remote.link.TunnelOffers;
 import org.quorate.api.remote.pairing.OwnEndpoint;
 import org.quorate.api.remote.pairing.PairingMethods;
 import org.quorate.api.remote.pairing.RemoteAccounts;
+import org.quorate.api.remote.pairing.RemoteStatusMethods;
 import org.quorate.cluster.pki.ClusterKeys;
 import org.quorate.remote.pairing.Pairing;
 import org.quorate.remote.pairing.PairingEditor;
 import org.quorate.remote.pairing.Pairings;
 import org.quorate.remote.pairing.PeerAccounts;
+import org.quorate.remote.pairing.RemoteProbe;
 
 /** Builds the pairings with other clusters, and the calls and tunnels between them. */
 final class RemotePairingWiring {
@@ -19,10 +22,19 @@ final class RemotePairingWiring {
   private final TunnelOffers tunnels = new TunnelOffers();
   private final Pairings remotes;
   private final PairingMethods methods;
+  private final NodeContext node;
+  private final RemoteProbe probe;
 
   RemotePairingWiring(RemoteWiring.Context context) {
-    NodeContext node = context.node();
+    node = context.node();
     remotes = new Pairings(node.sectionFile(Pairing.FILE), clients);
+    probe =
+        new RemoteProbe(
+            remotes,
+            node.name(),
+            ProductVersion.QUORATE,
+            node.clock(),
+            node.clusterFs()::statusSet);
     PeerAccounts accounts =
         new RemoteAccounts(context.access().control(), context.storage().storages());
     methods =
@@ -31,7 +43,8 @@ final class RemotePairingWiring {
             new PairingEditor(remotes, accounts, clients),
             accounts,
             new OwnEndpoint(
-                node.cluster(), new ClusterKeys(node.settings().etcPve()), node.https()::port));
+                node.cluster(), new ClusterKeys(node.settings().etcPve()), node.https()::port),
+            probe::wake);
   }
 
   Pairings remotes() {
@@ -43,7 +56,12 @@ final class RemotePairingWiring {
   }
 
   List<MethodSet> methods() {
-    return List.of(methods, tunnels);
+    return List.of(
+        methods, new RemoteStatusMethods(node.tree(), node.cluster(), node.clock()), tunnels);
+  }
+
+  void schedule() {
+    probe.schedule(node.scheduler());
   }
 
   void close() {

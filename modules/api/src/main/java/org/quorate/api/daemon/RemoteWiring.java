@@ -33,6 +33,7 @@ final class RemoteWiring {
   RemoteWiring(Context context) {
     pairing = new RemotePairingWiring(context);
     methods.addAll(pairing.methods());
+    schedules.add(pairing::schedule);
     ownership = new RemoteOwnershipWiring(context, pairing.remotes());
     methods.addAll(ownership.methods());
     schedules.add(ownership::schedule);

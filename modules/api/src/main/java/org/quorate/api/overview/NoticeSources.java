@@ -46,6 +46,8 @@ import org.quorate.model.tree.StoredGuest;
 import org.quorate.model.tree.StoredGuests;
 import org.quorate.model.tree.Tree;
 import org.quorate.notifications.config.NotificationConfig;
+import org.quorate.remote.pairing.Pairing;
+import org.quorate.remote.pairing.RemoteNotices;
 import org.quorate.storage.StorageConfig;
 import org.quorate.storage.config.StorageNotices;
 
@@ -126,6 +128,7 @@ final class NoticeSources {
     add(
         RecoveryTargets.FILE,
         (_, file) -> new RecoveryTargets(SectionConfig.parse(file.text())).notices());
+    add(Pairing.FILE, (_, file) -> RemoteNotices.of(file.text()));
     add(MetricServers.FILE, (_, file) -> MetricNotices.of(file.text()));
     add(PluginFile.PATH, (_, file) -> new PluginFile(SectionConfig.parse(file.text())).notices());
     add(Mirrors.FILE, (_, file) -> Mirrors.notices(file.text()));

@@ -26,6 +26,8 @@ import org.quorate.api.console.NodeConsoles;
 import org.quorate.api.forward.HttpsNodes;
 import org.quorate.api.host.ShellMethods;
 import org.quorate.api.qemu.ConsoleMethods;
+import org.quorate.api.remote.link.NodeTunnels;
+import org.quorate.api.remote.link.TunnelOffers;
 import org.quorate.api.reserve.ReserveQuotas;
 import org.quorate.api.tasks.TaskMethods;
 import org.quorate.cluster.pki.ClusterKeys;
@@ -48,6 +50,8 @@ public final class TestNode implements AutoCloseable {
   public final NodeTls tls;
   public final TaskList tasks;
   public final MethodTable table;
+  public final AccessControl access;
+  public final TunnelOffers tunnels = new TunnelOffers();
   public final Sessions sessions;
   public final HttpsNodes others;
   public final List<String> failures = new ArrayList<>();
@@ -74,7 +78,7 @@ public final class TestNode implements AutoCloseable {
     tls = NodeTls.load(keys, name);
     TicketKeys ticketKeys = keys.ticketKeys();
     Tree tree = new Tree(etcPve, Tree.LIMIT);
-    AccessControl access =
+    access =
         AccessControl.of(
             tree,
             (file, edit) -> edit.call(),
@@ -88,6 +92,7 @@ public final class TestNode implements AutoCloseable {
     List<MethodSet> sets = new ArrayList<>(List.of(more));
     sets.addAll(AccessApi.methods(access, () -> Optional.of("demo")));
     sets.add(new TaskMethods(tasks));
+    sets.add(tunnels);
     Guests none =
         new Guests(
             GuestSettings.of(name, etcPve, logs.resolve("run")),
@@ -107,7 +112,8 @@ public final class TestNode implements AutoCloseable {
             tls,
             dispatcher,
             sessions,
-            new NodeConsoles(name, consoles, others::console));
+            new NodeConsoles(name, consoles, others::console),
+            new NodeTunnels(name, tunnels, others::tunnel));
   }
 
   public int port() {

@@ -19,6 +19,7 @@ enum FileKind {
   /** Restored if it is missing: the present one matches something outside /etc/pve. */
   EXTERNAL(
       "ceph\\.conf|ceph/.*|priv/ceph[./].*|priv/storage/.*|priv/vmid-claims/.*",
+      "priv/remotes/(?!endpoint-).*",
       "remote-guests/([0-9]+|ended)"),
   /** Users, their permissions and their credentials. */
   ACCESS(
@@ -32,6 +33,7 @@ enum FileKind {
   /** Never restored. Whole directories are listed, so that a new record is safe by default. */
   STATE(
       "(ha|nodes|replicas|remote-guests)/.*",
+      "priv/remotes/endpoint-.*",
       "firewall/(last-valid/.*|awaiting-enforce)",
       "priv/(health|notification-queue)/.*",
       "priv/(quorate-.*|rolling-update\\.json)",

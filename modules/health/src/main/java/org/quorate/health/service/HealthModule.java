@@ -46,6 +46,7 @@ import org.quorate.health.checks.QuorumChecks;
 import org.quorate.health.checks.RedundancyCheck;
 import org.quorate.health.checks.ReferenceCheck;
 import org.quorate.health.checks.RemoteReplicaCheck;
+import org.quorate.health.checks.RemoteCheck;
 import org.quorate.health.checks.StorageChecks;
 import org.quorate.health.events.AlertLoop;
 import org.quorate.health.events.HoldReports;
@@ -269,6 +270,7 @@ public final class HealthModule {
             nodes,
             new DatastoreCheck(cluster, backups, sources.backupJobs())::run),
         new HealthCheck("replication", REGULARLY, nodes, data::replication),
+        new HealthCheck("remotes", REGULARLY, nodes, new RemoteCheck(cluster)::run),
         new HealthCheck(
             "ownership", REGULARLY, nodes, LASTING, new OwnershipCheck(cluster.ha().tree())::run),
         new HealthCheck(

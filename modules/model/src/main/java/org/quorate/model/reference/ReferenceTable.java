@@ -102,6 +102,11 @@ public final class ReferenceTable {
                   .needs(Kind.GUEST, ID, "^" + VMID + "-")
                   .needs(Kind.NODE, "target")
                   .records(Kind.NODE, "source")),
+          sections(
+              "remotes.cfg",
+              entries("remote", Message.of("reference.noun.remote", "remote"))
+                  .needs(Kind.POOL, "pool")
+                  .needs(Kind.TOKEN, "account", account("![\\w.-]++"))),
           sections("domains.cfg", entries(ANY, Kind.REALM.noun()).defines(Kind.REALM)),
           file(
               "user.cfg",

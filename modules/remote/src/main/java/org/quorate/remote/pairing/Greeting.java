@@ -2,6 +2,7 @@ package org.quorate.remote.pairing;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -75,6 +76,19 @@ public record Greeting(
             "remote.unsupported",
             "remote '{remote}' does not support pairing: both clusters must run Quorate 0.4.0 or later",
             remote));
+  }
+
+  /** Refuses if guests with the pairing's mappings would not be admitted. */
+  void requireRights(Pairing pairing) {
+    List<Message> missing = grants.missingFor(pairing.mappings());
+    if (!missing.isEmpty()) {
+      throw new Refused(
+          Message.of(
+              "remote.lacks-rights",
+              "remote '{remote}' grants too few rights: {missing}. Correct the mappings, or extend the rights there with 'quorate remote set --storage … --bridge …'",
+              pairing.name(),
+              Message.joined("; ", missing)));
+    }
   }
 
   /** Refuses a cluster with which this one has no protocol in common. */

@@ -25,7 +25,7 @@ public final class PairingEditor {
   /** Tells the other cluster which cluster uses its token. */
   public static final String PAIR_PATH = "/cluster/remote-peer/pair";
 
-  /** A health check probes all of them at once. */
+  /** Their probes must fit into one status value. */
   private static final int MAX_REMOTES = 16;
 
   /** Identifies this cluster to others. Unlike its name and CA, it is unique and never changes. */
@@ -170,15 +170,7 @@ public final class PairingEditor {
     if (greeting.cluster().isPresent()) {
       requireSame(wanted, greeting.cluster().get(), own, pairings.all());
     }
-    List<Message> missing = greeting.grants().missingFor(wanted.mappings());
-    if (!missing.isEmpty()) {
-      throw new Refused(
-          Message.of(
-              "remote.lacks-rights",
-              "cannot pair with remote '{remote}': {missing}. Correct the mappings, or extend the rights there with 'quorate remote set --storage … --bridge …'",
-              name,
-              Message.joined("; ", missing)));
-    }
+    greeting.requireRights(wanted);
     JsonNode answer = api.call("POST", PAIR_PATH, Map.of("cluster", own), Greeting.LIMIT);
     if (!answer.isString() || !answer.asString().matches(Greeting.IDENTITY)) {
       throw Greeting.unsupported(name);

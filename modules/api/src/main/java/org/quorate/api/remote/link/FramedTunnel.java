@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
@@ -58,6 +59,7 @@ public final class FramedTunnel implements Tunnel {
   private final Duration silence;
   private final ReceiveBuffer received = new ReceiveBuffer(RECEIVE_BYTES);
   private final OutputStream output = new Output();
+  private final AtomicBoolean aborted = new AtomicBoolean();
   private final CountDownLatch disconnected = new CountDownLatch(1);
   private final CountDownLatch closed = new CountDownLatch(1);
 
@@ -163,17 +165,18 @@ public final class FramedTunnel implements Tunnel {
 
   /** Closes the connection at once. Both sides see an error, not the end of the data. */
   public void abort(Message reason) {
-    if (disconnected.getCount() == 0) {
+    if (!aborted.compareAndSet(false, true)) {
       return;
     }
     unwritable.compareAndSet(null, reason);
-    received.fail(new ExplainedIOException(reason));
-    disconnected.countDown();
+    // First, because a reader that fails closes the tunnel, which would announce a regular end.
     try {
       transport.close();
     } catch (IOException closedAnyway) {
       // Nothing more is sent or received.
     }
+    disconnected.countDown();
+    received.fail(new ExplainedIOException(reason));
     closed.countDown();
   }
 
@@ -182,27 +185,24 @@ public final class FramedTunnel implements Tunnel {
     try {
       byte[] buffer = new byte[MAX_DATA_BYTES];
       for (int count = received.read(buffer); count >= 0; count = received.read(buffer)) {
-        if (!next.offer(buffer, count)) {
-          return;
-        }
+        next.offer(buffer, count);
       }
       next.output.close();
       disconnected.await();
       next.close();
     } catch (IOException | InterruptedException broken) {
-      if (closed.getCount() > 0 || disconnected.getCount() == 0) {
+      // Otherwise the opposite direction has closed this tunnel, after the end of the next one.
+      if (aborted.get()) {
         next.abort(broken());
       }
     }
   }
 
-  /** False if the tunnel has ended. What it has received is still to be passed on. */
-  private boolean offer(byte[] data, int count) {
+  private void offer(byte[] data, int count) {
     try {
       output.write(data, 0, count);
-      return true;
     } catch (IOException ended) {
-      return false;
+      // The opposite direction reports the end, after the data that this tunnel has received.
     }
   }
 

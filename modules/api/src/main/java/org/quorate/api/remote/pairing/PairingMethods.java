@@ -58,13 +58,22 @@ public final class PairingMethods implements MethodSet {
   private final PairingEditor editor;
   private final PeerAccounts accounts;
   private final OwnEndpoint own;
+  private final Runnable changed;
 
+  /**
+   * @param changed is told when a remote was added or changed
+   */
   public PairingMethods(
-      Pairings pairings, PairingEditor editor, PeerAccounts accounts, OwnEndpoint own) {
+      Pairings pairings,
+      PairingEditor editor,
+      PeerAccounts accounts,
+      OwnEndpoint own,
+      Runnable changed) {
     this.pairings = pairings;
     this.editor = editor;
     this.accounts = accounts;
     this.own = own;
+    this.changed = changed;
   }
 
   @Override
@@ -196,7 +205,10 @@ public final class PairingMethods implements MethodSet {
   }
 
   private Greeting add(Call call) throws IOException, InterruptedException {
-    return editor.add(name(call), Endpoint.parse(Secret.of(call.string(TOKEN))), edit(call));
+    Greeting greeting =
+        editor.add(name(call), Endpoint.parse(Secret.of(call.string(TOKEN))), edit(call));
+    changed.run();
+    return greeting;
   }
 
   private @Nullable Object set(Call call) throws IOException, InterruptedException {
@@ -205,6 +217,7 @@ public final class PairingMethods implements MethodSet {
         call.optional(TOKEN).map(Secret::of).map(Endpoint::parse),
         edit(call),
         call.flag("new-cluster", false));
+    changed.run();
     return null;
   }
 

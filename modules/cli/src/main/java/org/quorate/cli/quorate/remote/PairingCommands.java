@@ -1,7 +1,11 @@
 package org.quorate.cli.quorate.remote;
 
 import java.io.IOException;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.Verb;
 import org.quorate.api.local.CommandSession;
@@ -13,7 +17,9 @@ import org.quorate.cli.schema.InputLine;
 import org.quorate.model.json.JsonData;
 import org.quorate.remote.pairing.Grants;
 import org.quorate.remote.pairing.Greeting;
+import org.quorate.remote.pairing.ProbeResult;
 import org.quorate.remote.pairing.RemoteRow;
+import org.quorate.remote.pairing.RemoteStatus;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
@@ -21,6 +27,10 @@ import picocli.CommandLine.ParseResult;
 final class PairingCommands {
   private static final String ALL = "/cluster/remotes";
   private static final String ONE = ALL + "/{remote}";
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT);
+  private static final String NONE =
+      "No remotes are configured: see 'quorate remote token --help'.";
 
   private PairingCommands() {}
 
@@ -53,6 +63,9 @@ final class PairingCommands {
         ApiCommand.of("list", Verb.GET, ALL)
             .show(PairingCommands::list)
             .example("quorate remote list"),
+        ApiCommand.of("status", Verb.GET, "/cluster/remote-status")
+            .show(PairingCommands::status)
+            .example("quorate remote status"),
         ApiCommand.of("remove", Verb.DELETE, ONE)
             .arguments("remote")
             .example("quorate remote remove lyon"));
@@ -87,13 +100,43 @@ final class PairingCommands {
   private static int list(CommandSession session, @Nullable Object answer, ParseResult parsed) {
     List<RemoteRow> rows = JsonData.readList(Rows.of(answer), RemoteRow.class);
     if (rows.isEmpty()) {
-      session.out().println("No remotes are configured: see 'quorate remote token --help'.");
+      session.out().println(NONE);
     }
     for (RemoteRow row : rows) {
       session.out().println(row.remote());
       line(session, "sending", row.sends() ? "yes" : "no");
       line(session, "receiving", row.grants().map(grants -> "on " + text(grants)).orElse("no"));
       row.options().forEach((key, value) -> line(session, key, value));
+    }
+    return 0;
+  }
+
+  private static int status(CommandSession session, @Nullable Object answer, ParseResult parsed) {
+    List<RemoteStatus> remotes = JsonData.readList(Rows.of(answer), RemoteStatus.class);
+    if (remotes.isEmpty()) {
+      session.out().println(NONE);
+      return 0;
+    }
+    String row = "%-16s %-16s %-14s %-11s %-16s %s%n";
+    session.out().printf(row, "Remote", "From", "State", "Round trip", "Version", "Since");
+    for (RemoteStatus remote : remotes) {
+      if (remote.probes().isEmpty()) {
+        String state = remote.sends() ? "not probed yet" : "receiving only";
+        session.out().printf(row, remote.remote(), "-", state, "-", "-", "-");
+      }
+      for (ProbeResult probe : remote.probes()) {
+        session
+            .out()
+            .printf(
+                row,
+                remote.remote(),
+                probe.node(),
+                probe.state().name().toLowerCase(Locale.ROOT),
+                probe.roundTripMs().map(ms -> ms + " ms").orElse("-"),
+                probe.version().orElse("-"),
+                TIME.format(Instant.ofEpochSecond(probe.since()).atZone(ZoneId.systemDefault())));
+        probe.error().ifPresent(error -> session.out().println("  " + error));
+      }
     }
     return 0;
   }
