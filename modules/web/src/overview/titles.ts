@@ -25,6 +25,7 @@ const TITLES: Record<string, () => string> = {
   datastores: () => t('Datastores'),
   replication: () => t('Replication'),
   ownership: () => t('Ownership between clusters'),
+  remotes: () => t('Remotes'),
   firewall: () => t('Firewall'),
   configuration: () => t('Configuration'),
   references: () => t('References'),

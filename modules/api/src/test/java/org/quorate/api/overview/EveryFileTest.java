@@ -197,6 +197,7 @@ class EveryFileTest {
             "0 3 * * * root vzdump --all 1 --colour red"),
         row(VZDUMP_CONF, Syntax.OPTIONS, "compress: zstd", "mode: sometimes", "pigz: 4"),
         sections("replication.cfg", "local: 100-0\n\ttarget n2", "\trate fast"),
+        sections("remotes.cfg", "remote: west\n\tid-map +5000", "\tids many", "\tfingerprint 00"),
         sections(
             "status.cfg",
             "graphite: charts\n\tserver example.org\n\tport 2003",

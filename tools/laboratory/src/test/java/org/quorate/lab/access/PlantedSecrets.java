@@ -146,6 +146,10 @@ final class PlantedSecrets {
         "/etc/pve/priv/token.cfg",
         "bob@pve!old %s\n%s\n"
             .formatted(secret("secret in token.cfg"), secret("invalid line of token.cfg")));
+    files.append("/etc/pve/remotes.cfg", "\nremote: branch\n\tcomment Not paired yet\n");
+    files.write(
+        "/etc/pve/priv/remotes/branch.token",
+        "remote-lab@pve!incoming=%s\n".formatted(secret("token for a remote")));
     files.write(
         "/etc/pve/priv/ceph/external.keyring",
         "[client.admin]\n\tkey = %s\n".formatted(secret("Ceph keyring")));

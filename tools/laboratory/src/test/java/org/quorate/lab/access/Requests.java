@@ -128,6 +128,7 @@ final class Requests {
           case "password" -> "changed-password";
           case "link", "osdid" -> "1";
           case "flag" -> "noout";
+          case "cluster" -> "00000000-0000-0000-0000-000000000000";
           case "type" -> "dir";
           default -> "sample";
         });

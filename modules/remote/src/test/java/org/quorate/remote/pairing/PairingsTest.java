@@ -1,0 +1,114 @@
+package org.quorate.remote.pairing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Secret;
+import org.quorate.model.VmId;
+import org.quorate.model.config.FileNotice;
+import org.quorate.model.config.SectionConfig;
+import org.quorate.model.remote.Peer;
+import org.quorate.model.remote.RemoteName;
+import org.quorate.model.tree.SectionFile;
+import org.quorate.model.tree.Tree;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.Property;
+
+class PairingsTest {
+  private static final String SECRET = "0f0f0f0f-1111-2222-3333-444444444444";
+  private static final String ENDPOINT =
+      "apitoken=PVEAPIToken=root@pam!move=" + SECRET + ",host=2001:db8::1,port=443";
+  private static final RemoteName WEST = new RemoteName("west");
+
+  @TempDir private Path etcPve;
+
+  private Pairings with(String text) throws IOException {
+    Files.writeString(etcPve.resolve(Pairing.FILE), text);
+    return new Pairings(
+        new SectionFile(new Tree(etcPve, Tree.LIMIT), (_, edit) -> edit.call(), Pairing.FILE),
+        (_, _) -> {
+          throw new AssertionError("no remote is called");
+        });
+  }
+
+  @Test
+  void anEndpointIsStoredUnderAHiddenNameUntilItIsForgotten() throws IOException {
+    Pairings remotes = with("remote: west\n");
+    RemoteName name = remotes.endpoint(Secret.of(ENDPOINT));
+
+    assertThat(remotes.names()).containsExactly(WEST);
+    assertThat(remotes.endpoint(Secret.of("west"))).isEqualTo(WEST);
+    assertThat(remotes.endpointOf(name))
+        .isEqualTo(
+            new Endpoint(
+                List.of(new Address("2001:db8::1", 443)),
+                new Pin(Pin.Kind.SYSTEM, ""),
+                Secret.of("root@pam!move=" + SECRET)));
+    remotes.forget(name);
+    remotes.forget(WEST);
+    assertThatThrownBy(() -> remotes.endpointOf(name)).hasMessageContaining("does not exist");
+    assertThatThrownBy(() -> remotes.api(WEST)).hasMessageContaining("has no token");
+  }
+
+  @Test
+  void aBadSectionDisablesOnlyItself() throws IOException {
+    String text =
+        """
+        remote: 1st
+
+        remote: north
+        \tid-map many
+
+        remote: west
+        \taccount remote-west@pve!incoming
+        \tid-map 100:200,+5000
+        \tids 300-399,500
+        """;
+    Pairings remotes = with(text);
+    Peer peer = remotes.peer("remote-west@pve!incoming");
+
+    assertThat(RemoteNotices.of(text)).extracting(FileNotice::line).containsExactly(1, 4);
+    assertThatThrownBy(() -> remotes.targetId(new RemoteName("north"), new VmId(100)))
+        .hasMessageContaining("cannot use remote 'north'");
+    assertThat(remotes.targetId(WEST, new VmId(100))).isEqualTo(new VmId(200));
+    assertThat(remotes.targetId(WEST, new VmId(101))).isEqualTo(new VmId(5101));
+    assertThat(peer).isEqualTo(new Peer(WEST, "remote-west@pve!incoming", "remote-west@pve"));
+    assertThat(remotes.peer("root@pam!move").rights()).isEqualTo("root@pam!move");
+    remotes.requireAllowedId(peer, new VmId(399));
+    assertThatThrownBy(() -> remotes.requireAllowedId(peer, new VmId(400)))
+        .hasMessageContaining("may only have the IDs 300-399,500");
+  }
+
+  @Property
+  void aDamagedEndpointIsReadOrRefusedWithoutItsSecret(@ForAll String text, @ForAll int place) {
+    int at = Math.floorMod(place, ENDPOINT.length() + 1);
+    for (String damaged :
+        List.of(ENDPOINT.substring(0, at) + text + ENDPOINT.substring(at), "quorate1." + text)) {
+      try {
+        Endpoint read = Endpoint.parse(Secret.of(damaged));
+        assertThat(Endpoint.parse(read.encoded()).addresses()).isEqualTo(read.addresses());
+      } catch (InvalidInput refused) {
+        assertThat(refused)
+            .hasNoCause()
+            .hasMessageStartingWith("the token or endpoint is not valid");
+      }
+    }
+  }
+
+  @Property
+  void anyValueOfAnOptionIsAcceptedOrHasANotice(@ForAll String value) {
+    for (RemoteOption option : RemoteOptions.ALL) {
+      String text = "remote: west\n\t" + option.key() + " " + value + "\n";
+      if (RemoteNotices.of(text).isEmpty()) {
+        assertThat(Pairing.in(SectionConfig.parse(text)).getFirst().mappings()).isNotNull();
+      }
+    }
+  }
+}
