@@ -48,7 +48,7 @@ public record RemoteReplicaCheck(Tree tree, Supplier<Set<NodeName>> online) {
           lost(
               vmid,
               Message.of(
-                  "finding.remote-replicas.index",
+                  "remote-replica.index-damaged",
                   "'/etc/pve/{file}' is damaged",
                   ReplicaIndex.path(vmid))));
     }

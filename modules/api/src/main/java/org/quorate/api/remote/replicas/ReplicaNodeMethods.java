@@ -66,7 +66,7 @@ public final class ReplicaNodeMethods implements MethodSet {
             ON_NODE + "/bridges",
             "List the bridges of a recovery point.",
             Parameters.builder().required(POINT, POINT_ID, "The recovery point").build(),
-            Permission.nodesOnly(),
+            Permission.rootOnly(),
             Answering.withList(
                 String.class, call -> activation.store().bridges(call.vmid(), call.string(POINT)))),
         new Method(
@@ -74,7 +74,7 @@ public final class ReplicaNodeMethods implements MethodSet {
             ON_NODE + "/check",
             "Check that a recovery point can be activated.",
             ofPoint().build(),
-            Permission.nodesOnly(),
+            Permission.rootOnly(),
             call -> {
               activation
                   .store()
@@ -89,14 +89,14 @@ public final class ReplicaNodeMethods implements MethodSet {
                 .required(REQUEST, POINT_ID, "Names the result")
                 .optional(MARKER, Type.STRING, "Create a copy with this tag")
                 .build(),
-            Permission.nodesOnly(),
+            Permission.rootOnly(),
             call -> call.optional(MARKER).isPresent() ? copy(call) : activate(call)),
         new Method(
             Verb.POST,
             ON_NODE + "/result",
             "Fetch the result of a task once.",
             Parameters.builder().required(REQUEST, POINT_ID, "As the task was given").build(),
-            Permission.nodesOnly(),
+            Permission.rootOnly(),
             Answering.withList(ReplicaResult.class, call -> take(call.string(REQUEST)))));
   }
 

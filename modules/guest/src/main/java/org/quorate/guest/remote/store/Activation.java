@@ -26,7 +26,7 @@ import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
 import org.quorate.model.remote.GuestDefinition;
 import org.quorate.model.remote.NameMapping;
-import org.quorate.storage.DiskFormat;
+import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
 
@@ -194,9 +194,17 @@ record Activation(KeptReplica replica, History history) {
     }
   }
 
-  /** Keeps the old configuration's other disks as unused, and its snapshots if they are whole. */
+  /**
+   * Keeps the old cloud-init drive, the other old disks as unused, and its snapshots if they are
+   * whole.
+   */
   private ReplicaConfig withRemains(ReplicaConfig config, ReplicaConfig old, Progress progress) {
     ReplicaConfig result = config;
+    for (Drive seed : old.drives().stream().filter(Drive::isSeed).toList()) {
+      for (Drive drive : config.drives().stream().filter(Drive::isSeed).toList()) {
+        result = result.withDisk(drive.key(), seed.volume().orElseThrow(), Drive.SEED_SIZE.bytes());
+      }
+    }
     boolean whole = true;
     for (VolumeId volume : old.disks().values()) {
       if (!exists(volume)) {
@@ -233,8 +241,10 @@ record Activation(KeptReplica replica, History history) {
     }
     for (Drive drive : config.drives()) {
       if (drive.isSeed()) {
-        StorageId storage = drive.volume().orElseThrow().storage();
-        var seed = storages().seed(storage, replica.vmid, DiskFormat.RAW, Drive.SEED_SIZE);
+        VolumeId id = drive.volume().orElseThrow();
+        var seed =
+            storages()
+                .seed(id.storage(), replica.vmid, DirectoryLayout.format(id), Drive.SEED_SIZE);
       }
     }
     ConfigStore<?> store = node().guests(guest.type()).store();

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.quorate.guest.remote.store.history.Compaction;
@@ -60,6 +61,9 @@ final class KeptReplica {
   /** The segments that each copy and verification is reading, without the lock. */
   private final List<List<Segment>> readers = new CopyOnWriteArrayList<>();
 
+  /** The activations that wait for the lock. */
+  private final AtomicInteger urgent = new AtomicInteger();
+
   /** Set while a sync is open. */
   @Nullable Writer writer;
 
@@ -80,6 +84,16 @@ final class KeptReplica {
   Held lock() throws InterruptedException {
     lock.lockInterruptibly();
     return lock::unlock;
+  }
+
+  /** For a failover, which does not wait for the end of a compaction. */
+  Held lockUrgently() throws InterruptedException {
+    urgent.incrementAndGet();
+    try {
+      return lock();
+    } finally {
+      urgent.decrementAndGet();
+    }
   }
 
   Held lock(Duration limit) throws InterruptedException {
@@ -247,7 +261,11 @@ final class KeptReplica {
   /** No sync may be open. */
   void compact(History history) throws IOException {
     try {
-      new Compaction(history, () -> readers.stream().flatMap(List::stream).toList()).run();
+      new Compaction(
+              history,
+              () -> readers.stream().flatMap(List::stream).toList(),
+              () -> urgent.get() > 0)
+          .run();
     } catch (DamagedHistory damage) {
       record(history, damage);
     }

@@ -97,7 +97,7 @@ public final class RemoteReplicaStore {
   public GuestDefinition activate(VmId vmid, String point, NameMapping bridges, Progress progress)
       throws IOException, InterruptedException {
     KeptReplica replica = keepers.of(vmid);
-    try (KeptReplica.Held held = replica.lock()) {
+    try (KeptReplica.Held held = replica.lockUrgently()) {
       ReplicaIndex index = indexes().require(vmid);
       if (context
           .ownership()

@@ -1,6 +1,7 @@
 package org.quorate.guest.remote.store;
 
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,12 +19,14 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.quorate.guest.StoppedGuests;
+import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.migration.nodes.TargetNode;
 import org.quorate.guest.remote.store.ReplicaIntake.Disk;
 import org.quorate.guest.remote.store.history.History;
 import org.quorate.guest.stream.ImageBlocks;
 import org.quorate.guest.vm.GuestWiring;
+import org.quorate.guest.volume.GuestVolumes;
 import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
@@ -84,6 +87,7 @@ final class ReceivingNode implements GuestOwnership {
   /** The store asks for quorum before each step; the daemon dies at this one. 0 for never. */
   int stepsToCrash;
 
+  boolean running;
   int blocksSent;
   RemoteReplicaStore store;
   private String confirmed = "";
@@ -137,13 +141,26 @@ final class ReceivingNode implements GuestOwnership {
     return new RemoteReplicaStore(
         new StoreContext(
             new ReplicaNode(
-                on.volumes.vms, on.containers.edit.containers, on.containers.volumes, cluster),
+                mayRun(on.volumes.vms),
+                on.containers.edit.containers,
+                on.containers.volumes,
+                cluster),
             this,
             (_, key) -> Optional.ofNullable(options.get(key)),
             bridge -> bridge.startsWith("vmbr"),
             () -> now,
             Runnable::run,
             4L * BLOCK));
+  }
+
+  @SuppressWarnings("unchecked")
+  private GuestVolumes<VmConfig> mayRun(GuestVolumes<VmConfig> vms) {
+    return (GuestVolumes<VmConfig>)
+        Proxy.newProxyInstance(
+            getClass().getClassLoader(),
+            new Class<?>[] {GuestVolumes.class},
+            (_, method, arguments) ->
+                method.getName().equals("isRunning") ? running : method.invoke(vms, arguments));
   }
 
   ReplicaIntake.NewPoint nextPoint(Duration age) {

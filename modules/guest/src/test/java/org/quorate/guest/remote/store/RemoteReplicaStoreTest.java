@@ -377,6 +377,34 @@ class RemoteReplicaStoreTest {
   }
 
   @Test
+  void aGuestThatStillRunsHereRefusesTheSync() throws Exception {
+    leaveOldGuest();
+    node.role = GuestOwnership.Role.SUPERSEDED;
+    node.running = true;
+    assertThatThrownBy(node::sync).hasMessageContaining("stop it there with 'qm stop 100'");
+    assertThat(node.role).isEqualTo(GuestOwnership.Role.SUPERSEDED);
+    assertThat(config(ID)).doesNotContainKey("lock");
+    assertSameImage(node.file(ID, "scsi0"), disk.content());
+  }
+
+  @Test
+  void theHistoryOfAnActivatedGuestIsTheBaseOfItsReturn() throws Exception {
+    String point = node.sync();
+    var guest = node.activate(point, progress);
+    disk.fill(3, 42);
+    Files.write(node.file(ID, "scsi0"), disk.content());
+    node.role = GuestOwnership.Role.STANDBY;
+    node.generation = 3;
+
+    String returned = syncChange(4, 43);
+
+    assertThat(node.listed()).containsExactly(returned, point);
+    assertThat(node.index().points().getFirst().bytes()).isLessThan(4L * BLOCK);
+    assertThat(node.volumes()).containsExactly("vm-100-disk-0.raw");
+    assertHas(ID, returned);
+  }
+
+  @Test
   void anotherGuestWithTheIdIsNotOverwritten() throws Exception {
     node.guests.create(ID, Map.of("scsi0", "store:0.001"));
     Map<String, String> before = config(ID);

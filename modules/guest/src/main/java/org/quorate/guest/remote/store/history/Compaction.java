@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -22,11 +23,15 @@ public final class Compaction {
 
   private final History history;
   private final Supplier<Collection<Segment>> inUse;
+  private final BooleanSupplier postponed;
 
   /**
    * @param inUse as for {@link History#sweep}
+   * @param postponed whether to leave the rest to the next run
    */
-  public Compaction(History history, Supplier<Collection<Segment>> inUse) {
+  public Compaction(
+      History history, Supplier<Collection<Segment>> inUse, BooleanSupplier postponed) {
+    this.postponed = postponed;
     this.history = history;
     this.inUse = inUse;
   }
@@ -64,7 +69,9 @@ public final class Compaction {
       for (long upTo : history.manifest().needed(log)) {
         List<Segment> group = log.between(above, upTo);
         // A compacted group has one sequence number.
-        if (!log.damaged() && group.stream().map(Segment::sequence).distinct().count() > 1) {
+        if (!log.damaged()
+            && !postponed.getAsBoolean()
+            && group.stream().map(Segment::sequence).distinct().count() > 1) {
           compact(log.id(), group);
         }
         above = upTo;
@@ -81,6 +88,9 @@ public final class Compaction {
     List<Segment> made = new ArrayList<>();
     try (SegmentWriter writer = history.writer()) {
       for (Segment segment : group.reversed()) {
+        if (postponed.getAsBoolean()) {
+          return;
+        }
         try (SegmentReader reader = new SegmentReader(blocks.directory(), segment)) {
           List<Extent> live = Extent.take(reader.extents(), open);
           long liveBytes = live.stream().mapToLong(one -> one.length() + Extent.BYTES).sum();

@@ -1,0 +1,57 @@
+package org.quorate.health.checks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.quorate.health.Finding;
+import org.quorate.model.GuestType;
+import org.quorate.model.Message;
+import org.quorate.model.NodeName;
+import org.quorate.model.remote.ReplicaIndex;
+import org.quorate.model.tree.Tree;
+
+class RemoteReplicaCheckTest {
+  private static String index(int vmid, String node, ReplicaIndex.@Nullable Kind kind) {
+    return new ReplicaIndex(
+            ReplicaIndex.FORMAT,
+            "0123456789abcdef",
+            "main",
+            GuestType.VM,
+            vmid,
+            vmid,
+            "web",
+            node,
+            "nas",
+            0,
+            false,
+            List.of(),
+            kind == null ? null : new ReplicaIndex.Problem(kind, Message.EMPTY))
+        .text();
+  }
+
+  @Test
+  void itReportsWhatTheNodesHaveFoundAndWhatTheyCannot(@TempDir Path pve) throws IOException {
+    Path directory = Files.createDirectory(pve.resolve(ReplicaIndex.DIRECTORY));
+    Files.writeString(directory.resolve("100"), index(100, "node1", null));
+    Files.writeString(directory.resolve("101"), index(101, "node1", ReplicaIndex.Kind.DAMAGED));
+    Files.writeString(directory.resolve("102"), index(102, "node1", ReplicaIndex.Kind.FULL));
+    Files.writeString(directory.resolve("103"), index(103, "node2", null));
+    Files.writeString(directory.resolve("104"), "{");
+    try (Tree tree = new Tree(pve, Tree.LIMIT)) {
+      assertThat(new RemoteReplicaCheck(tree, () -> Set.of(new NodeName("node1"))).run().findings())
+          .extracting(Finding::id)
+          .containsExactlyInAnyOrder(
+              "remote-replicas/damaged:101",
+              "remote-replicas/full:102",
+              "remote-replicas/offline:103",
+              "remote-replicas/lost:104");
+    }
+  }
+}
