@@ -93,11 +93,15 @@ class StoppedVmMigrationTest {
     String rules = "[RULES]\nIN ACCEPT -p tcp -dport 22\n";
     Files.writeString(
         Files.createDirectories(east.etcPve().resolve("firewall")).resolve("100.fw"), rules);
+    Path resources = Files.createDirectories(east.etcPve().resolve("ha")).resolve("resources.cfg");
+    Files.writeString(resources, "vm: 100\n\tstate stopped\n");
     long before = west.link().bytes();
 
     String log = east.run("qm remote-migrate 100 500 west");
 
-    assertThat(log).contains("virtio1: 100 %", "qm unlock 100", "qm destroy 100");
+    assertThat(log)
+        .contains("virtio1: 100 %", "qm unlock 100", "qm destroy 100", "ha-manager add vm:500");
+    assertThat(resources).content().doesNotContain("100");
     assertThat(west.link().bytes() - before).isLessThan(10 << 20);
     for (String key : List.of("scsi0", "virtio1", "unused0", "efidisk0", "tpmstate0")) {
       program("qemu-img", "compare", disk(east, 100, key), disk(west, 500, key));
@@ -222,7 +226,9 @@ class StoppedVmMigrationTest {
     awaitAbsent(west, 104);
     clusters.heal();
     awaitEnd(clusters);
-    east.run("qm remote-migrate 104 west --delete");
+    long began = System.nanoTime();
+    east.run("qm remote-migrate 104 west --delete --bwlimit 400");
+    assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThan(Duration.ofSeconds(4));
     assertWhole(west, 104);
   }
 

@@ -38,12 +38,11 @@ public final class RemoteMigrateCommand {
       throws IOException {
     Map<String, String> parameters = new LinkedHashMap<>(given);
     String second = given.get(TARGET_ID);
-    if (second != null && !second.matches("[0-9]+")) {
-      // It is not repeated: it may have the secret.
-      if (parameters.put(ENDPOINT, second) != null) {
-        throw new InvalidInput("the target VMID must be a number, and precede the endpoint");
-      }
+    if (second != null && !second.matches("[0-9]+") && !given.containsKey(ENDPOINT)) {
+      parameters.put(ENDPOINT, second);
       parameters.remove(TARGET_ID);
+    } else if (second != null && second.contains("=")) { // the API's refusal would show the secret
+      throw new InvalidInput("the target VMID must precede the endpoint");
     }
     if ("-".equals(parameters.get(ENDPOINT))) {
       parameters.put(ENDPOINT, session.secret("Endpoint: ").strip());

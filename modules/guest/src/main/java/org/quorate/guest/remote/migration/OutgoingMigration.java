@@ -235,6 +235,10 @@ final class OutgoingMigration<C extends EditableConfig<C>> {
         guests.transport.requireReleased(vmid);
       }
       requireUnchanged(recorded.operation());
+      if (!definition.firewall().equals(firewall())) {
+        progress.warn(
+            "the firewall rules were changed during the migration: change them there too");
+      }
       recorded.advance(RemoteMigrationRecords.RELEASING);
       target.commit(prepared.node(), link.claims().release(identity).generation());
     }
@@ -245,8 +249,12 @@ final class OutgoingMigration<C extends EditableConfig<C>> {
         guests.type(),
         vmid,
         config.file().mainPart().text(),
-        guests.store().rules(vmid).read().map(FileText::text),
+        firewall(),
         link.registry().isManaged(guests.type(), vmid));
+  }
+
+  private Optional<String> firewall() throws IOException {
+    return guests.store().rules(vmid).read().map(FileText::text);
   }
 
   /** HA leaves a locked guest alone, and still fails it over. */

@@ -32,7 +32,7 @@ import org.quorate.storage.VolumeId;
  * | sending   | any               | roll back, unlock; the target frees its volumes
  * | releasing | owner             | the same
  * | releasing | released          | ask the target, until it answers
- * | releasing | the other cluster | end the process, leave HA, lock the source for good
+ * | releasing | the other cluster | end the process, leave HA, lock the source permanently
  * | moved     | any               | tell the target; then remove the source, if requested
  * | ended     | any               | remove the claim and the endpoint
  * </pre>
