@@ -76,6 +76,7 @@ const NAMES: [types: string, name: () => string][] = [
   ['clusterlink', () => t('Change the cluster links')],
   ['clustershutdown', () => t('Cluster shutdown')],
   ['finalsync', () => t('Replication')],
+  ['remotesync', () => t('Replication')],
   ['srrecover', () => t('Replication')],
   ['sraccept', () => t('Replication')],
   ['qdevicesetup', () => t('Set up QDevice')],

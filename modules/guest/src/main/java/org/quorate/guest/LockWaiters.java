@@ -1,5 +1,7 @@
 package org.quorate.guest;
 
+import java.io.Closeable;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.quorate.model.VmId;
@@ -11,12 +13,38 @@ public final class LockWaiters {
   /** The number of waiters; no entry for zero. */
   private final Map<VmId, Integer> waiting = new ConcurrentHashMap<>();
 
+  /** How often an operation has had its turn since the daemon started. */
+  private final Map<VmId, Long> turns = new ConcurrentHashMap<>();
+
+  /** From when, in {@link System#nanoTime}, a sync to a remote yields to one within the cluster. */
+  private final Map<VmId, Long> yielding = new ConcurrentHashMap<>();
+
   public void ask(VmId guest) {
     waiting.merge(guest, 1, Integer::sum);
   }
 
   public void got(VmId guest) {
     waiting.computeIfPresent(guest, (id, count) -> count > 1 ? count - 1 : null);
+    turns.merge(guest, 1L, Long::sum);
+  }
+
+  /** Changes whenever an operation, such as a start, locks the guest. */
+  public long turns(VmId guest) {
+    return turns.getOrDefault(guest, 0L);
+  }
+
+  /**
+   * Lets the lock's holder make way for replication within the cluster, until the result is closed.
+   */
+  public Closeable yieldAfter(VmId guest, Duration time) {
+    yielding.put(guest, System.nanoTime() + time.toNanos());
+    return () -> yielding.remove(guest);
+  }
+
+  /** Whether replication within the cluster may ask for the lock. */
+  public boolean isYielding(VmId guest) {
+    Long from = yielding.get(guest);
+    return from != null && System.nanoTime() - from >= 0;
   }
 
   public boolean isWanted(VmId guest) {

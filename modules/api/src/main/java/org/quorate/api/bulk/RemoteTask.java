@@ -33,9 +33,9 @@ public record RemoteTask(
 
   /** Returns when the node's task ended; an interrupt stops it. */
   public void run(String action, Map<String, String> parameters) throws InterruptedException {
-    String task;
+    String upid;
     try {
-      task = "/tasks/" + Upid.pathSegment(String.valueOf(ask(Verb.POST, "/" + action, parameters)));
+      upid = String.valueOf(ask(Verb.POST, "/" + action, parameters));
     } catch (ApiException refused) {
       if (refused.errors().containsKey("lockwait") && parameters.containsKey("lockwait")) {
         log.line("node '" + node + "' runs 0.3.0 or older, and does not wait for locked guests");
@@ -47,6 +47,12 @@ public record RemoteTask(
       log.warn("node '" + node + "': " + refused.sentence());
       return;
     }
+    follow(upid);
+  }
+
+  /** The same for a task that has been started. */
+  public void follow(String upid) throws InterruptedException {
+    String task = "/tasks/" + Upid.pathSegment(upid);
     try {
       watch(task);
     } catch (InterruptedException stop) {

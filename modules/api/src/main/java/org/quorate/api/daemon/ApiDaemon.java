@@ -135,6 +135,7 @@ public final class ApiDaemon implements AutoCloseable {
                 () -> BackupWiring.coverage(node, access.users()),
                 new BackupInventory(storage.storages(), node.name())::list,
                 () -> ReplicationJobState.summarize(replication.rows()),
+                remote.syncs()::rows,
                 new NoticeMethods(ha.files())::all,
                 () -> HealthWiring.ownFileNotices(node, storage.storages()),
                 audit,

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.quorate.access.store.AccessStore;
 import org.quorate.access.users.UserEntry;
@@ -147,10 +148,15 @@ final class BackupWiring {
   }
 
   private static List<VmId> poolGuests(AccessStore users, String pool) {
+    return pool(users, pool).orElse(List.of());
+  }
+
+  /** The guests of a pool; empty if there is no such pool. */
+  static Optional<List<VmId>> pool(AccessStore users, String pool) {
     return users.file().all(UserEntry.Pool.class).stream()
         .filter(one -> one.name().equals(pool))
-        .flatMap(one -> one.guests().stream())
-        .map(VmId::parse)
-        .toList();
+        .map(one -> one.guests().stream())
+        .reduce(Stream::concat)
+        .map(guests -> guests.map(VmId::parse).toList());
   }
 }

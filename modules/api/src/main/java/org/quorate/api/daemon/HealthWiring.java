@@ -19,6 +19,7 @@ import org.quorate.cluster.clock.ClockHints;
 import org.quorate.cluster.clock.ClockMonitor;
 import org.quorate.cluster.history.ClusterFsStatus;
 import org.quorate.guest.backup.job.BackupJobList;
+import org.quorate.guest.remote.job.RemoteJob;
 import org.quorate.health.metrics.ClusterMetrics;
 import org.quorate.health.node.HostReadings;
 import org.quorate.health.protection.RecoveryTargets;
@@ -114,7 +115,9 @@ final class HealthWiring {
         Notification.JOB_ID,
             Stream.concat(
                     BackupJobList.read(node.sectionFile("jobs.cfg")).all().stream(),
-                    node.sectionFile(ReplicationJob.FILE).read().sections().stream())
+                    Stream.concat(
+                        node.sectionFile(ReplicationJob.FILE).read().sections().stream(),
+                        node.sectionFile(RemoteJob.FILE).read().sections().stream()))
                 .map(Section::id)
                 .toList());
   }

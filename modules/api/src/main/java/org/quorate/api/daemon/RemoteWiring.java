@@ -1,5 +1,6 @@
 package org.quorate.api.daemon;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -9,6 +10,7 @@ import org.quorate.api.Request;
 import org.quorate.api.remote.link.TunnelOffers;
 import org.quorate.clusterfs.client.ClusterEvent;
 import org.quorate.health.protection.OffsiteCopies;
+import org.quorate.remote.plan.RecoveryFiles;
 
 /** Builds the capabilities between this cluster and others, each after those that it uses. */
 final class RemoteWiring {
@@ -16,6 +18,8 @@ final class RemoteWiring {
   private final List<Runnable> schedules = new ArrayList<>();
   private final RemotePairingWiring pairing;
   private final RemoteOwnershipWiring ownership;
+  private final RemoteSyncsWiring syncs;
+  private final RecoveryFiles recoveryFiles;
 
   /**
    * What they are built on.
@@ -31,6 +35,7 @@ final class RemoteWiring {
       Function<Request, @Nullable Object> dispatch) {}
 
   RemoteWiring(Context context) {
+    recoveryFiles = new RecoveryFiles(context.node().tree(), context.node().lock());
     pairing = new RemotePairingWiring(context);
     methods.addAll(pairing.methods());
     schedules.add(pairing::schedule);
@@ -41,13 +46,20 @@ final class RemoteWiring {
         new RemoteStoreWiring(context, pairing.remotes(), ownership.ownership());
     methods.addAll(store.methods());
     schedules.add(store::schedule);
+    syncs = new RemoteSyncsWiring(context, pairing, ownership, store);
+    methods.addAll(syncs.methods());
+    schedules.add(syncs::schedule);
     RemoteMigrationWiring migration = new RemoteMigrationWiring(context, pairing, ownership);
     methods.addAll(migration.methods());
     schedules.add(migration::schedule);
   }
 
-  OffsiteCopies offsiteCopies() {
-    return OffsiteCopies.NONE;
+  OffsiteCopies offsiteCopies() throws IOException {
+    return OffsiteCopies.read(syncs.syncs(), ownership.ownership(), recoveryFiles);
+  }
+
+  RemoteSyncsWiring syncs() {
+    return syncs;
   }
 
   TunnelOffers tunnels() {

@@ -20,6 +20,7 @@ import org.quorate.guest.backup.job.BackupJobList;
 import org.quorate.guest.config.CpuModels;
 import org.quorate.guest.launch.GuestNotices;
 import org.quorate.guest.lxc.catalog.Mirrors;
+import org.quorate.guest.remote.job.RemoteJob;
 import org.quorate.ha.files.HaFileNotices;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.ProfileFiles;
@@ -129,6 +130,7 @@ final class NoticeSources {
         RecoveryTargets.FILE,
         (_, file) -> new RecoveryTargets(SectionConfig.parse(file.text())).notices());
     add(Pairing.FILE, (_, file) -> RemoteNotices.of(file.text()));
+    add(RemoteJob.FILE, (_, file) -> RemoteJob.notices(file.text()));
     add(MetricServers.FILE, (_, file) -> MetricNotices.of(file.text()));
     add(PluginFile.PATH, (_, file) -> new PluginFile(SectionConfig.parse(file.text())).notices());
     add(Mirrors.FILE, (_, file) -> Mirrors.notices(file.text()));

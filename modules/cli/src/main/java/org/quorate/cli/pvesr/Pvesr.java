@@ -125,7 +125,7 @@ public final class Pvesr implements Program {
   }
 
   /** The guest's node if it is online, and otherwise this one. */
-  private static String nodeFor(CommandSession session, String vmid) throws Exception {
+  public static String nodeFor(CommandSession session, String vmid) throws Exception {
     List<ReportedNode> nodes =
         JsonData.readList(
             Rows.of(session.calls().call(Verb.GET, "/cluster/resources", Map.of("type", "node"))),

@@ -105,7 +105,8 @@ public record ConfigRestore(Tree tree, FileLock lock, ClusterState.Source state,
       return 4;
     }
     if (path.startsWith("ha/")
-        || Set.of(ReplicationJob.FILE, "jobs.cfg", "vzdump.cron").contains(path)) {
+        || Set.of(ReplicationJob.FILE, "remote-replication.cfg", "jobs.cfg", "vzdump.cron")
+            .contains(path)) {
       return path.equals(DefaultsFile.PATH) ? 5 : 3;
     }
     if (GuestFile.of(path).isPresent()) {

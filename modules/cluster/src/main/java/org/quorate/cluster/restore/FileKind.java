@@ -32,7 +32,7 @@ enum FileKind {
       "nodes/[^/]+/(config|host\\.fw|pveproxy-ssl\\.(key|pem))"),
   /** Never restored. Whole directories are listed, so that a new record is safe by default. */
   STATE(
-      "(ha|nodes|replicas|remote-guests)/.*",
+      "(ha|nodes|replicas|remote-guests|remote-replication)/.*",
       "priv/remotes/endpoint-.*",
       "firewall/(last-valid/.*|awaiting-enforce)",
       "priv/(health|notification-queue)/.*",

@@ -67,6 +67,7 @@ public final class Path {
         || isAtOrBelow(LOCKS, path)
         || isAtOrBelow("priv/backup-runs", path)
         || isAtOrBelow(ReplicaIndex.DIRECTORY, path)
+        || isAtOrBelow("remote-replication", path)
         || ofNode(path).equals(LRM_STATUS);
   }
 

@@ -3,11 +3,7 @@ package org.quorate.guest.backup;
 import static java.util.Objects.requireNonNull;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.LocalDateTime;
@@ -42,6 +38,7 @@ import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.ActiveVolumes;
+import org.quorate.guest.volume.FirmwareCopy;
 import org.quorate.guest.volume.OpenVolumes;
 import org.quorate.guest.volume.PendingDisks;
 import org.quorate.model.ByteSize;
@@ -51,7 +48,6 @@ import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.process.OperationGuard;
-import org.quorate.model.process.Program;
 import org.quorate.model.process.Uninterruptible;
 import org.quorate.model.replication.LocalDisks;
 import org.quorate.operations.journal.Journal;
@@ -78,9 +74,6 @@ public final class Backups {
   /** The subject is the VM ID. The state is the configuration's lock. */
   public static final OperationKind KIND =
       OperationKind.persistent("backup", "copying").retriedEvery(AGAIN);
-
-  /** The guest is paused while its EFI variables and TPM state, a few MiB, are copied. */
-  private static final Duration STATE_COPY_TIMEOUT = Duration.ofSeconds(30);
 
   private final GuestSettings settings;
   private final VmConfigStore store;
@@ -436,7 +429,7 @@ public final class Backups {
     void copyState() throws IOException, InterruptedException {
       for (Disk disk : disks) {
         if (!disk.seen()) {
-          copy(disk, requireNonNull(aside.get(disk.key())));
+          FirmwareCopy.make(disk.key(), disk.image(), requireNonNull(aside.get(disk.key())).path());
         }
       }
     }
@@ -497,25 +490,6 @@ public final class Backups {
       }
     }
     return drives;
-  }
-
-  /** Copies a disk that another process has open but is not writing to. */
-  private static void copy(Disk disk, FleecingFiles.Temporary to)
-      throws IOException, InterruptedException {
-    if (disk.image().isLocal()) {
-      try (InputStream in = Files.newInputStream(Path.of(disk.image().address()));
-          OutputStream out = Files.newOutputStream(to.path())) {
-        in.transferTo(out);
-      }
-      return;
-    }
-    String format = disk.volume().format().word();
-    List<String> argv = new ArrayList<>(List.of("qemu-img", "convert", "-U", "-f", format));
-    argv.addAll(List.of("-O", format, disk.image().fileName(), to.path().toString()));
-    Program.Result result = Program.of(argv).endWithDaemon().run(STATE_COPY_TIMEOUT);
-    if (result.exitCode() != 0) {
-      throw new IOException("cannot copy " + disk.key() + ": " + result.errors());
-    }
   }
 
   private static BackupOutput.Source opened(StorageDaemon daemon, Disk disk, Image image)

@@ -3,7 +3,10 @@ package org.quorate.guest.blocks;
 import java.nio.charset.StandardCharsets;
 import org.quorate.model.config.FileDigest;
 
-/** The names of the dirty bitmaps that track a disk's changes since a backup in a datastore. */
+/**
+ * The names of the dirty bitmaps that track a disk's changes since a backup in a datastore, or
+ * since a recovery point in another cluster. Live migrations take them along.
+ */
 public final class BackupBitmap {
   private static final int DIGITS = 16;
 

@@ -7,13 +7,21 @@ import java.util.BitSet;
 import org.quorate.datastore.format.Index;
 import org.quorate.model.process.Uninterruptible;
 import org.quorate.storage.DiskSize;
-import org.quorate.storage.VolumeChanges;
 
-/** Converts between dirty bitmaps and the numbers of a disk's chunks in a datastore. */
-public record ChunkBitmaps(BlockLayer blocks) {
+/**
+ * Converts between dirty bitmaps and the numbers of a disk's chunks.
+ *
+ * @param chunkBytes a power of two, at least 64 KiB
+ */
+public record ChunkBitmaps(BlockLayer blocks, int chunkBytes) {
   private static final String NODE = "chunk-bitmap";
-  private static final int PARTS_PER_CHUNK = Index.CHUNK_BYTES / VolumeChanges.PART_BYTES;
 
+  /** For the chunks of a datastore. */
+  public ChunkBitmaps(BlockLayer blocks) {
+    this(blocks, Index.CHUNK_BYTES);
+  }
+
+  /** The number of a disk's chunks in a datastore. */
   public static int count(long diskBytes) {
     return Math.toIntExact(Math.ceilDiv(diskBytes, Index.CHUNK_BYTES));
   }
@@ -25,7 +33,7 @@ public record ChunkBitmaps(BlockLayer blocks) {
 
   /** The chunks in which the bitmap marks anything. */
   public BitSet read(String node, String name) throws IOException, InterruptedException {
-    BitmapImage image = new BitmapImage(scratch(), blocks.size(node), Index.CHUNK_BYTES);
+    BitmapImage image = new BitmapImage(scratch(), blocks.size(node), chunkBytes);
     try {
       image.write(new BitSet());
       try {
@@ -43,11 +51,8 @@ public record ChunkBitmaps(BlockLayer blocks) {
   /** Adds a bitmap that marks these chunks entirely, and tracks writes from now on. */
   public void add(String node, String name, BitSet chunks)
       throws IOException, InterruptedException {
-    long bytes = blocks.size(node);
-    BitSet parts = new BitSet();
-    chunks.stream()
-        .forEach(chunk -> parts.set(chunk * PARTS_PER_CHUNK, (chunk + 1) * PARTS_PER_CHUNK));
-    new RebuiltBitmap(blocks, node, new DiskSize(bytes), scratch()).add(name, () -> parts);
+    new RebuiltBitmap(blocks, node, new DiskSize(blocks.size(node)), scratch())
+        .add(name, chunkBytes, () -> chunks);
   }
 
   /** Removes what an interrupted conversion has left, also that of a previous daemon. */

@@ -27,10 +27,16 @@ public record RebuiltBitmap(BlockLayer blocks, String node, DiskSize size, Path 
    */
   public void add(String name, Uninterruptible.Work<BitSet> changed)
       throws IOException, InterruptedException {
+    add(name, VolumeChanges.PART_BYTES, changed);
+  }
+
+  /** As {@link #add(String, Uninterruptible.Work)}, with so many bytes for each bit. */
+  void add(String name, int partBytes, Uninterruptible.Work<BitSet> changed)
+      throws IOException, InterruptedException {
     tidy();
     try {
       new Bitmaps(blocks).add(node, RECALLED, false);
-      BitmapImage image = new BitmapImage(scratch, size.bytes(), VolumeChanges.PART_BYTES);
+      BitmapImage image = new BitmapImage(scratch, size.bytes(), partBytes);
       image.write(changed.run());
       blocks.add(image.node(RECALLED, true));
       List<Object> both = List.of(RECALLED, Map.of("node", RECALLED, "name", BitmapImage.BITMAP));

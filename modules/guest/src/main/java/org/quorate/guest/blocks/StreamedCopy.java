@@ -74,13 +74,14 @@ public final class StreamedCopy {
    * @param chunks as in {@link ChunkBitmaps}
    */
   public static void chunks(
-      BlockLayer blocks,
+      ChunkBitmaps bitmaps,
       String node,
       BitSet chunks,
       long bytesPerSecond,
       Sink sink,
       IntConsumer percent)
       throws IOException, InterruptedException {
+    BlockLayer blocks = bitmaps.blocks();
     Map<String, Object> options =
         new HashMap<>(
             Map.of(
@@ -90,9 +91,9 @@ public final class StreamedCopy {
                 bytesPerSecond,
                 "x-perf",
                 Map.of("max-workers", CHUNK_REQUESTS)));
-    if (chunks.cardinality() < ChunkBitmaps.count(blocks.size(node))) {
+    if (chunks.cardinality() < Math.ceilDiv(blocks.size(node), bitmaps.chunkBytes())) {
       new Bitmaps(blocks).removeIfPresent(node, SELECTION);
-      new ChunkBitmaps(blocks).add(node, SELECTION, chunks);
+      bitmaps.add(node, SELECTION, chunks);
       options.putAll(Map.of("sync", "bitmap", "bitmap", SELECTION, "bitmap-mode", "never"));
     }
     new StreamedCopy(blocks, sink).run(node, options, percent);

@@ -18,6 +18,7 @@ public final class DestroyedGuests {
     if (purge) {
       guest.removeFrom("jobs.cfg", JobReferences::withoutBackupJobs);
       guest.removeFrom("replication.cfg", JobReferences::withoutReplicationJobs);
+      guest.removeFrom("remote-replication.cfg", JobReferences::withoutRemoteJobs);
     }
     try {
       new PreallocatedDisks(guest.tree(), guest.lock()).forget(guest.vmid());

@@ -19,6 +19,23 @@ public final class JobReferences {
     return config.text();
   }
 
+  /**
+   * {@code remote-replication.cfg} without the guest; a job that covered only this guest is
+   * removed.
+   */
+  public static String withoutRemoteJobs(String text, VmId vmid) {
+    SectionConfig config = SectionConfig.parse(text);
+    for (Section job : config.sections()) {
+      String guests = job.get("guests").orElse("");
+      String others = vmid.removedFrom(guests);
+      if (!others.equals(guests)) {
+        config =
+            others.isEmpty() ? config.without(job.id()) : config.with(job.with("guests", others));
+      }
+    }
+    return config.text();
+  }
+
   /** {@code jobs.cfg} without the guest; a backup job that covered only this guest is removed. */
   public static String withoutBackupJobs(String text, VmId vmid) {
     SectionConfig config = SectionConfig.parse(text);

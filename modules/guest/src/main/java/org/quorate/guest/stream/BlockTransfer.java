@@ -5,7 +5,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.BitSet;
-import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.function.IntConsumer;
 import org.quorate.model.Quoted;
@@ -31,6 +30,13 @@ public final class BlockTransfer {
     ZEROS,
     UNKNOWN,
     EARLIER_STATE
+  }
+
+  /** The digests of what a receiver has, which are requested on another thread. */
+  @FunctionalInterface
+  public interface Digests {
+    /** 32 bytes for each block: SHA-256, or zeros for a block of zeros. */
+    byte[] of(int firstBlock, int count) throws IOException;
   }
 
   private BlockTransfer() {}
@@ -145,7 +151,19 @@ public final class BlockTransfer {
       Connection connection, Path earlier, BlockWriter writer, long bytes)
       throws IOException, InterruptedException {
     try (BlockReader reader = BlockReader.of(earlier)) {
-      receiver(reader, writer, bytes, allBlocks(bytes)).run(connection);
+      BitSet all = allBlocks(bytes);
+      ImageBlocks blocks = new ImageBlocks(reader, bytes, all);
+      Digests digests =
+          (first, count) -> {
+            ByteBuffer computed = ByteBuffer.allocate(count * ImageBlocks.DIGEST_BYTES);
+            for (int index = first; index < first + count; index++) {
+              connection.requireOpen();
+              blocks.read(index);
+              computed.put(blocks.digest());
+            }
+            return computed.array();
+          };
+      receiver(digests, writer, bytes, all, _ -> {}).run(connection);
     }
   }
 
@@ -157,42 +175,46 @@ public final class BlockTransfer {
   public static Transfer receiver(BlockWriter image, long bytes, Base base) {
     return connection -> {
       connection.send(greeting(base, bytes));
-      receive(connection, Optional.empty(), image, bytes, allBlocks(bytes));
+      receive(connection, (_, _) -> Connection.END, image, bytes, allBlocks(bytes), _ -> {});
     };
   }
 
   /**
    * Writes the selected blocks that differ from an earlier state.
    *
-   * @param earlier read on another thread, each block before it is written
+   * @param earlier asked for each block before it is written
+   * @param reached gets the index before which all selected blocks are written or equal
    */
   public static Transfer receiver(
-      BlockReader earlier, BlockWriter changes, long bytes, BitSet selected) {
+      Digests earlier, BlockWriter changes, long bytes, BitSet selected, IntConsumer reached) {
     return connection -> {
       connection.send(greeting(Base.EARLIER_STATE, bytes));
-      ImageBlocks blocks = new ImageBlocks(earlier, bytes, selected);
-      receive(connection, Optional.of(blocks), changes, bytes, selected);
+      receive(connection, earlier, changes, bytes, selected, reached);
     };
   }
 
   private static void receive(
       Connection connection,
-      Optional<ImageBlocks> earlier,
+      Digests earlier,
       BlockWriter writer,
       long bytes,
-      BitSet selected)
+      BitSet selected,
+      IntConsumer reached)
       throws IOException, InterruptedException {
     Semaphore windows = new Semaphore(WINDOWS_IN_FLIGHT);
-    int count = selected.cardinality();
     try (Announcer announcer =
         new Announcer(connection, open -> announce(open, earlier, selected, windows))) {
       int last = -1;
-      for (int first = 0; first < count; first += WINDOW_BLOCKS) {
+      for (int first = selected.nextSetBit(0); first >= 0; ) {
         for (byte[] message = announcer.receive();
             message.length > 0;
             message = announcer.receive()) {
           last = store(ByteBuffer.wrap(message), last, bytes, writer);
+          reached.accept(last + 1);
         }
+        int end = windowEnd(selected, first);
+        reached.accept(end);
+        first = selected.nextSetBit(end);
         windows.release();
       }
       announcer.finish();
@@ -200,22 +222,29 @@ public final class BlockTransfer {
     writer.confirm();
   }
 
+  /** The index after the last block of the window that begins with this selected one. */
+  private static int windowEnd(BitSet selected, int first) {
+    int last = first;
+    for (int count = 1; count < WINDOW_BLOCKS && selected.nextSetBit(last + 1) >= 0; count++) {
+      last = selected.nextSetBit(last + 1);
+    }
+    return last + 1;
+  }
+
   /** Requests each window. */
   private static void announce(
-      Connection connection, Optional<ImageBlocks> earlier, BitSet selected, Semaphore windows)
+      Connection connection, Digests earlier, BitSet selected, Semaphore windows)
       throws IOException, InterruptedException {
-    for (int index = selected.nextSetBit(0); index >= 0; ) {
+    for (int first = selected.nextSetBit(0); first >= 0; ) {
       windows.acquire();
+      int end = windowEnd(selected, first);
+      BitSet window = selected.get(first, end);
       ByteBuffer digests = ByteBuffer.allocate(WINDOW_BLOCKS * ImageBlocks.DIGEST_BYTES);
-      for (int done = 0; done < WINDOW_BLOCKS && index >= 0; done++) {
-        if (earlier.isPresent()) {
-          connection.requireOpen();
-          earlier.get().read(index);
-          digests.put(earlier.get().digest());
-        }
-        index = selected.nextSetBit(index + 1);
+      for (int run = 0; run >= 0; run = window.nextSetBit(window.nextClearBit(run))) {
+        digests.put(earlier.of(first + run, window.nextClearBit(run) - run));
       }
       connection.send(digests.array(), digests.position());
+      first = selected.nextSetBit(end);
     }
   }
 

@@ -85,6 +85,9 @@ public final class Connection implements AutoCloseable {
   /** When the last message was sent or received. */
   private volatile long lastMessage = System.nanoTime();
 
+  /** Set at most once, by {@link #lose}. */
+  private volatile boolean broken;
+
   private final AtomicLong sentBytes = new AtomicLong();
 
   /**
@@ -142,7 +145,7 @@ public final class Connection implements AutoCloseable {
       while (!reader.join(HEARTBEAT_INTERVAL)) {
         Long since = waitingSince;
         if (since != null && System.nanoTime() - since > SILENCE_LIMIT.toNanos()) {
-          abort("the other node has not answered for " + SILENCE_LIMIT.toSeconds() + " seconds");
+          lose("the other node has not answered for " + SILENCE_LIMIT.toSeconds() + " seconds");
         } else if (System.nanoTime() - lastMessage > IDLE_LIMIT.toNanos()) {
           abort("the transfer has made no progress for " + IDLE_LIMIT.toMinutes() + " minutes");
         }
@@ -181,9 +184,9 @@ public final class Connection implements AutoCloseable {
         }
       }
     } catch (EOFException closed) {
-      abort("the other node closed the connection");
+      lose("the other node closed the connection");
     } catch (IOException | InterruptedException lost) {
-      abort("the connection was lost: " + ErrorText.describe(lost));
+      lose("the connection was lost: " + ErrorText.describe(lost));
     }
   }
 
@@ -195,7 +198,7 @@ public final class Connection implements AutoCloseable {
     send(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  void send(byte[] message, int length) throws IOException, InterruptedException {
+  public void send(byte[] message, int length) throws IOException, InterruptedException {
     long due = System.nanoTime() + pace.map(one -> one.pause(length, System.nanoTime())).orElse(0L);
     for (long left = due - System.nanoTime();
         left > 0 && ended.get() == null;
@@ -246,7 +249,7 @@ public final class Connection implements AutoCloseable {
   }
 
   /** Throws the reason if the connection has ended. */
-  void requireOpen() throws IOException {
+  public void requireOpen() throws IOException {
     String why = ended.get();
     if (why != null) {
       throw new IOException(why);
@@ -354,6 +357,18 @@ public final class Connection implements AutoCloseable {
     while (!reader.join(Duration.ofMillis(5)) && System.nanoTime() < end) {
       received.clear();
     }
+  }
+
+  private void lose(String reason) {
+    if (ended.get() == null) {
+      broken = true;
+    }
+    abort(reason);
+  }
+
+  /** Whether it has ended without a reason from either side, as when the link breaks. */
+  public boolean isBroken() {
+    return broken;
   }
 
   /** Makes every call fail with this reason. Any thread may call it. */

@@ -37,6 +37,7 @@ import org.quorate.guest.recovery.GuestRecovery;
 import org.quorate.guest.remote.live.LiveReceiver;
 import org.quorate.guest.remote.live.LiveSender;
 import org.quorate.guest.remote.migration.MigratingGuests;
+import org.quorate.guest.remote.source.RemoteSyncSource;
 import org.quorate.guest.remote.store.ReplicaNode;
 import org.quorate.guest.replication.source.Replication;
 import org.quorate.guest.runtime.ConsoleSockets;
@@ -285,6 +286,17 @@ public final class Guests {
 
   public LiveRestores liveRestores() {
     return wiring.copies.liveRestores;
+  }
+
+  /** What a sync to another cluster needs of this node. */
+  public RemoteSyncSource.Node remoteSyncNode() {
+    return new RemoteSyncSource.Node(
+        wiring.runtime.storages,
+        replication(),
+        wiring.runtime.lockWaiters,
+        wiring.volumes.pointInTimeDisksFactory,
+        wiring.runtime.guestFreeze,
+        wiring.replicating.syncViews);
   }
 
   /** Replicates disks to other nodes. */

@@ -1,7 +1,6 @@
 package org.quorate.guest.volume;
 
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -238,9 +237,7 @@ public final class PointInTimeDisks implements AutoCloseable {
           marks.run();
           for (Disk disk : disks) {
             if (!disk.seen()) {
-              try (OutputStream out = Files.newOutputStream(beside(disk))) {
-                Files.copy(storages.path(disk.volume().id()), out);
-              }
+              FirmwareCopy.make(disk.key(), storages.image(disk.volume().id()), beside(disk));
             }
           }
         };

@@ -285,17 +285,22 @@ public record DataProtectionChecks(
         .without(cluster.except(reported.keySet()));
   }
 
+  /** What a failover to a replica of this age, in seconds, would lose. */
+  static Message replicaRisk(Optional<Long> age) {
+    return age.isEmpty()
+        ? Message.of("health.replication.no-replica", "There is no replica yet.")
+        : Message.of(
+            "health.replication.loss",
+            "A failover would lose the writes of the last {time}.",
+            Words.period(Duration.ofSeconds(age.get())));
+  }
+
   private static Optional<Finding> problem(
       NodeReport.ReplicationStatus job, Set<NodeName> offline, long now) {
     String id = "replication/" + job.id();
 
     Message age =
-        job.lastSync() == 0
-            ? Message.of("health.replication.no-replica", "There is no replica yet.")
-            : Message.of(
-                "health.replication.loss",
-                "A failover would lose the writes of the last {time}.",
-                Words.period(Duration.ofSeconds(now - job.lastSync())));
+        replicaRisk(job.lastSync() == 0 ? Optional.empty() : Optional.of(now - job.lastSync()));
     Message remedy =
         Message.of("remedy.replication", "{risk} See 'pvesr status' on the guest's node.", age);
     if (NodeName.of(job.target()).filter(offline::contains).isPresent()) {

@@ -19,6 +19,7 @@ import org.quorate.cluster.status.ClusterResources;
 import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.guest.backup.job.BackupCoverage;
 import org.quorate.guest.backup.job.BackupReport;
+import org.quorate.guest.remote.job.RemoteSyncRow;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.manage.live.CapacityReport;
 import org.quorate.ha.manage.report.HaStatusRow;
@@ -47,6 +48,7 @@ import org.quorate.health.checks.RedundancyCheck;
 import org.quorate.health.checks.ReferenceCheck;
 import org.quorate.health.checks.RemoteCheck;
 import org.quorate.health.checks.RemoteReplicaCheck;
+import org.quorate.health.checks.RemoteReplicationCheck;
 import org.quorate.health.checks.StorageChecks;
 import org.quorate.health.events.AlertLoop;
 import org.quorate.health.events.HoldReports;
@@ -119,6 +121,7 @@ public final class HealthModule {
       Callable<BackupCoverage> backupJobs,
       Archives.Source archives,
       Callable<List<NodeReport.ReplicationStatus>> replication,
+      Callable<List<RemoteSyncRow>> remoteSyncs,
       Callable<List<FileNotice>> notices,
       Callable<List<FileNotice>> ownFileNotices,
       SettingsAudit settings,
@@ -271,6 +274,11 @@ public final class HealthModule {
             new DatastoreCheck(cluster, backups, sources.backupJobs())::run),
         new HealthCheck("replication", REGULARLY, nodes, data::replication),
         new HealthCheck("remotes", REGULARLY, nodes, new RemoteCheck(cluster)::run),
+        new HealthCheck(
+            "remote-replication",
+            REGULARLY,
+            nodes,
+            new RemoteReplicationCheck(sources.remoteSyncs())::run),
         new HealthCheck(
             "ownership", REGULARLY, nodes, LASTING, new OwnershipCheck(cluster.ha().tree())::run),
         new HealthCheck(

@@ -181,6 +181,7 @@ final class TestCluster implements ClusterView, AutoCloseable {
                         _ -> List.of()),
                 _ -> archives,
                 List::of,
+                List::of,
                 () -> notices,
                 List::of,
                 new SettingsAudit(tree, new GuestConfigs(tree.root()), Set.of()),

@@ -107,6 +107,12 @@ public final class ReferenceTable {
               entries("remote", Message.of("reference.noun.remote", "remote"))
                   .needs(Kind.POOL, "pool")
                   .needs(Kind.TOKEN, "account", account("![\\w.-]++"))),
+          sections(
+              "remote-replication.cfg",
+              entries(ANY, Message.of("remote.job.noun", "remote replication job"))
+                  .defines(Kind.JOB)
+                  .needs(Kind.GUEST, "guests", item(VMID))
+                  .needs(Kind.POOL, "pool")),
           sections("domains.cfg", entries(ANY, Kind.REALM.noun()).defines(Kind.REALM)),
           file(
               "user.cfg",

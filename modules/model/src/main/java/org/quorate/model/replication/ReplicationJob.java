@@ -3,6 +3,7 @@ package org.quorate.model.replication;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.model.CalendarEvent;
@@ -94,19 +95,35 @@ public record ReplicationJob(
 
   /** What has no effect in this text of the file. */
   public static List<FileNotice> notices(String text) {
-    SectionConfig config = SectionConfig.parse(text);
+    return notices(
+        FILE,
+        SectionConfig.parse(text),
+        TYPE,
+        KnownOptions.of("target source schedule rate disable remove_job comment"),
+        ReplicationJob::of);
+  }
+
+  /**
+   * What has no effect in any file of replication jobs.
+   *
+   * @param parser throws {@link InvalidInput} for a job that cannot run
+   */
+  public static List<FileNotice> notices(
+      String file,
+      SectionConfig config,
+      String type,
+      KnownOptions options,
+      Function<Section, ?> parser) {
     List<FileNotice> notices = new ArrayList<>();
-    config.problems().forEach(problem -> notices.add(problem.in(FILE)));
-    KnownOptions options =
-        KnownOptions.of("target source schedule rate disable remove_job comment");
-    notices.addAll(options.notices(FILE, config, TYPE));
+    config.problems().forEach(problem -> notices.add(problem.in(file)));
+    notices.addAll(options.notices(file, config, type));
     for (Section job : config.sections()) {
       try {
-        var valid = of(job);
+        var valid = parser.apply(job);
       } catch (InvalidInput invalid) {
         notices.add(
             job.notice(
-                FILE,
+                file,
                 Message.of(
                     "replication.job-cannot-run",
                     "job '{id}' cannot run: {cause}",
@@ -138,7 +155,8 @@ public record ReplicationJob(
     return VmId.parse(id(id).group(1));
   }
 
-  private static long bytes(String rate) {
+  /** The bytes per second of the option {@code rate}. */
+  public static long bytes(String rate) {
     if (!RATE.matcher(rate).matches()) {
       throw new InvalidInput(
           Message.of(

@@ -18,6 +18,7 @@ public final class RemoteCommands {
     PairingCommands.add(remote, session, arguments);
     OwnershipCommands.add(remote, session, arguments);
     ReplicaCommands.add(remote, session, arguments);
+    SyncCommands.add(remote, session, arguments);
     return remote;
   }
 }

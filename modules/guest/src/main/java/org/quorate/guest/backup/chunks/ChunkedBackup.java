@@ -21,6 +21,7 @@ import org.quorate.guest.BackupOptions;
 import org.quorate.guest.blocks.BackupBitmap;
 import org.quorate.guest.blocks.BlockLayer;
 import org.quorate.guest.blocks.ChunkBitmaps;
+import org.quorate.guest.changes.DiskChanges;
 import org.quorate.guest.config.Drive;
 import org.quorate.model.ByteSize;
 import org.quorate.model.InvalidInput;
@@ -50,6 +51,9 @@ public final class ChunkedBackup implements AutoCloseable {
 
   /** Begins the manifest attribute that counts a disk's backups since it was read in full. */
   private static final String INCREMENTS = "increments.";
+
+  /** Begins the manifest attribute with the state of a disk that no QEMU had open. */
+  private static final String STATE = "state.";
 
   /** A disk as of the backup's point in time. */
   public record Disk(String key, BlockLayer blocks, String node, long bytes) {
@@ -140,8 +144,8 @@ public final class ChunkedBackup implements AutoCloseable {
   /** Tracks a drive of the running guest; call before the point in time. */
   public void trackAttached(String key, Volume volume, String generation, BlockLayer guest)
       throws IOException, InterruptedException {
-    if (canTrack(key, volume)) {
-      changes(key, volume, generation).trackAttached(guest);
+    if (DiskChanges.canTrack(storages, vmid, key, volume, progress)) {
+      changes(key, volume, generation).trackOpen(guest, guest.own(key));
     }
   }
 
@@ -149,26 +153,19 @@ public final class ChunkedBackup implements AutoCloseable {
   public void trackIdle(
       String key, Volume volume, String generation, BlockLayer daemon, Image image)
       throws IOException, InterruptedException {
-    if (canTrack(key, volume)) {
-      changes(key, volume, generation).trackIdle(daemon, image);
-    }
-  }
-
-  private boolean canTrack(String key, Volume volume) {
-    VolumeId id = volume.id();
-    try {
-      return !Drive.isFirmwareKey(key)
-          && (id.isBase()
-              || storages.usage().first(id, user -> user.guest().equals(vmid)).isEmpty());
-    } catch (IOException | InvalidInput unknown) {
-      progress.line(
-          key + ": cannot tell whether another guest uses it: " + ErrorText.describe(unknown));
-      return false;
+    if (DiskChanges.canTrack(storages, vmid, key, volume, progress)) {
+      DiskChanges changes = changes(key, volume, generation);
+      changes.trackIdle(daemon, image);
+      changes.state().ifPresent(text -> to().writer().attribute(STATE + key, text));
     }
   }
 
   private DiskChanges changes(String key, Volume volume, String generation) {
-    DiskChanges changes = new DiskChanges(storages, key, volume, generation, to(), progress);
+    Set<String> previous =
+        to().previous().map(backup -> Set.of(backup.manifest().uuid())).orElse(Set.of());
+    var series =
+        new DiskChanges.Series(to().bitmapPrefix(), previous, to().writer().uuid().toString());
+    DiskChanges changes = new DiskChanges(storages, key, volume, generation, series, progress);
     tracked.put(key, changes);
     return changes;
   }
@@ -256,7 +253,15 @@ public final class ChunkedBackup implements AutoCloseable {
       return Plan.full(
           before.isEmpty() ? "the previous backup does not contain it" : "its size has changed");
     }
-    BitSet chunks = changes.sincePrevious(disk.blocks(), disk.node()).orElse(null);
+    boolean untouched =
+        changes.state().isPresent()
+            && changes.state().equals(to().previousAttribute(STATE + disk.key()));
+    BitSet chunks =
+        untouched
+            ? new BitSet()
+            : changes
+                .since(previous.manifest().uuid(), new ChunkBitmaps(disk.blocks()), disk.node())
+                .orElse(null);
     if (chunks == null) {
       return Plan.full(
           "it has no valid dirty bitmap for backup '%s', as after a restart, crash, rollback, restore or disk move, or when a newer backup was removed"

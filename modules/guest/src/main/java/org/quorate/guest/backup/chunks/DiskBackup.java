@@ -158,7 +158,7 @@ final class DiskBackup {
           new ChunkReceiver(workers, writer, disk.bytes(), missing, this::stored);
       try {
         StreamedCopy.chunks(
-            disk.blocks(),
+            new ChunkBitmaps(disk.blocks()),
             disk.node(),
             missing,
             bytesPerSecond,

@@ -58,7 +58,7 @@ public record SyncViews(
   private static final String SNAPSHOT = "_sync";
 
   /** The views of one sync; closing removes them, except the snapshots of datasets. */
-  final class Open implements Closeable {
+  public final class Open implements Closeable {
     private final RunningOperation operation;
     private final Map<VolumeId, Path> paths = new HashMap<>();
     private final List<Closeable> snapshots = new ArrayList<>();
@@ -68,7 +68,7 @@ public record SyncViews(
     }
 
     /** The image, device or directory with the state of a volume that is no dataset. */
-    Optional<Path> of(VolumeId volume) {
+    public Optional<Path> of(VolumeId volume) {
       return Optional.ofNullable(paths.get(volume));
     }
 
@@ -98,7 +98,7 @@ public record SyncViews(
    *
    * @param snapshot the name of the snapshot that each dataset gets
    */
-  Open take(VmId vmid, List<VolumeId> volumes, String snapshot, Progress progress)
+  public Open take(VmId vmid, List<VolumeId> volumes, String snapshot, Progress progress)
       throws IOException, InterruptedException {
     // The loop may not have recovered an interrupted sync yet, and cannot under this lock.
     freeze().recoverLeftover(vmid); // else the container would count as suspended below

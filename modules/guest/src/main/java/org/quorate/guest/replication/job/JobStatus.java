@@ -1,7 +1,5 @@
 package org.quorate.guest.replication.job;
 
-import java.time.Instant;
-import java.time.ZoneId;
 import java.util.Optional;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
@@ -27,9 +25,6 @@ public record JobStatus(
     Optional<Message> diskLoss,
     Optional<Message> absentDisk,
     long reinstalledSeconds) {
-  /** Clocks that NTP keeps in step differ by less. */
-  private static final int CLOCK_TOLERANCE_SECONDS = 60;
-
   /** The replica on its target. */
   Optional<ReplicaState> replica() {
     return replicas.flatMap(all -> job.get("target").flatMap(NodeName::of).flatMap(all::on));
@@ -51,11 +46,6 @@ public record JobStatus(
     return replica().filter(replica -> replica.lacks(reason)).isPresent();
   }
 
-  /** Whether the clock was set back since the job last ran. */
-  boolean ranInTheFuture(long now) {
-    return state.lastTry() > now + CLOCK_TOLERANCE_SECONDS;
-  }
-
   /** When it runs next, in seconds since 1970; empty if it is disabled or cannot be read. */
   Optional<Long> next(long now) {
     try {
@@ -64,21 +54,12 @@ public record JobStatus(
       if (!read.enabled() && !ending) {
         return Optional.empty();
       }
-      if (ranInTheFuture(now)) {
-        return Optional.of(now);
-      }
-      if (state.failures() > 0 && !state.wanted() && !lacks(ReplicaState.Reason.LOST)) {
-        // A failure of the former host, or during the join, says nothing about the new one.
-        boolean outdated = state.lastTry() < reinstalledSeconds + CLOCK_TOLERANCE_SECONDS;
-        return Optional.of(outdated ? state.lastTry() + JobState.PASSED_SECONDS : state.retry());
-      }
-      if (state.wanted() || state.lastTry() == 0 || ending || needsSync()) {
-        long pause = state.lastTry() == 0 ? 0 : JobState.PASSED_SECONDS;
-        return Optional.of(state.lastTry() + pause);
-      }
-      return read.schedule()
-          .after(Instant.ofEpochSecond(state.lastTry()), ZoneId.systemDefault())
-          .map(Instant::getEpochSecond);
+      boolean failing = state.failures() > 0 && !state.wanted() && !lacks(ReplicaState.Reason.LOST);
+      // A failure of the former host, or during the join, says nothing about the new one.
+      boolean outdated =
+          failing && state.lastTry() < reinstalledSeconds + JobState.CLOCK_TOLERANCE_SECONDS;
+      return state.next(
+          read.schedule(), now, failing && !outdated, outdated || ending || needsSync());
     } catch (InvalidInput unreadable) {
       return Optional.empty();
     }

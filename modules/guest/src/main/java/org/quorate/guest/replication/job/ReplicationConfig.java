@@ -157,8 +157,8 @@ public final class ReplicationConfig {
     }
   }
 
-  private static Section changed(
-      Section before, Map<String, String> options, List<String> removed) {
+  /** Sets and removes options; an empty value removes its option. */
+  public static Section changed(Section before, Map<String, String> options, List<String> removed) {
     Section job = before;
     for (Map.Entry<String, String> given : options.entrySet()) {
       String key = given.getKey();

@@ -2,25 +2,15 @@ package org.quorate.guest.replication.job;
 
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.time.LocalDateTime;
-import java.time.ZoneId;
-import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import org.quorate.guest.files.ReplicaCatalogs;
@@ -34,7 +24,6 @@ import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Section;
 import org.quorate.model.io.ErrorText;
-import org.quorate.model.io.ReadLimit;
 import org.quorate.model.process.Uninterruptible;
 import org.quorate.model.replication.GuestReplicas;
 import org.quorate.model.replication.LocalData;
@@ -56,18 +45,12 @@ import org.slf4j.LoggerFactory;
 public final class ReplicationJobs {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicationJobs.class);
   private static final Duration EVERY = Duration.ofSeconds(5);
-  private static final Duration POLL = Duration.ofMillis(50);
 
   /** How long a status call waits for a storage. */
   private static final Duration STORAGE_LIMIT = Duration.ofSeconds(5);
 
   /** Concurrent jobs share the node's disks and network. */
   private static final int AT_ONCE = 3;
-
-  private static final DateTimeFormatter TIME =
-      DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT);
-
-  private static final int MAX_LOG_BYTES = 1 << 20;
 
   private final SectionFile file;
   private final Tree tree;
@@ -82,8 +65,7 @@ public final class ReplicationJobs {
   /** Set when the jobs were brought up to date; reset by the cleanup that follows. */
   private final AtomicBoolean cleanupDue = new AtomicBoolean();
 
-  /** The guests that are being copied, with the job that does it; one job of a guest at a time. */
-  private final Map<VmId, String> running = new ConcurrentHashMap<>();
+  private final JobSlots running = new JobSlots();
 
   /**
    * @param state the location of the jobs' persistent state
@@ -138,19 +120,7 @@ public final class ReplicationJobs {
       wakeCleanup.run();
     }
     for (Section job : due()) {
-      VmId guest = ReplicationJob.guest(job.id());
-      if (running.size() < AT_ONCE && running.putIfAbsent(guest, job.id()) == null) {
-        Thread.ofVirtual()
-            .name("replication-" + job.id())
-            .start(
-                () -> {
-                  try {
-                    run(job);
-                  } finally {
-                    running.remove(guest);
-                  }
-                });
-      }
+      running.start(ReplicationJob.guest(job.id()), job.id(), AT_ONCE, () -> run(job));
     }
     return !needsCleanup && running.isEmpty() && here().isEmpty();
   }
@@ -268,9 +238,7 @@ public final class ReplicationJobs {
         status.error(node),
         status.next(clock.instant().getEpochSecond()),
         status.warning(),
-        running.containsValue(job.id())
-            ? Optional.of(ProcessHandle.current().pid())
-            : Optional.empty(),
+        running.isRunning(job.id()) ? Optional.of(ProcessHandle.current().pid()) : Optional.empty(),
         freezeWarning);
   }
 
@@ -333,11 +301,7 @@ public final class ReplicationJobs {
 
   /** The log of the job's last run. */
   public List<String> log(String id) throws IOException {
-    try {
-      return ReadLimit.DEFAULT.readLines(logs.resolve(id));
-    } catch (NoSuchFileException none) {
-      return List.of();
-    }
+    return JobLog.read(logs.resolve(id));
   }
 
   /** Runs one job and records the outcome in its state. */
@@ -355,14 +319,12 @@ public final class ReplicationJobs {
       throws IOException, InterruptedException {
     VmId guest = ReplicationJob.guest(job.id());
     try (Closeable preempted = guests.replication().preempt(guest)) {
-      while (running.putIfAbsent(guest, job.id()) != null) {
-        Thread.sleep(POLL);
-      }
+      running.acquire(guest, job.id());
     }
     try {
       return run(job, stored -> stored.without("rate"), progress);
     } finally {
-      running.remove(guest);
+      running.release(guest);
     }
   }
 
@@ -378,14 +340,11 @@ public final class ReplicationJobs {
     Section job = section;
     String subject = subject(section, Optional.empty());
     try {
-      boolean setBack = statuses(List.of(job)).getFirst().ranInTheFuture(began / 1000);
+      boolean setBack = statuses(List.of(job)).getFirst().state().ranInTheFuture(began / 1000);
       job = options.apply(follow(job));
       subject = identify(job);
       change(job, subject, state -> state.begun(began / 1000));
-      Files.createDirectories(logs);
-      try (PrintWriter log =
-          new PrintWriter(Files.newBufferedWriter(logs.resolve(id), StandardCharsets.UTF_8))) {
-        Progress progress = new Lines(log, clock, observer);
+      try (JobLog progress = new JobLog(logs.resolve(id), clock, observer)) {
         progress.line(id + ": start replication job");
         if (setBack) {
           progress.warn("the last run is dated in the future: the system clock was set back");
@@ -471,45 +430,13 @@ public final class ReplicationJobs {
   }
 
   private void fail(Section job, String subject, Exception failed) {
-    Message cause = ErrorText.message(failed);
-    String line = cause.text().strip().replaceAll("\\s*\\R\\s*", "; ");
-    Message why = line.equals(cause.text()) ? cause : Message.verbatim(line);
+    Message why = JobLog.oneLine(failed);
     boolean away = failed.getCause() instanceof TargetUnreachable;
     LOG.warn("replication job {}: {}", job.id(), why);
     try {
       change(job, subject, state -> away ? state.away(why) : state.failed(why));
     } catch (IOException unwritable) {
       LOG.warn("replication job {}: {}", job.id(), ErrorText.describe(unwritable));
-    }
-  }
-
-  /** A job's log: timestamped lines, with a size limit. */
-  private static final class Lines implements Progress {
-    private final PrintWriter log;
-    private final InstantSource clock;
-    private final Progress observer;
-    private int bytes;
-
-    Lines(PrintWriter log, InstantSource clock, Progress observer) {
-      this.observer = observer;
-      this.log = log;
-      this.clock = clock;
-    }
-
-    @Override
-    public synchronized void line(String text) {
-      observer.line(text);
-      bytes += text.length();
-      if (bytes < MAX_LOG_BYTES) {
-        LocalDateTime now = LocalDateTime.ofInstant(clock.instant(), ZoneId.systemDefault());
-        log.println(TIME.format(now) + " " + text);
-        log.flush();
-      }
-    }
-
-    @Override
-    public void warn(String text) {
-      line("WARN: " + text);
     }
   }
 }

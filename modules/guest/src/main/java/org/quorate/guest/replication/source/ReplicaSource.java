@@ -31,13 +31,11 @@ import org.quorate.guest.replication.replica.IncompleteFailover;
 import org.quorate.guest.replication.replica.LocalReplicas;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.model.GuestType;
-import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
-import org.quorate.model.io.ErrorText;
 import org.quorate.model.process.OperationGuard;
 import org.quorate.model.replication.LocalDisks;
 import org.quorate.model.replication.ReplicaCatalog;
@@ -138,35 +136,18 @@ public final class ReplicaSource {
 
   /** Runs to completion. */
   SyncRound run() throws IOException, InterruptedException {
-    SyncRound round = SyncRound.begin(now());
     try {
-      while (!round.over()) {
-        Answer answer;
-        Message why = Message.EMPTY;
-        try {
-          answer = carryOut(round.stage());
-        } catch (IOException | Refused | InvalidInput failed) {
-          boolean unknown =
-              round.stage() == SyncRound.Stage.COMMIT && failed instanceof IOException;
-          answer = unknown ? Answer.UNKNOWN : Answer.NOT_DONE;
-          why = ErrorText.message(failed);
-          if (unknown) {
-            Thread.sleep(PAUSE);
-          }
-        }
-        if (answer == Answer.DONE) {
-          polling = new PollBackoff(PAUSE);
-        }
-        round = round.answered(answer, why, now());
-      }
+      return SyncStages.run(
+          stage -> {
+            Answer answer = carryOut(stage);
+            if (answer == Answer.DONE) {
+              polling = new PollBackoff(PAUSE);
+            }
+            return answer;
+          });
     } finally {
       close();
     }
-    return round;
-  }
-
-  private static long now() {
-    return System.nanoTime() / 1_000_000;
   }
 
   void close() throws IOException {

@@ -6,15 +6,18 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.quorate.guest.ConfigLock;
 import org.quorate.guest.GuestConfig;
 import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.LockOwners;
 import org.quorate.guest.blocks.BlockLayer;
+import org.quorate.guest.blocks.ChunkBitmaps;
 import org.quorate.guest.blocks.DiskTransfer;
 import org.quorate.guest.blocks.Mirrors;
 import org.quorate.guest.blocks.PointInTimeView;
+import org.quorate.guest.blocks.StreamedCopy;
 import org.quorate.guest.files.ReplicaCatalogs;
 import org.quorate.guest.migration.nodes.Cidr;
 import org.quorate.guest.migration.nodes.Cluster;
@@ -29,6 +32,7 @@ import org.quorate.guest.replication.nodes.ReplicaDisk;
 import org.quorate.guest.replication.nodes.ReplicaHost;
 import org.quorate.guest.replication.nodes.ReplicaInventory;
 import org.quorate.guest.replication.nodes.SyncRequest;
+import org.quorate.guest.replication.replica.IncompleteFailover;
 import org.quorate.guest.replication.replica.LocalReplicas;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.stream.StreamEndpoint;
@@ -37,6 +41,7 @@ import org.quorate.model.GuestType;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ExplainedIOException;
 import org.quorate.model.process.Uninterruptible;
@@ -53,6 +58,9 @@ public final class Replication {
 
   /** An operation that holds the lock longer than this is likely to run much longer. */
   private static final Duration LOCK_WAIT = Duration.ofMillis(100);
+
+  /** A sync to a remote releases the lock within seconds. */
+  private static final Duration YIELD_WAIT = Duration.ofSeconds(30);
 
   private final GuestSettings settings;
   private final ReplicatedGuests store;
@@ -150,53 +158,20 @@ public final class Replication {
       Optional<String> network,
       Progress progress)
       throws IOException, InterruptedException {
-    GuestLocks.Held held = locks.take(vmid, LOCK_WAIT);
+    GuestLocks.Held held;
+    boolean remote = replicaSourceFactory.lockWaiters().isYielding(vmid);
+    try (Closeable preempted = remote ? preempt(vmid) : null) {
+      held = lockToRead(vmid, remote ? YIELD_WAIT : LOCK_WAIT, progress);
+    }
     if (held == null) {
-      progress.line(
-          locker.holds().contains(vmid)
-              ? store.label(vmid) + " is held: replication waits until it has resumed"
-              : locker
-                  .holder(vmid)
-                  .map(
-                      task ->
-                          store.label(vmid) + " is locked: replication waits for " + task.phrase())
-                  .orElse(passed(vmid)));
       return Optional.empty();
     }
-    boolean begun = false;
-    String lock;
     try {
-      if (!store.local().contains(vmid)) {
-        progress.line(
-            "guest " + vmid + " has left this node: the job continues on the node that has it");
-        return Optional.empty();
-      }
-      localReplicas.takeOverToRead(vmid);
-      locker.prepare(vmid);
-      GuestConfig config = store.require(vmid);
-      if (ConfigLock.isRestoring(config)) {
-        progress.line(store.label(vmid) + " is locked: replication waits for its live restore");
-        return Optional.empty();
-      }
-      lock = config.get("lock").orElse(ConfigLock.ROLLBACK);
-      if (config.get("lock").isEmpty() && ConfigLock.unfinishedRollback(config).isEmpty()) {
-        var unused =
-            catalogs().change(vmid, isInUse(vmid) ? ReplicaCatalog::inUse : ReplicaCatalog::atRest);
-        begun = true;
-      }
-    } finally {
-      if (!begun) {
-        held.close();
-      }
-    }
-    if (!begun) {
-      progress.line(
-          store.label(vmid)
-              + " is locked: replication waits for "
-              + LockOwners.describe(vmid, lock)
-                  .map(Message::text)
-                  .orElse("the removal of the lock '" + lock + "', which no task holds"));
-      return Optional.empty();
+      var unused =
+          catalogs().change(vmid, isInUse(vmid) ? ReplicaCatalog::inUse : ReplicaCatalog::atRest);
+    } catch (IOException | InterruptedException | RuntimeException failed) {
+      held.close();
+      throw failed;
     }
     Request request =
         new Request(
@@ -227,6 +202,68 @@ public final class Replication {
     throw new ExplainedIOException(end.reason());
   }
 
+  /**
+   * Locks a guest for a sync, without making any other operation yield.
+   *
+   * @return null if the guest is busy or has left this node; the log says which
+   */
+  public GuestLocks.@Nullable Held lockToRead(VmId vmid, Duration wait, Progress progress)
+      throws IOException, InterruptedException {
+    GuestLocks.Held held = locks.take(vmid, wait);
+    if (held == null) {
+      progress.line(
+          locker.holds().contains(vmid)
+              ? store.label(vmid) + " is held: replication waits until it has resumed"
+              : locker
+                  .holder(vmid)
+                  .map(
+                      task ->
+                          store.label(vmid) + " is locked: replication waits for " + task.phrase())
+                  .orElse(passed(vmid)));
+      return null;
+    }
+    boolean begun = false;
+    String lock;
+    try {
+      if (!store.local().contains(vmid)) {
+        progress.line(
+            "guest " + vmid + " has left this node: the job continues on the node that has it");
+        return null;
+      }
+      localReplicas.takeOverToRead(vmid);
+      locker.prepare(vmid);
+      GuestConfig config = store.require(vmid);
+      if (ConfigLock.isRestoring(config)) {
+        progress.line(store.label(vmid) + " is locked: replication waits for its live restore");
+        return null;
+      }
+      lock = config.get("lock").orElse(ConfigLock.ROLLBACK);
+      begun = config.get("lock").isEmpty() && ConfigLock.unfinishedRollback(config).isEmpty();
+    } finally {
+      if (!begun) {
+        held.close();
+      }
+    }
+    if (!begun) {
+      progress.line(
+          store.label(vmid)
+              + " is locked: replication waits for "
+              + LockOwners.describe(vmid, lock)
+                  .map(Message::text)
+                  .orElse("the removal of the lock '" + lock + "', which no task holds"));
+      return null;
+    }
+    return held;
+  }
+
+  /** Refuses if a volume here is not the disk that the guest had. Call with its lock held. */
+  public void requireOwnDisks(VmId vmid) throws IOException, InterruptedException {
+    if (localReplicas.has(vmid)) {
+      throw new Refused(IncompleteFailover.advice(store.type(vmid), vmid));
+    }
+    var unused = replicaSourceFactory.lostDisks().beforeSync(vmid, false);
+  }
+
   /** Whether this node may be writing to the guest's disks. */
   public boolean isInUse(VmId vmid) throws IOException, InterruptedException {
     return replicaSourceFactory.disks(store.type(vmid)).isInUse(vmid);
@@ -248,7 +285,8 @@ public final class Replication {
     localReplicas.onDataLoss(receiver);
   }
 
-  private String passed(VmId vmid) {
+  /** The log line of a sync that has yielded. */
+  public String passed(VmId vmid) {
     return store.type(vmid) == GuestType.VM
         ? PASSED.text()
         : PASSED.text().replace("the VM", "the container");
@@ -360,6 +398,8 @@ public final class Replication {
       throws IOException, InterruptedException {
     BlockLayer blocks = processes.blocks(vmid);
     DiskTransfer.release(blocks);
+    StreamedCopy.release(blocks);
+    new ChunkBitmaps(blocks).release();
     PointInTimeView.release(blocks);
   }
 }

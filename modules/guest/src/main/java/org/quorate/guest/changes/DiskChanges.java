@@ -1,4 +1,4 @@
-package org.quorate.guest.backup.chunks;
+package org.quorate.guest.changes;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -14,34 +14,44 @@ import org.quorate.guest.blocks.Bitmaps;
 import org.quorate.guest.blocks.BlockLayer;
 import org.quorate.guest.blocks.ChunkBitmaps;
 import org.quorate.guest.blocks.StoredChanges;
+import org.quorate.guest.config.Drive;
 import org.quorate.guest.qmp.QmpException;
 import org.quorate.guest.replication.SyncPoint;
 import org.quorate.guest.replication.files.StoppedDiskTracker;
+import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
+import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.Volume;
+import org.quorate.storage.VolumeId;
 import org.quorate.storage.image.Image;
 import org.quorate.storage.node.Storages;
 
 /**
- * Tracks one disk's changes from the new backup on, and finds those since the previous one. A
- * bitmap is never cleared: each backup adds its own, and the next one removes the older ones. No
- * failure here fails the backup, which then reads the whole disk.
+ * Tracks one disk's changes from a new point in time on, and finds those since an earlier one. A
+ * bitmap is never cleared: each point adds its own, and a later one removes the older ones. No
+ * failure here fails the copy, which then reads the whole disk. See
+ * docs/internals/design/0028-changed-chunks.md.
  */
-final class DiskChanges {
-  /** Begins the manifest attribute with the state of a disk that no QEMU had open. */
-  private static final String STATE = "state.";
+public final class DiskChanges {
+  /**
+   * The points in time of one datastore or remote, by their unique IDs.
+   *
+   * @param prefix see {@link BackupBitmap#prefix}
+   * @param earlier those whose bitmaps are still of use
+   */
+  public record Series(String prefix, Set<String> earlier, String next) {}
 
   private final Storages storages;
   private final String key;
   private final Volume volume;
   private final String identity;
-  private final ChunkedBackup.Destination to;
+  private final Series series;
   private final Progress progress;
   private final StoredChanges stored;
 
-  /** The disk's node in the guest's QEMU; set by {@link #trackAttached}. */
+  /** The disk's own node; set by {@link #trackOpen}. */
   private Optional<String> attached = Optional.empty();
 
   /** Differs after any write; set by {@link #trackIdle} where that is possible. */
@@ -50,57 +60,81 @@ final class DiskChanges {
   /**
    * @param generation of the guest, as in replication
    */
-  DiskChanges(
+  public DiskChanges(
       Storages storages,
       String key,
       Volume volume,
       String generation,
-      ChunkedBackup.Destination to,
+      Series series,
       Progress progress) {
     this.storages = storages;
     this.key = key;
     this.volume = volume;
-    this.identity = BackupBitmap.id(generation + " " + key);
-    this.to = to;
+    this.identity = identity(generation, key);
+    this.series = series;
     this.progress = progress;
     this.stored = new StoredChanges(storages, volume, progress);
   }
 
-  private SyncPoint point(String backupUuid) {
-    return new SyncPoint(BackupBitmap.id(backupUuid), 0).forDisk(identity);
+  /** The identity of the disk with this key, which a rollback or restore changes. */
+  public static String identity(String generation, String key) {
+    return BackupBitmap.id(generation + " " + key);
   }
 
-  private String bitmap(String backupUuid) {
-    return to.bitmapPrefix() + point(backupUuid).id();
+  /** Whether it is a drive that no other guest can write to. */
+  public static boolean canTrack(
+      Storages storages, VmId vmid, String key, Volume volume, Progress progress) {
+    return !Drive.isFirmwareKey(key) && isExclusive(storages, vmid, key, volume, progress);
   }
 
-  private String previousBitmap() {
-    return to.previous().map(backup -> bitmap(backup.manifest().uuid())).orElse("");
+  /** Whether no other guest can write to it. */
+  public static boolean isExclusive(
+      Storages storages, VmId vmid, String key, Volume volume, Progress progress) {
+    VolumeId id = volume.id();
+    try {
+      return id.isBase() || storages.usage().first(id, user -> user.guest().equals(vmid)).isEmpty();
+    } catch (IOException | InvalidInput unknown) {
+      progress.line(
+          key + ": cannot tell whether another guest uses it: " + ErrorText.describe(unknown));
+      return false;
+    }
+  }
+
+  private SyncPoint point(String id) {
+    return new SyncPoint(BackupBitmap.id(id), 0).forDisk(identity);
+  }
+
+  private String bitmap(String id) {
+    return series.prefix() + point(id).id();
   }
 
   private String nextBitmap() {
-    return bitmap(to.writer().uuid().toString());
+    return bitmap(series.next());
   }
 
   private Set<String> useless(Set<String> names) {
+    Set<String> useful = series.earlier().stream().map(this::bitmap).collect(Collectors.toSet());
     return names.stream()
-        .filter(name -> name.startsWith(to.bitmapPrefix()) && !name.equals(previousBitmap()))
+        .filter(name -> name.startsWith(series.prefix()) && !useful.contains(name))
         .collect(Collectors.toSet());
   }
 
-  /** Call before the point in time: writes in between are merely read twice. */
-  void trackAttached(BlockLayer guest) throws IOException, InterruptedException {
-    attached = Optional.of(guest.own(key));
+  /**
+   * For a disk that is open as this node. Call before the point in time: writes in between are
+   * merely read twice.
+   */
+  public void trackOpen(BlockLayer blocks, String node) throws IOException, InterruptedException {
+    attached = Optional.of(node);
     markOnStorage();
     try {
-      track(guest, attached.get());
+      track(blocks, node);
     } catch (QmpException refused) {
       report(refused);
     }
   }
 
   /** For a disk that nothing has open. It is writable only for this step, not during the copy. */
-  void trackIdle(BlockLayer daemon, Image image) throws IOException, InterruptedException {
+  public void trackIdle(BlockLayer daemon, Image image) throws IOException, InterruptedException {
     boolean immutable = volume.id().isBase();
     if (!immutable) {
       markOnStorage();
@@ -121,7 +155,11 @@ final class DiskChanges {
           Optional.of(StoppedDiskTracker.line(point(""), volume.id(), Path.of(image.address())));
     }
     state = state.map(BackupBitmap::id); // a manifest is not encrypted
-    state.ifPresent(text -> to.writer().attribute(STATE + key, text));
+  }
+
+  /** After {@link #trackIdle}: a text that differs after any write, where that is possible. */
+  public Optional<String> state() {
+    return state;
   }
 
   private void markOnStorage() throws IOException {
@@ -144,21 +182,18 @@ final class DiskChanges {
   }
 
   /**
-   * The chunks that may differ from the previous backup; empty if that is unknown. Call after the
+   * The chunks that may differ from an earlier point; empty if that is unknown. Call after the new
    * point in time.
    *
-   * @param shown the node from which the backup reads
+   * @param shown the node from which the copy reads
    */
-  Optional<BitSet> sincePrevious(BlockLayer blocks, String shown) throws InterruptedException {
-    if (state.isPresent() && state.equals(to.previousAttribute(STATE + key))) {
-      return Optional.of(new BitSet());
-    }
+  public Optional<BitSet> since(String earlier, ChunkBitmaps chunks, String shown)
+      throws InterruptedException {
     String node = attached.orElse(shown);
-    ChunkBitmaps chunks = new ChunkBitmaps(blocks);
     try {
-      stored.recall(previousBitmap(), blocks, node, chunks.scratch());
-      if (new Bitmaps(blocks).of(node, true).contains(previousBitmap())) {
-        return Optional.of(chunks.read(node, previousBitmap()));
+      stored.recall(bitmap(earlier), chunks.blocks(), node, chunks.scratch());
+      if (new Bitmaps(chunks.blocks()).of(node, true).contains(bitmap(earlier))) {
+        return Optional.of(chunks.read(node, bitmap(earlier)));
       }
     } catch (IOException failed) {
       report(failed);

@@ -1,0 +1,86 @@
+package org.quorate.api.daemon;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.quorate.access.store.AccessStore;
+import org.quorate.api.MethodSet;
+import org.quorate.api.remote.syncs.ClusterSyncs;
+import org.quorate.api.remote.syncs.RemoteJobMethods;
+import org.quorate.api.remote.syncs.SyncPeerMethods;
+import org.quorate.guest.remote.job.RemoteCoverage;
+import org.quorate.guest.remote.job.RemoteJob;
+import org.quorate.guest.remote.job.RemoteJobConfig;
+import org.quorate.guest.remote.job.RemoteJobs;
+import org.quorate.guest.remote.job.RemoteSyncRow;
+import org.quorate.guest.remote.source.RemoteSyncSource;
+import org.quorate.guest.remote.sync.RemoteSyncTarget;
+import org.quorate.guest.vm.Guests;
+import org.quorate.model.remote.RemoteSyncs;
+
+/** Builds replication to other clusters: its jobs on this node, and the receiving side. */
+final class RemoteSyncsWiring {
+  private final NodeContext node;
+  private final RemoteJobConfig config;
+  private final RemoteJobs jobs;
+  private final ClusterSyncs syncs;
+  private final SyncPeerMethods peerMethods;
+
+  RemoteSyncsWiring(
+      RemoteWiring.Context context,
+      RemotePairingWiring pairing,
+      RemoteOwnershipWiring claims,
+      RemoteStoreWiring store) {
+    node = context.node();
+    Guests guests = context.guest().guests();
+    Path state = node.settings().state().resolve("remote-replication");
+    RemoteSyncSource source =
+        new RemoteSyncSource(
+            guests.remoteSyncNode(),
+            node.tree(),
+            pairing.remotes(),
+            claims.ownership(),
+            vmid ->
+                context.ha().files().resourcesConfig().sections().stream()
+                    .anyMatch(resource -> resource.id().equals(vmid.toString())),
+            state);
+    AccessStore users = context.access().users();
+    RemoteCoverage coverage =
+        new RemoteCoverage(
+            node.sectionFile(RemoteJob.FILE),
+            source.guests(),
+            claims.ownership(),
+            pool -> BackupWiring.pool(users, pool),
+            node.clock());
+    config = new RemoteJobConfig(coverage, pairing.remotes(), source);
+    pairing.remotes().usedBy(config::using);
+    jobs = new RemoteJobs(node.name(), coverage, source, guests.ownership(), state);
+    syncs = new ClusterSyncs(node.name(), config, jobs, context.dispatch());
+    var here =
+        new RemoteSyncTarget.Cluster(
+            node.name(), claims.admission(), claims.ownership(), store.intake());
+    peerMethods =
+        new SyncPeerMethods(
+            pairing.remotes(),
+            new RemoteSyncTarget(here, pairing.tunnels()),
+            store.intake(),
+            store.replicas(),
+            context.dispatch());
+  }
+
+  RemoteSyncs syncs() {
+    return syncs;
+  }
+
+  List<RemoteSyncRow> rows() throws IOException {
+    return config.coverage().rows();
+  }
+
+  List<MethodSet> methods() {
+    return List.of(new RemoteJobMethods(config, jobs), peerMethods);
+  }
+
+  void schedule() {
+    jobs.schedule(node.scheduler());
+  }
+}

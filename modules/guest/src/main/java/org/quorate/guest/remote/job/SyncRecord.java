@@ -1,0 +1,78 @@
+package org.quorate.guest.remote.job;
+
+import java.io.IOException;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.quorate.guest.remote.source.RemoteSyncSource;
+import org.quorate.guest.replication.job.JobState;
+import org.quorate.model.VmId;
+import org.quorate.model.json.StoredJson;
+import org.quorate.model.remote.GuestOwnership;
+import org.quorate.model.remote.RemoteName;
+import org.quorate.model.tree.Tree;
+import tools.jackson.core.JacksonException;
+
+/**
+ * The state of a guest's syncs to its remote. It is in {@code /etc/pve}, so it follows the guest,
+ * and outlives its node. Only the guest's node writes it.
+ *
+ * @param point the newest one that the remote has confirmed; empty text for none
+ * @param bytes what its sync sent
+ * @param running whether a sync has begun and not ended
+ * @param waitingSince when the first attempt after that point began; 0 if there was none
+ */
+record SyncRecord(JobState state, String point, long bytes, boolean running, long waitingSince) {
+  static final String DIRECTORY = "remote-replication";
+  static final SyncRecord NEW = new SyncRecord(JobState.NEW, "", 0, false, 0);
+
+  SyncRecord {
+    Objects.requireNonNull(state.error());
+    Objects.requireNonNull(point);
+  }
+
+  static String path(VmId guest) {
+    return DIRECTORY + "/" + guest;
+  }
+
+  /** What a record is about: the same ID may be another guest, or go to another remote. */
+  static String subject(Optional<GuestOwnership.Claim> claim, RemoteName remote) {
+    return claim.map(one -> one.identity().value()).orElse("") + " " + remote;
+  }
+
+  /** A damaged record, or one of another subject, counts as none. */
+  static SyncRecord read(Tree tree, VmId guest, String subject) throws IOException {
+    try {
+      return tree.read(path(guest))
+          .map(text -> StoredJson.read(text, SyncRecord.class))
+          .filter(record -> subject.equals(record.state().subject()))
+          .orElse(NEW);
+    } catch (JacksonException | IllegalArgumentException damaged) {
+      return NEW;
+    }
+  }
+
+  void write(Tree tree, VmId guest, String subject) throws IOException {
+    if (!tree.exists(DIRECTORY)) {
+      tree.directories(DIRECTORY);
+    }
+    tree.write(
+        path(guest),
+        StoredJson.text(new SyncRecord(state.about(subject), point, bytes, running, waitingSince)));
+  }
+
+  SyncRecord begun(long now) {
+    return new SyncRecord(
+        state.begun(now), point, bytes, true, waitingSince == 0 ? now : waitingSince);
+  }
+
+  /** The point is dated at the start of its sync, which is never too late. */
+  SyncRecord done(RemoteSyncSource.Sent sent, double seconds) {
+    return new SyncRecord(
+        state.done(state.lastTry(), seconds), sent.point(), sent.bytes(), false, 0);
+  }
+
+  SyncRecord ended(UnaryOperator<JobState> outcome) {
+    return new SyncRecord(outcome.apply(state), point, bytes, false, waitingSince);
+  }
+}

@@ -1,0 +1,3 @@
+/** The jobs that replicate guests to other clusters. */
+@org.jspecify.annotations.NullMarked
+package org.quorate.guest.remote.job;

@@ -1,0 +1,324 @@
+package org.quorate.guest.remote.source;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import org.quorate.guest.GuestLocks;
+import org.quorate.guest.blocks.BackupBitmap;
+import org.quorate.guest.changes.DiskChanges;
+import org.quorate.guest.config.Drive;
+import org.quorate.guest.remote.sync.KnownBlocks;
+import org.quorate.guest.remote.sync.SyncMessages;
+import org.quorate.guest.remote.sync.SyncProposal;
+import org.quorate.guest.replication.SyncRound;
+import org.quorate.guest.replication.SyncRound.Answer;
+import org.quorate.guest.replication.source.SyncStages;
+import org.quorate.guest.stream.BlockReader;
+import org.quorate.guest.stream.BlockTransfer;
+import org.quorate.guest.stream.Connection;
+import org.quorate.guest.volume.DiskCopy;
+import org.quorate.model.ByteSize;
+import org.quorate.model.GuestType;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.VmId;
+import org.quorate.model.io.ErrorText;
+import org.quorate.storage.DiskFormat;
+import org.quorate.storage.Volume;
+
+/**
+ * The source's end of one sync: executes the stages of {@link SyncRound}. The guest's lock is not
+ * held while the other cluster prepares or commits, and is yielded while the blocks are sent.
+ */
+final class OutgoingSync implements SyncStages, Closeable {
+  private final RemoteSyncSource.Node node;
+  private final IdleDisks idleDisks;
+  private final RemoteSyncSource.Request request;
+  private final VmId vmid;
+  private final SyncPeer peer;
+  private final SentGuest guest;
+  private final SyncProposal proposal;
+  private final Progress progress;
+
+  /** By key; filled by {@link #ask}. */
+  private final Map<String, List<KnownBlocks>> known = new HashMap<>();
+
+  /** By key, the points since which a stopped guest's disk has not changed; see {@link #take}. */
+  private final Map<String, Set<String>> unchanged = new HashMap<>();
+
+  /** Set by {@link #ask}. */
+  private @Nullable Connection connection;
+
+  /** These three are set by {@link #take}, and reset when the disks are no longer needed. */
+  private GuestLocks.@Nullable Held lock;
+
+  private @Nullable Closeable yielding;
+  private @Nullable DiskViews views;
+
+  /** Set when the sync makes way for another operation; also by the thread that watches it. */
+  private volatile boolean passed;
+
+  /** Set when the other cluster was not reached. */
+  private boolean unreachable;
+
+  /** Set by the first attempt to commit. */
+  private boolean committing;
+
+  OutgoingSync(
+      RemoteSyncSource.Node node,
+      IdleDisks idleDisks,
+      RemoteSyncSource.Request request,
+      SyncPeer peer,
+      SentGuest guest,
+      SyncProposal proposal,
+      Progress progress) {
+    this.node = node;
+    this.idleDisks = idleDisks;
+    this.request = request;
+    this.vmid = request.guest();
+    this.peer = peer;
+    this.guest = guest;
+    this.proposal = proposal;
+    this.progress = progress;
+  }
+
+  /** Whether it has failed because the guest was busy, or its job was stopped. */
+  boolean hasPassed() {
+    return passed;
+  }
+
+  boolean hasLostLink() {
+    return unreachable || (connection != null && connection.isBroken());
+  }
+
+  long sentBytes() {
+    return connection().sentBytes();
+  }
+
+  private Connection connection() {
+    return Objects.requireNonNull(connection, "the sync was not proposed");
+  }
+
+  private SyncMessages messages() {
+    return new SyncMessages(connection());
+  }
+
+  private DiskViews views() {
+    return Objects.requireNonNull(views, "the point in time was not taken");
+  }
+
+  @Override
+  public Answer carryOut(SyncRound.Stage stage) throws IOException, InterruptedException {
+    return switch (stage) {
+      case ASK -> ask();
+      case TAKE -> take();
+      case SEND -> send();
+      case COMMIT -> commit();
+      case KEEP -> keep();
+      case WHOLE, FAILED -> throw new IllegalStateException("the sync has already finished");
+    };
+  }
+
+  private boolean goesOn(boolean locked) {
+    if (!request.goOn().getAsBoolean() || (locked && node.waiters().isWanted(vmid))) {
+      passed = true;
+    }
+    return !passed;
+  }
+
+  private Answer ask() throws IOException, InterruptedException {
+    Set<String> storages = new TreeSet<>();
+    for (SentGuest.Disk disk : guest.disks()) {
+      storages.add(proposal.mappings().storages().of(disk.volume().id().storage().toString()));
+    }
+    try {
+      connection = Connection.over(peer.open(storages), request.bytesPerSecond());
+    } catch (IOException | Refused failed) {
+      unreachable = true; // nothing was read yet, so another attempt costs little
+      throw failed;
+    }
+    connection()
+        .run(
+            _ -> {
+              messages().propose(proposal);
+              messages().receiveLog(line -> progress.line(request.remote() + ": " + line));
+              for (SentGuest.Disk disk : guest.disks()) {
+                known.put(disk.key(), messages().receiveKnown(disk.bytes()));
+              }
+            },
+            () -> goesOn(false));
+    return Answer.DONE;
+  }
+
+  private List<KnownBlocks> known(SentGuest.Disk disk) {
+    return known.getOrDefault(disk.key(), List.of());
+  }
+
+  private Answer take() throws IOException, InterruptedException {
+    lock = node.lock(vmid, progress);
+    if (lock == null || !node.describe(vmid).matches(guest)) {
+      passed = true;
+      return Answer.NOT_DONE;
+    }
+    yielding = node.waiters().yieldAfter(vmid, request.turn());
+    Set<String> earlier = new HashSet<>();
+    known.values().forEach(all -> all.forEach(one -> earlier.add(one.point())));
+    List<SentGuest.Disk> needed = new ArrayList<>();
+    for (SentGuest.Disk disk : guest.disks()) {
+      if (!guest.inUse() && !keepsBitmaps(disk)) {
+        noteIdle(disk, earlier);
+      }
+      if (keepsBitmaps(disk) || !select(disk, _ -> Optional.empty()).isEmpty()) {
+        needed.add(disk);
+      }
+    }
+    var series =
+        new DiskChanges.Series(
+            BackupBitmap.prefix("remote " + request.remote()), earlier, proposal.point());
+    views =
+        switch (guest.type()) {
+          case VM -> new VmViews(node, vmid, needed, guest.generation(), series, progress);
+          case CONTAINER -> new ContainerViews(node, vmid, needed, guest.inUse(), progress);
+        };
+    views.take();
+    return Answer.DONE;
+  }
+
+  /** Whether the new point needs a bitmap in the image or a mark on the storage. */
+  private boolean keepsBitmaps(SentGuest.Disk disk) throws IOException {
+    Volume volume = disk.volume();
+    return guest.type() == GuestType.VM
+        && !Drive.isFirmwareKey(disk.key())
+        && (volume.format() == DiskFormat.QCOW2
+            || node.storages().changes(volume.id()).isPresent());
+  }
+
+  private void noteIdle(SentGuest.Disk disk, Set<String> earlier) throws IOException {
+    if (DiskChanges.isExclusive(node.storages(), vmid, disk.key(), disk.volume(), progress)) {
+      String identity = DiskChanges.identity(guest.generation(), disk.key());
+      unchanged.put(
+          disk.key(),
+          idleDisks.note(vmid, disk.volume().id(), identity, earlier, proposal.point()));
+    }
+  }
+
+  /** A disk's dirty bitmaps, by their point. */
+  private interface Changes {
+    Optional<BitSet> since(String point) throws IOException, InterruptedException;
+  }
+
+  /** The blocks that the target may lack. */
+  private BitSet select(SentGuest.Disk disk, Changes changes)
+      throws IOException, InterruptedException {
+    BitSet selected = BlockTransfer.allBlocks(disk.bytes());
+    for (KnownBlocks there : known(disk)) {
+      Optional<BitSet> changed =
+          unchanged.getOrDefault(disk.key(), Set.of()).contains(there.point())
+              ? Optional.of(new BitSet())
+              : changes.since(there.point());
+      if (changed.isPresent()) {
+        BitSet equal = (BitSet) there.blocks().clone();
+        equal.andNot(changed.get());
+        selected.andNot(equal);
+      }
+    }
+    return selected;
+  }
+
+  private Answer send() throws IOException, InterruptedException {
+    Map<SentGuest.Disk, BitSet> selections = new LinkedHashMap<>();
+    for (SentGuest.Disk disk : guest.disks()) {
+      selections.put(disk, select(disk, point -> views().changesSince(disk, point)));
+    }
+    connection()
+        .run(
+            _ -> {
+              for (BitSet selected : selections.values()) {
+                messages().sendBlocks(selected);
+              }
+              for (Map.Entry<SentGuest.Disk, BitSet> disk : selections.entrySet()) {
+                send(disk.getKey(), disk.getValue());
+              }
+            },
+            () -> goesOn(true));
+    views().confirm();
+    return Answer.DONE;
+  }
+
+  private void send(SentGuest.Disk disk, BitSet selected) throws IOException, InterruptedException {
+    if (selected.isEmpty()) {
+      progress.line(disk.key() + ": unchanged");
+      return;
+    }
+    long bytes = Math.min(disk.bytes(), (long) selected.cardinality() * BlockTransfer.BLOCK_BYTES);
+    progress.line(
+        "%s: comparing %s of %s"
+            .formatted(disk.key(), ByteSize.text(bytes), ByteSize.text(disk.bytes())));
+    try (BlockReader reader = views().read(disk, selected, connection())) {
+      BlockTransfer.sender(reader, disk.bytes(), selected, DiskCopy.percent(disk.key(), progress))
+          .run(connection());
+    } catch (IOException failed) {
+      throw new IOException(
+          disk.key() + ": " + ErrorText.describe(views().explain(failed)), failed);
+    }
+  }
+
+  private Answer commit() throws IOException, InterruptedException {
+    if (!committing) {
+      committing = true;
+      release();
+      try {
+        connection()
+            .run(
+                _ -> {
+                  messages().sendComplete();
+                  messages().receiveComplete();
+                },
+                () -> true);
+        return Answer.DONE;
+      } catch (IOException failed) {
+        if (!connection().isBroken()) {
+          throw new Refused(ErrorText.message(failed), failed);
+        }
+      }
+    }
+    if (!peer.has(proposal.point())) {
+      throw new IOException("the connection was lost before the recovery point was confirmed");
+    }
+    return Answer.DONE;
+  }
+
+  /** The target keeps what has arrived when the connection ends. */
+  private Answer keep() throws IOException {
+    release();
+    return Answer.DONE;
+  }
+
+  private void release() throws IOException {
+    try (GuestLocks.Held held = lock;
+        Closeable turn = yielding;
+        DiskViews open = views) {
+      lock = null;
+      yielding = null;
+      views = null;
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    try (Connection open = connection) {
+      release();
+    }
+  }
+}

@@ -1,0 +1,188 @@
+package org.quorate.guest.remote.source;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.quorate.guest.GuestConfig;
+import org.quorate.guest.GuestLocks;
+import org.quorate.guest.LockWaiters;
+import org.quorate.guest.files.ReplicaCatalogs;
+import org.quorate.guest.lxc.replication.SyncViews;
+import org.quorate.guest.remote.sync.SyncProposal;
+import org.quorate.guest.replication.SyncRound;
+import org.quorate.guest.replication.files.ReplicatedGuests;
+import org.quorate.guest.replication.source.Replication;
+import org.quorate.guest.replication.source.SyncStages;
+import org.quorate.guest.runtime.GuestFreeze;
+import org.quorate.guest.volume.PointInTimeDisks;
+import org.quorate.model.Message;
+import org.quorate.model.Progress;
+import org.quorate.model.VmId;
+import org.quorate.model.config.FirewallPaths;
+import org.quorate.model.io.ExplainedIOException;
+import org.quorate.model.remote.GuestDefinition;
+import org.quorate.model.remote.GuestIdentity;
+import org.quorate.model.remote.GuestOwnership;
+import org.quorate.model.remote.RemoteApi;
+import org.quorate.model.remote.RemoteName;
+import org.quorate.model.remote.Remotes;
+import org.quorate.model.replication.ReplicaCatalog;
+import org.quorate.model.tree.Tree;
+import org.quorate.storage.node.Storages;
+
+/** Sends recovery points of this node's guests to other clusters. */
+public final class RemoteSyncSource {
+  /** Long enough for a short operation, or an incremental sync within the cluster. */
+  private static final Duration LOCK_WAIT = Duration.ofSeconds(5);
+
+  /** What a sync needs of the guest's node. */
+  public record Node(
+      Storages storages,
+      Replication replication,
+      LockWaiters waiters,
+      PointInTimeDisks.Factory views,
+      GuestFreeze freeze,
+      SyncViews containers) {
+    GuestLocks.@Nullable Held lock(VmId vmid, Progress progress)
+        throws IOException, InterruptedException {
+      return replication.lockToRead(vmid, LOCK_WAIT, progress);
+    }
+
+    /** Call with the guest's lock held. */
+    SentGuest describe(VmId vmid) throws IOException, InterruptedException {
+      replication.requireOwnDisks(vmid);
+      return SentGuest.read(
+          storages, vmid, replication.guests().require(vmid), replication.isInUse(vmid));
+    }
+  }
+
+  /** Whether a guest is an HA resource. */
+  @FunctionalInterface
+  public interface HaResources {
+    boolean contains(VmId vmid) throws IOException;
+  }
+
+  /**
+   * @param bytesPerSecond the bandwidth limit; 0 for none
+   * @param turn how long it may delay a sync within the cluster
+   * @param goOn polled often; false ends the sync like another operation does
+   */
+  public record Request(
+      VmId guest, RemoteName remote, long bytesPerSecond, Duration turn, BooleanSupplier goOn) {}
+
+  /**
+   * @param bytes the data that crossed the link
+   */
+  public record Sent(String point, long bytes) {}
+
+  private final Node node;
+  private final Tree tree;
+  private final Remotes remotes;
+  private final GuestOwnership ownership;
+  private final HaResources ha;
+  private final IdleDisks idleDisks;
+
+  /**
+   * @param state a directory for what it records about the disks of stopped guests
+   */
+  public RemoteSyncSource(
+      Node node, Tree tree, Remotes remotes, GuestOwnership ownership, HaResources ha, Path state) {
+    this.node = node;
+    this.tree = tree;
+    this.remotes = remotes;
+    this.ownership = ownership;
+    this.ha = ha;
+    this.idleDisks = new IdleDisks(node.storages(), node.waiters(), state);
+  }
+
+  public ReplicatedGuests guests() {
+    return node.replication().guests();
+  }
+
+  /** Refuses a guest of any node whose disks cannot be replicated. */
+  public void requireSupported(VmId vmid, GuestConfig config) throws IOException {
+    SentGuest.requireSupported(node.storages(), vmid, config);
+  }
+
+  /** Has the next sync of these guests compare the devices that it would take for unchanged. */
+  public void distrust(Predicate<VmId> guests) {
+    idleDisks.forget(guests);
+  }
+
+  /** Lets the next sync freeze a container although its last copy took too long. */
+  public void allowRetry(VmId vmid) throws IOException {
+    node.containers().admission().allowRetry(vmid);
+  }
+
+  /**
+   * Returns when the remote has a new recovery point.
+   *
+   * @return empty if the guest is busy with another operation; the next sync resumes this one
+   * @throws LinkFailure if the remote was not reached, or the link broke
+   */
+  public Optional<Sent> sync(Request request, Progress progress)
+      throws IOException, InterruptedException {
+    VmId vmid = request.guest();
+    RemoteName remote = request.remote();
+    RemoteApi api = remotes.api(remote);
+    SentGuest guest;
+    GuestOwnership.Claim claim;
+    try (GuestLocks.Held held = node.lock(vmid, progress)) {
+      if (held == null) {
+        return Optional.empty();
+      }
+      guest = node.describe(vmid);
+      claim = ownership.own(vmid, identity(vmid), remote);
+    }
+    var definition =
+        new GuestDefinition(
+            guest.type(),
+            vmid,
+            guest.config(),
+            tree.read(FirewallPaths.guest(vmid)),
+            ha.contains(vmid));
+    var proposal =
+        new SyncProposal(
+            ReplicaCatalogs.random(),
+            claim.generation(),
+            !guest.inUse(),
+            remotes.targetId(remote, vmid),
+            definition,
+            remotes.mappings(remote),
+            guest.proposed());
+    SyncPeer peer = new SyncPeer(api, claim.identity());
+    try (OutgoingSync sync =
+        new OutgoingSync(node, idleDisks, request, peer, guest, proposal, progress)) {
+      SyncRound end = SyncStages.run(sync);
+      if (end.stage() == SyncRound.Stage.WHOLE) {
+        return Optional.of(new Sent(proposal.point(), sync.sentBytes()));
+      } else if (sync.hasPassed()) {
+        progress.line(node.replication().passed(vmid));
+        return Optional.empty();
+      }
+      Message why =
+          Message.of(
+              "remote.sync.failed",
+              "cannot replicate {guest} to remote '{remote}': {cause}",
+              guest.type().label(vmid),
+              remote,
+              end.reason());
+      throw sync.hasLostLink() ? new LinkFailure(why) : new ExplainedIOException(why);
+    }
+  }
+
+  private GuestIdentity identity(VmId vmid) throws IOException {
+    Optional<GuestOwnership.Claim> claim = ownership.of(vmid);
+    return claim.isPresent()
+        ? claim.get().identity()
+        : new GuestIdentity(
+            node.replication()
+                .register(vmid)
+                .map(ReplicaCatalog::guest)
+                .orElseGet(ReplicaCatalogs::random));
+  }
+}

@@ -1,0 +1,207 @@
+package org.quorate.guest.remote.source;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.quorate.guest.GuestConfig;
+import org.quorate.guest.changes.DiskChanges;
+import org.quorate.guest.config.BootOrder;
+import org.quorate.guest.config.Drive;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.lxc.config.ContainerConfig;
+import org.quorate.guest.lxc.config.MountPoint;
+import org.quorate.guest.remote.store.ReplicaIntake;
+import org.quorate.guest.replication.source.ReplicatedDisks;
+import org.quorate.model.GuestType;
+import org.quorate.model.Message;
+import org.quorate.model.Refused;
+import org.quorate.model.VmId;
+import org.quorate.model.config.DriveKeys;
+import org.quorate.model.config.PropertyString;
+import org.quorate.model.config.StorageTrait;
+import org.quorate.model.replication.LocalDisks;
+import org.quorate.storage.StorageDefinition;
+import org.quorate.storage.Volume;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.Storages;
+
+/**
+ * A guest as its recovery points have it. The configuration starts without what stays behind:
+ * drives with {@code replicate=0} and unused disks are left out, and CD drives are empty.
+ *
+ * @param generation as {@link LocalDisks#generation}
+ * @param inUse whether this node may be writing to its disks
+ */
+record SentGuest(
+    GuestType type, String config, String generation, List<Disk> disks, boolean inUse) {
+  /** A replicated disk, with the option that names it. */
+  record Disk(String key, Volume volume) {
+    long bytes() {
+      return volume.size().bytes();
+    }
+  }
+
+  /** Call with the guest's lock held. */
+  static SentGuest read(Storages storages, VmId vmid, GuestConfig config, boolean inUse)
+      throws IOException {
+    requireSupported(storages, vmid, config);
+    LocalDisks all = LocalDisks.of(config.text(), _ -> false);
+    List<Disk> disks = new ArrayList<>();
+    for (LocalDisks.Disk disk : replicated(config)) {
+      disks.add(new Disk(disk.key(), ReplicatedDisks.find(storages, disk).orElseThrow()));
+    }
+    return new SentGuest(config.type(), text(config), all.generation(), disks, inUse);
+  }
+
+  private static List<LocalDisks.Disk> replicated(GuestConfig config) {
+    return LocalDisks.of(config.text(), _ -> false).disks().stream()
+        .filter(disk -> disk.use() == LocalDisks.Use.DRIVE)
+        .toList();
+  }
+
+  /** Decides from the configurations alone, so also for another node's guest. */
+  static void requireSupported(Storages storages, VmId vmid, GuestConfig config)
+      throws IOException {
+    String guest = config.type().label(vmid);
+    if (config.isTemplate()) {
+      throw new Refused(
+          Message.of(
+              "remote.sync.template",
+              "cannot replicate {guest} to a remote: it is a template. Restore a backup of it there",
+              guest));
+    }
+    for (Map.Entry<String, PropertyString> drive : drives(config).entrySet()) {
+      String key = drive.getKey();
+      if (key.equals(MountPoint.ROOTFS) && isExcluded(drive.getValue())) {
+        throw new Refused(
+            Message.of(
+                "remote.sync.root-excluded",
+                "cannot replicate {guest} to a remote: it could not start there, because rootfs has replicate=0",
+                guest));
+      } else if (source(drive.getValue()).startsWith("/")
+          && !isExcluded(drive.getValue())
+          && !isCd(drive.getValue())) {
+        throw new Refused(
+            Message.of(
+                "remote.sync.host-path",
+                "cannot replicate {guest} to a remote: {key} is a device or directory of the host. Set replicate=0 for it",
+                guest,
+                key));
+      }
+    }
+    if (config.type() == GuestType.CONTAINER) {
+      for (LocalDisks.Disk disk : replicated(config)) {
+        requireImage(storages, guest, disk.key(), VolumeId.parse(disk.volume()));
+      }
+    }
+  }
+
+  private static void requireImage(Storages storages, String guest, String key, VolumeId volume)
+      throws IOException {
+    StorageDefinition storage = storages.definition(volume.storage());
+    if (volume.isSubvolume()) {
+      throw new Refused(
+          Message.of(
+              "remote.sync.no-image",
+              "cannot replicate {guest} to a remote: {key} ('{volume}') is a dataset or directory, not a disk image. Move it to thin LVM, Ceph or an image file with 'pct move-volume'",
+              guest,
+              key,
+              volume));
+    } else if (!storage.isDirectory()
+        && !StorageTrait.DEVICE_SNAPSHOTS.appliesTo(storage.type())
+        && !StorageTrait.CEPH_IMAGES.appliesTo(storage.type())) {
+      throw new Refused(
+          Message.of(
+              "remote.sync.no-snapshots",
+              "cannot replicate {guest} to a remote: {key} is on storage '{storage}', which has no snapshots. Move it to thin LVM, Ceph or an image file with 'pct move-volume'",
+              guest,
+              key,
+              volume.storage()));
+    }
+  }
+
+  private static SortedMap<String, PropertyString> drives(GuestConfig config) {
+    SortedMap<String, PropertyString> drives = new TreeMap<>();
+    config
+        .values()
+        .forEach(
+            (key, value) -> {
+              if (DriveKeys.DRIVE.matcher(key).matches() || MountPoint.isKey(key)) {
+                drives.put(key, PropertyString.parse(value, "file"));
+              }
+            });
+    return drives;
+  }
+
+  private static String source(PropertyString drive) {
+    return drive.get("file").or(() -> drive.get("volume")).orElse("");
+  }
+
+  private static boolean isExcluded(PropertyString drive) {
+    return !drive.flag("replicate", true);
+  }
+
+  private static boolean isCd(PropertyString drive) {
+    return drive.get("media").filter("cdrom"::equals).isPresent();
+  }
+
+  private static String text(GuestConfig config) {
+    SortedMap<String, String> values = new TreeMap<>(config.values());
+    values
+        .keySet()
+        .removeIf(key -> key.equals("parent") || DriveKeys.UNUSED.matcher(key).matches());
+    Set<String> excluded = new HashSet<>();
+    drives(config)
+        .forEach(
+            (key, drive) -> {
+              if (!isCd(drive) && isExcluded(drive)) {
+                excluded.add(key);
+              } else if (isCd(drive)
+                  && Drive.of(key, drive.toString()).filter(Drive::isSeed).isEmpty()) {
+                values.put(key, "none,media=cdrom");
+              }
+            });
+    values.keySet().removeAll(excluded);
+    if (config instanceof ContainerConfig container) {
+      return container.current().withValues(values).text();
+    }
+    values.computeIfPresent("bootdisk", (_, key) -> excluded.contains(key) ? null : key);
+    if (!excluded.isEmpty()) {
+      values.computeIfPresent("boot", (_, boot) -> bootWithout(boot, excluded));
+    }
+    VmConfig vm = (VmConfig) config;
+    return VmConfig.empty().withValues(values).withDescription(vm.description()).text();
+  }
+
+  private static @Nullable String bootWithout(String boot, Set<String> excluded) {
+    List<String> devices = BootOrder.parse(Optional.of(boot), Optional.empty()).devices();
+    List<String> left = devices.stream().filter(key -> !excluded.contains(key)).toList();
+    if (left.equals(devices)) {
+      return boot;
+    }
+    return left.isEmpty() ? null : "order=" + String.join(";", left);
+  }
+
+  List<ReplicaIntake.Disk> proposed() {
+    return disks.stream()
+        .map(
+            disk ->
+                new ReplicaIntake.Disk(
+                    disk.key(), DiskChanges.identity(generation, disk.key()), disk.bytes()))
+        .toList();
+  }
+
+  /** Whether a proposal of that one holds for this one. */
+  boolean matches(SentGuest other) {
+    return config.equals(other.config)
+        && inUse == other.inUse
+        && proposed().equals(other.proposed());
+  }
+}

@@ -1,0 +1,131 @@
+package org.quorate.guest.remote.source;
+
+import java.io.IOException;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.quorate.guest.blocks.BlockLayer;
+import org.quorate.guest.blocks.ChunkBitmaps;
+import org.quorate.guest.changes.DiskChanges;
+import org.quorate.guest.config.Drive;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.stream.BlockReader;
+import org.quorate.guest.stream.BlockTransfer;
+import org.quorate.guest.stream.Connection;
+import org.quorate.guest.volume.OpenVolumes;
+import org.quorate.guest.volume.PointInTimeDisks;
+import org.quorate.model.Progress;
+import org.quorate.model.VmId;
+import org.quorate.storage.node.Storages;
+
+/** A VM's disks, with dirty bitmaps that follow the rules of those of backups. */
+final class VmViews implements DiskViews {
+  private final RemoteSyncSource.Node node;
+  private final VmId vmid;
+  private final List<SentGuest.Disk> disks;
+  private final String generation;
+  private final DiskChanges.Series series;
+  private final Progress progress;
+
+  /** By key; filled before the point in time. */
+  private final Map<String, DiskChanges> tracked = new HashMap<>();
+
+  /** Set by {@link #take}. */
+  private @Nullable PointInTimeDisks open;
+
+  VmViews(
+      RemoteSyncSource.Node node,
+      VmId vmid,
+      List<SentGuest.Disk> disks,
+      String generation,
+      DiskChanges.Series series,
+      Progress progress) {
+    this.node = node;
+    this.vmid = vmid;
+    this.disks = disks;
+    this.generation = generation;
+    this.series = series;
+    this.progress = progress;
+  }
+
+  private static PointInTimeDisks.Disk of(SentGuest.Disk disk) {
+    return new PointInTimeDisks.Disk(disk.key(), disk.volume(), !Drive.isFirmwareKey(disk.key()));
+  }
+
+  private PointInTimeDisks open() {
+    return Objects.requireNonNull(open, "the point in time was not taken");
+  }
+
+  @Override
+  public void take() throws IOException, InterruptedException {
+    if (disks.isEmpty()) {
+      return;
+    }
+    Storages storages = node.storages();
+    VmConfig config = node.replication().guests().vms().require(vmid);
+    List<String> keys = disks.stream().map(SentGuest.Disk::key).toList();
+    new OpenVolumes(storages, node.views().processes())
+        .requireConfigured(vmid, config, keys::contains);
+    open = node.views().create(vmid, disks.stream().map(VmViews::of).toList(), false);
+    for (SentGuest.Disk disk : disks) {
+      if (DiskChanges.canTrack(storages, vmid, disk.key(), disk.volume(), progress)) {
+        DiskChanges changes =
+            new DiskChanges(storages, disk.key(), disk.volume(), generation, series, progress);
+        changes.trackOpen(open().blocks(of(disk)), open().own(of(disk)));
+        tracked.put(disk.key(), changes);
+      }
+    }
+    open().prepareLocally();
+    if (open().isRunning()) {
+      node.freeze().during(vmid, config, progress, () -> open().take(() -> {}));
+    } else {
+      open().take(() -> {});
+    }
+  }
+
+  @Override
+  public Optional<BitSet> changesSince(SentGuest.Disk disk, String point)
+      throws IOException, InterruptedException {
+    DiskChanges changes = tracked.get(disk.key());
+    return changes == null
+        ? Optional.empty()
+        : changes.since(
+            point,
+            new ChunkBitmaps(open().blocks(of(disk)), BlockTransfer.BLOCK_BYTES),
+            open().shown(of(disk)));
+  }
+
+  @Override
+  public BlockReader read(SentGuest.Disk disk, BitSet selected, Connection connection)
+      throws IOException, InterruptedException {
+    BlockLayer blocks = open().blocks(of(disk));
+    String shown = open().shown(of(disk));
+    if (blocks.size(shown) > disk.bytes()) {
+      throw new IOException("QEMU reports a larger size than its storage");
+    }
+    return new PushedBlocks(blocks, shown, selected, connection);
+  }
+
+  @Override
+  public void confirm() throws IOException {
+    if (open != null) {
+      open.confirm();
+    }
+  }
+
+  @Override
+  public IOException explain(IOException failure) {
+    return open == null ? failure : open.explain(failure);
+  }
+
+  @Override
+  public void close() throws IOException {
+    if (open != null) {
+      open.close();
+    }
+  }
+}
