@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Test;
 class ApiBoundaryTest {
   /** The packages of {@code api} for the method table, transport, schema and disclosure rules. */
   private static final Pattern API_INFRASTRUCTURE =
-      Pattern.compile("org\\.quorate\\.api(\\.(console|disclosure|forward|local|rest|schema))?");
+      Pattern.compile(
+          "org\\.quorate\\.api(\\.(console|disclosure|forward|local|remote\\.link|rest|schema))?");
 
   /** Method declarations, their parameters and permission rules, and the daemon's wiring. */
   private static final Pattern API_DECLARATIONS =
@@ -81,6 +82,7 @@ class ApiBoundaryTest {
           "overview.ResourceVisibility",
           "overview.SettingWarnings",
           "remote.admission.GuestAdmission",
+          "remote.pairing.RemotePeers",
           "reserve.ReserveQuotas",
           // Ports of other modules that are implemented by requests to other nodes.
           "backup.RemoteBackups",
@@ -102,6 +104,8 @@ class ApiBoundaryTest {
           // Adapters between modules that must not depend on each other.
           "bulk.HaBulkControl",
           "remote.replicas.LocalActivation",
+          "remote.pairing.OwnEndpoint",
+          "remote.pairing.RemoteAccounts",
           "ha.IdleGuests",
           "history.ConfigBackups",
           "daemon.FilteredGuests",

@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Secret;
 import org.quorate.model.VmId;
 import org.quorate.model.config.FileNotice;
@@ -84,6 +86,20 @@ class PairingsTest {
     remotes.requireAllowedId(peer, new VmId(399));
     assertThatThrownBy(() -> remotes.requireAllowedId(peer, new VmId(400)))
         .hasMessageContaining("may only have the IDs 300-399,500");
+  }
+
+  @Test
+  void aRemoteIsRemovedOnlyWhenNothingUsesIt() throws IOException {
+    Pairings remotes = with("remote: west\n");
+    List<Message> uses = new ArrayList<>(List.of(Message.verbatim("job west-100")));
+    remotes.usedBy(_ -> uses);
+    PairingEditor editor = new PairingEditor(remotes, null, null);
+
+    assertThatThrownBy(() -> editor.remove(WEST)).hasMessageEndingWith("in use: job west-100");
+    assertThat(remotes.names()).containsExactly(WEST);
+    uses.clear();
+    editor.remove(WEST);
+    assertThat(remotes.names()).isEmpty();
   }
 
   @Property
