@@ -31,6 +31,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
+import org.quorate.model.remote.ClaimFiles;
 import org.quorate.model.remote.GuestIdentity;
 import org.quorate.model.remote.NameMapping;
 import org.quorate.model.remote.RemoteReplicas;
@@ -136,7 +137,8 @@ class RemoteReplicaCommandsTest {
     assertThat(Files.readAllBytes(disk(west, copy.value(), 0))[0]).isEqualTo((byte) 1);
     west.run("qm destroy " + copy);
 
-    west.run("quorate remote resolve 200 --keep here");
+    Path claim = west.etcPve().resolve(ClaimFiles.of(new VmId(200)));
+    Files.writeString(claim, Files.readString(claim).replace("standby", "owner"));
     assertThat(
             replicas.activate(guest, points.getLast(), NameMapping.SAME, Progress.SILENT).config())
         .contains("scsi0: local:200/vm-200-disk-0.raw");
