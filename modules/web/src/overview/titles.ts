@@ -25,6 +25,7 @@ const TITLES: Record<string, () => string> = {
   datastores: () => t('Datastores'),
   replication: () => t('Replication'),
   ownership: () => t('Ownership between clusters'),
+  'recovery-plans': () => t('Recovery plans'),
   remotes: () => t('Remotes'),
   firewall: () => t('Firewall'),
   configuration: () => t('Configuration'),

@@ -140,6 +140,7 @@ public final class ApiDaemon implements AutoCloseable {
                 () -> HealthWiring.ownFileNotices(node, storage.storages()),
                 audit,
                 remote::offsiteCopies,
+                remote.plans()::statuses,
                 HealthWiring.addresses(access.users())));
     BackupWiring backup =
         new BackupWiring(

@@ -88,6 +88,10 @@ final class HaWiring {
     this.commands = new CrmCommands(resources, cluster, evacuation);
   }
 
+  HaResources resources() {
+    return resources;
+  }
+
   HaFiles files() {
     return resources.files();
   }

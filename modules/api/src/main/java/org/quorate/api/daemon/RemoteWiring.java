@@ -19,6 +19,7 @@ final class RemoteWiring {
   private final RemotePairingWiring pairing;
   private final RemoteOwnershipWiring ownership;
   private final RemoteSyncsWiring syncs;
+  private final RemotePlansWiring plans;
   private final RecoveryFiles recoveryFiles;
 
   /**
@@ -52,10 +53,19 @@ final class RemoteWiring {
     RemoteMigrationWiring migration = new RemoteMigrationWiring(context, pairing, ownership);
     methods.addAll(migration.methods());
     schedules.add(migration::schedule);
+    plans =
+        new RemotePlansWiring(
+            context, pairing.remotes(), ownership.ownership(), syncs.syncs(), store.replicas());
+    methods.addAll(plans.methods());
+    schedules.add(plans::schedule);
   }
 
   OffsiteCopies offsiteCopies() throws IOException {
     return OffsiteCopies.read(syncs.syncs(), ownership.ownership(), recoveryFiles);
+  }
+
+  RemotePlansWiring plans() {
+    return plans;
   }
 
   RemoteSyncsWiring syncs() {

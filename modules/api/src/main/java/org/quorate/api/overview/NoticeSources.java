@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.quorate.access.AccessNotices;
 import org.quorate.access.ldap.SyncJobs;
+import org.quorate.api.remote.plans.PlanStartOrder;
 import org.quorate.cluster.acme.config.PluginFile;
 import org.quorate.cluster.config.CorosyncNotices;
 import org.quorate.cluster.options.OptionNotices;
@@ -49,6 +50,7 @@ import org.quorate.model.tree.Tree;
 import org.quorate.notifications.config.NotificationConfig;
 import org.quorate.remote.pairing.Pairing;
 import org.quorate.remote.pairing.RemoteNotices;
+import org.quorate.remote.plan.PlanDefinition;
 import org.quorate.storage.StorageConfig;
 import org.quorate.storage.config.StorageNotices;
 
@@ -131,6 +133,9 @@ final class NoticeSources {
         (_, file) -> new RecoveryTargets(SectionConfig.parse(file.text())).notices());
     add(Pairing.FILE, (_, file) -> RemoteNotices.of(file.text()));
     add(RemoteJob.FILE, (_, file) -> RemoteJob.notices(file.text()));
+    add(
+        PlanDefinition.FILE,
+        (_, file) -> PlanDefinition.notices(file.text(), new PlanStartOrder(new HaFiles(tree))));
     add(MetricServers.FILE, (_, file) -> MetricNotices.of(file.text()));
     add(PluginFile.PATH, (_, file) -> new PluginFile(SectionConfig.parse(file.text())).notices());
     add(Mirrors.FILE, (_, file) -> Mirrors.notices(file.text()));

@@ -13,8 +13,8 @@ import org.quorate.model.VmId;
 
 /** Decides who may connect a guest to a bridge or VLAN. */
 public final class NetworkRights {
-  private static final String ZONE = "/sdn/zones/localnetwork";
-  private static final String USE = "SDN.Use";
+  public static final String ZONE = "/sdn/zones/localnetwork";
+  public static final String USE = "SDN.Use";
 
   private NetworkRights() {}
 

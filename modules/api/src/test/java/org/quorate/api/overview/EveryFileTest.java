@@ -197,6 +197,11 @@ class EveryFileTest {
             "0 3 * * * root vzdump --all 1 --colour red"),
         row(VZDUMP_CONF, Syntax.OPTIONS, "compress: zstd", "mode: sometimes", "pigz: 4"),
         sections("replication.cfg", "local: 100-0\n\ttarget n2", "\trate fast"),
+        sections(
+            "recovery-plans.cfg",
+            "plan: shop\n\tremote west\n\tguests 100",
+            "\ttimeout never",
+            "\torder 100"),
         sections("remotes.cfg", "remote: west\n\tid-map +5000", "\tids many", "\tfingerprint 00"),
         sections(
             "status.cfg",

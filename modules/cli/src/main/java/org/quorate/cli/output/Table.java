@@ -10,10 +10,10 @@ import java.util.stream.IntStream;
  * @param header the column names
  * @param rows cells in the header's order
  */
-record Table(List<String> header, List<List<String>> rows) {
+public record Table(List<String> header, List<List<String>> rows) {
   private static final int MIN_LAST_COLUMN = 20;
 
-  String text(int columns, TextStyle style) {
+  public String text(int columns, TextStyle style) {
     int[] widths = widths(columns);
     List<String> lines = new ArrayList<>();
     if (!style.border()) {

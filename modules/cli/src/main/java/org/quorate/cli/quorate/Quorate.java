@@ -5,6 +5,7 @@ import org.quorate.api.Verb;
 import org.quorate.api.local.CommandSession;
 import org.quorate.cli.fence.FenceCommands;
 import org.quorate.cli.health.HealthCommands;
+import org.quorate.cli.quorate.recovery.RecoveryCommands;
 import org.quorate.cli.quorate.remote.RemoteCommands;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
@@ -80,6 +81,7 @@ public final class Quorate implements Program {
             .example("quorate operations --output-format json"));
     program.addSubcommand("protection", ProtectionCommand.spec(session, arguments));
     program.addSubcommand("remote", RemoteCommands.spec(session, arguments));
+    program.addSubcommand("recovery", RecoveryCommands.spec(session, arguments));
     program.addSubcommand("fence", FenceCommands.spec(session));
     program.addSubcommand("api", ApiCommands.spec(session));
     program.addSubcommand("completion", CompletionCommand.spec(session));

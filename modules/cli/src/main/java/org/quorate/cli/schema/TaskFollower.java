@@ -116,7 +116,7 @@ public final class TaskFollower {
     return next;
   }
 
-  private static int verdict(String exitStatus) {
+  public static int verdict(String exitStatus) {
     if (exitStatus.equals("OK") || exitStatus.startsWith("WARNINGS:")) {
       return 0;
     }

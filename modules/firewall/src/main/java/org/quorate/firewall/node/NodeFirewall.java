@@ -22,6 +22,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.remote.TestCopies;
 import org.quorate.model.tree.Quorum;
 import org.quorate.model.tree.StoredGuest;
 import org.quorate.model.tree.Tree;
@@ -101,7 +102,10 @@ public final class NodeFirewall implements AutoCloseable {
       jobs.wake();
     } else if (path.equals(UpgradeGate.AUTHORITY)
         || (!jobs.isDisabled()
-            && (path.endsWith(".conf") || path.endsWith(".cfg") || path.equals(JOIN_TOKENS)))) {
+            && (path.endsWith(".conf")
+                || path.endsWith(".cfg")
+                || path.equals(JOIN_TOKENS)
+                || path.equals(TestCopies.FILE)))) {
       jobs.wake();
     }
   }

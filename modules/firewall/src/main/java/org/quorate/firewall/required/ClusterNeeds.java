@@ -10,6 +10,7 @@ import org.quorate.firewall.rules.Family;
 import org.quorate.firewall.rules.PortRange;
 import org.quorate.firewall.rules.Service;
 import org.quorate.model.io.ServerPorts;
+import org.quorate.model.remote.TestCopies;
 
 /** The protocols and ports of the cluster's own services. */
 public final class ClusterNeeds {
@@ -129,6 +130,15 @@ public final class ClusterNeeds {
     needs.addAll(ping(NODES, Direction.IN, Need.NODES));
     needs.addAll(ping(NODES, Direction.OUT, Need.NODES));
     return needs;
+  }
+
+  /** VXLAN between the nodes, while a recovery plan is tested. */
+  public static List<Need> testNetworks() {
+    return both(
+        "recovery tests",
+        Need.NODES,
+        Need.ports(Service.UDP, List.of(), List.of(PortRange.of(TestCopies.VXLAN_PORT))),
+        false);
   }
 
   /** The API between this node and a host that is not a member yet. */

@@ -44,6 +44,7 @@ import org.quorate.health.checks.ImpairmentCheck;
 import org.quorate.health.checks.LinkCheck;
 import org.quorate.health.checks.OwnershipCheck;
 import org.quorate.health.checks.QuorumChecks;
+import org.quorate.health.checks.RecoveryPlanCheck;
 import org.quorate.health.checks.RedundancyCheck;
 import org.quorate.health.checks.ReferenceCheck;
 import org.quorate.health.checks.RemoteCheck;
@@ -78,6 +79,7 @@ import org.quorate.notifications.queue.NotificationQueue;
 import org.quorate.notifications.send.TargetSender;
 import org.quorate.operations.schedule.Scheduler;
 import org.quorate.operations.schedule.UnchangedInputs;
+import org.quorate.remote.plan.PlanStatus;
 
 /** Wires the checks, alerts, incidents and notifications of one node. */
 public final class HealthModule {
@@ -126,6 +128,7 @@ public final class HealthModule {
       Callable<List<FileNotice>> ownFileNotices,
       SettingsAudit settings,
       Callable<OffsiteCopies> offsite,
+      Callable<List<PlanStatus>> recoveryPlans,
       TargetSender.UserAddresses users) {}
 
   private final Node node;
@@ -286,6 +289,11 @@ public final class HealthModule {
             REGULARLY,
             nodes,
             new RemoteReplicaCheck(cluster.ha().tree(), cluster::members)::run),
+        new HealthCheck(
+            "recovery-plans",
+            REGULARLY,
+            nodes,
+            new RecoveryPlanCheck(sources.recoveryPlans())::run),
         new HealthCheck("protection", RARELY, nodes, () -> protection().check()),
         HealthCheck.exact("firewall", RARELY, inputs::ofFirewall, new FirewallCheck(cluster)::run),
         new HealthCheck(

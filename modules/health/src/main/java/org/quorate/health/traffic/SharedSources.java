@@ -26,6 +26,7 @@ import org.quorate.ha.traffic.HaServers;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.config.CephConfig;
 import org.quorate.model.config.SectionConfig;
+import org.quorate.model.remote.TestCopies;
 import org.quorate.model.tree.Tree;
 import org.quorate.storage.StorageConfig;
 import org.quorate.storage.StorageDefinition;
@@ -55,6 +56,13 @@ record SharedSources(Tree tree, Path root, InstantSource clock) {
     readings.read("migration network", () -> transfers("migration"));
     readings.read("replication network", () -> transfers("replication"));
     readings.read("join tokens", this::invitations);
+    readings.read(
+        TestCopies.FILE,
+        () ->
+            new Reading(
+                TestCopies.mayExist(tree) ? ClusterNeeds.testNetworks() : List.of(),
+                List.of(),
+                true));
   }
 
   Reading corosync() throws IOException {

@@ -186,6 +186,7 @@ final class TestCluster implements ClusterView, AutoCloseable {
                 List::of,
                 new SettingsAudit(tree, new GuestConfigs(tree.root()), Set.of()),
                 () -> offsite,
+                List::of,
                 _ -> Optional.empty()));
     manager("started", "");
     pass(Duration.ZERO);

@@ -114,6 +114,9 @@ public final class ReferenceTable {
                   .needs(Kind.GUEST, "guests", item(VMID))
                   .needs(Kind.POOL, "pool")),
           sections("domains.cfg", entries(ANY, Kind.REALM.noun()).defines(Kind.REALM)),
+          sections(
+              "recovery-plans.cfg",
+              entries(ANY, Message.of("recovery.noun", "recovery plan")).needs(Kind.POOL, "pool")),
           file(
               "user.cfg",
               LocatedValue::inUsers,

@@ -20,6 +20,7 @@ public final class RemoteOptions {
   public static final String ID_MAP = "id-map";
   public static final String POOL = "pool";
   public static final String IDS = "ids";
+  public static final String NETWORK_CHECKS = "network-checks";
 
   /** In the order of the help. */
   public static final List<RemoteOption> ALL =
@@ -92,6 +93,11 @@ public final class RemoteOptions {
                   + ReplicaOptions.DEFAULT_RESERVE_PERCENT
                   + ".",
               ReplicaOptions::reservePercent),
+          new RemoteOption(
+              NETWORK_CHECKS,
+              Half.RECEIVING,
+              "1 lets the nodes run the TCP and HTTP checks of the remote's recovery plans outside of tests. Default: 0.",
+              oneOf("0", "1")),
           new RemoteOption("comment", Half.BOTH, "A description of the remote.", _ -> {}));
 
   private RemoteOptions() {}

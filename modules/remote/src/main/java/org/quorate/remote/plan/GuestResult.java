@@ -1,6 +1,9 @@
 package org.quorate.remote.plan;
 
+import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.quorate.model.Message;
 import org.quorate.model.VmId;
 import org.quorate.model.remote.GuestIdentity;
@@ -21,6 +24,10 @@ public record GuestResult(
     Optional<Long> elapsedMs,
     Optional<Long> pointAge,
     Optional<Message> error) {
+  public GuestResult {
+    Stream.of(identity, vmid, name, state).forEach(Objects::requireNonNull);
+  }
+
   /** How far it came. */
   public enum State {
     /** It passed its readiness checks. */
@@ -32,5 +39,12 @@ public record GuestResult(
     FAILED,
     /** The other cluster has it, and has not reported. */
     UNKNOWN
+  }
+
+  /** Its state, time and error, for a log or a table. */
+  public String summary() {
+    return state.name().toLowerCase(Locale.ROOT)
+        + elapsedMs.map(ms -> " after " + Message.decimal(ms / 1000.0, 1) + " s").orElse("")
+        + error.map(why -> ": " + why).orElse("");
   }
 }

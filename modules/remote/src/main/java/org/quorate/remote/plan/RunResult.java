@@ -1,7 +1,9 @@
 package org.quorate.remote.plan;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.quorate.model.Message;
 
 /**
@@ -30,6 +32,7 @@ public record RunResult(
   }
 
   public RunResult {
+    Stream.of(id, kind, outcome).forEach(Objects::requireNonNull);
     guests = List.copyOf(guests);
   }
 

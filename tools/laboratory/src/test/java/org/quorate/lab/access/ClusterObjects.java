@@ -75,6 +75,7 @@ final class ClusterObjects {
       case "realm" -> List.of("corp", "sso", "pve");
       case "iface" -> List.of("vmbr0");
       case "remote" -> List.of("branch");
+      case "plan" -> List.of("shop");
       case "device" -> path.contains("/fence") ? List.of("spare", "edited") : List.of();
       case "service" -> path.contains("/ceph") ? List.of() : List.of("quorate-api");
       case "target" -> List.of("node2");

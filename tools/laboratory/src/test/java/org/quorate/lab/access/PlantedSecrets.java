@@ -146,6 +146,10 @@ final class PlantedSecrets {
         "/etc/pve/priv/token.cfg",
         "bob@pve!old %s\n%s\n"
             .formatted(secret("secret in token.cfg"), secret("invalid line of token.cfg")));
+    files.append(
+        "/etc/pve/recovery-plans.cfg",
+        "\nplan: shop\n\tremote branch\n\tguests 100\n\tready 100=http://192.0.2.1/?key=%s\n"
+            .formatted(secret("URL in a recovery plan")));
     files.append("/etc/pve/remotes.cfg", "\nremote: branch\n\tcomment Not paired yet\n");
     files.write(
         "/etc/pve/priv/remotes/branch.token",

@@ -48,13 +48,14 @@ public final class BackupCoverage {
   }
 
   /**
-   * Whether a job selects the guest and can run on its node.
+   * Whether a job selects the guest and can run on its node. A test copy needs none.
    *
    * @param defaults this node's, which stand in for those of the guest's node
    */
   public boolean isCovered(VmId vmid, NodeName node, BackupDefaults defaults) {
-    return jobs.all().stream()
-        .anyMatch(job -> selects(job, vmid, node) && canRun(job, node, defaults));
+    return jobs.testCopies().contains(vmid)
+        || jobs.all().stream()
+            .anyMatch(job -> selects(job, vmid, node) && canRun(job, node, defaults));
   }
 
   /** The first run after a time of the jobs that select the guest; empty if there is none. */
@@ -131,6 +132,7 @@ public final class BackupCoverage {
       }
       Set<VmId> excluded = new HashSet<>(request.exclude());
       if (request.guests().isEmpty() && request.pool().isEmpty()) {
+        excluded.addAll(jobs.testCopies());
         return vmid -> !excluded.contains(vmid);
       }
       Set<VmId> meant =

@@ -8,15 +8,18 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.ObjectKind;
 import org.quorate.model.StorageId;
+import org.quorate.model.VmId;
 import org.quorate.model.config.FileNotice;
 import org.quorate.model.config.Section;
 import org.quorate.model.config.SectionConfig;
 import org.quorate.model.config.StorageTrait;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.remote.TestCopies;
 import org.quorate.model.tree.SectionFile;
 import org.quorate.model.tree.Tree;
 import org.quorate.operations.schedule.JobSchedule;
@@ -35,9 +38,16 @@ public final class BackupJobList {
   /** Why the key of a datastore prevents backups. */
   private final Map<StorageId, Message> keyProblems;
 
+  private final Set<VmId> testCopies;
+
   private BackupJobList(
-      String jobs, String crontab, StorageConfig storages, Map<StorageId, Message> keyProblems) {
+      String jobs,
+      String crontab,
+      StorageConfig storages,
+      Map<StorageId, Message> keyProblems,
+      Set<VmId> testCopies) {
     this.keyProblems = keyProblems;
+    this.testCopies = testCopies;
     configured =
         SectionConfig.parse(jobs).sections().stream()
             .filter(job -> job.type().equals(BackupJobs.TYPE))
@@ -48,7 +58,7 @@ public final class BackupJobList {
 
   /** From the texts of {@code jobs.cfg} and {@code vzdump.cron}. */
   public static BackupJobList of(String jobs, String crontab, StorageConfig storages) {
-    return new BackupJobList(jobs, crontab, storages, Map.of());
+    return new BackupJobList(jobs, crontab, storages, Map.of(), Set.of());
   }
 
   public static BackupJobList of(Tree tree) throws IOException {
@@ -62,11 +72,20 @@ public final class BackupJobList {
           .ifPresent(why -> keyProblems.put(storage.id(), why));
     }
     return new BackupJobList(
-        tree.read(FILE).orElse(""), tree.read(CronJobs.FILE).orElse(""), storages, keyProblems);
+        tree.read(FILE).orElse(""),
+        tree.read(CronJobs.FILE).orElse(""),
+        storages,
+        keyProblems,
+        TestCopies.all(tree));
   }
 
   public static BackupJobList read(SectionFile jobs) throws IOException {
     return of(jobs.tree());
+  }
+
+  /** The temporary guests of recovery plans, which are backed up only if they are named. */
+  Set<VmId> testCopies() {
+    return testCopies;
   }
 
   /** The lines of {@code vzdump.cron} that do not run. */

@@ -91,6 +91,15 @@ public final class BackupRunner {
   private final BackupReport.Listener listener;
   private final BackupQueue queue = new BackupQueue();
 
+  /** Set once by {@link #leaveOut}. */
+  private volatile TemporaryGuests temporary = Set::of;
+
+  /** The guests that a backup of all guests leaves out. */
+  @FunctionalInterface
+  public interface TemporaryGuests {
+    Set<VmId> get() throws IOException;
+  }
+
   /** Set once, by {@link #withConfiguration}. */
   private volatile Optional<ConfigurationArchiver> configuration = Optional.empty();
 
@@ -202,6 +211,10 @@ public final class BackupRunner {
     }
   }
 
+  public void leaveOut(TemporaryGuests guests) {
+    temporary = guests;
+  }
+
   /** Those guests that are on this node now. */
   public List<VmId> here(BackupRequest request) throws IOException {
     List<VmId> all = new ArrayList<>();
@@ -212,13 +225,15 @@ public final class BackupRunner {
   }
 
   /** Those of the guests that the request selects, in ascending order. */
-  List<VmId> selected(BackupRequest request, Collection<VmId> guests) {
+  List<VmId> selected(BackupRequest request, Collection<VmId> guests) throws IOException {
     List<VmId> all = new ArrayList<>(request.datastore().withoutGuests() ? List.of() : guests);
     all.sort(Comparator.naturalOrder());
     if (!request.guests().isEmpty()) {
       all.retainAll(request.guests());
     } else if (!request.pool().isEmpty()) {
       all.retainAll(pools.apply(request.pool()));
+    } else {
+      all.removeAll(temporary.get());
     }
     all.removeAll(request.exclude());
     return all;

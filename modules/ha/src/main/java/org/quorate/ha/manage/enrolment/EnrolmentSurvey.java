@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.ClusterView;
@@ -35,6 +36,7 @@ import org.quorate.model.ServiceId;
 import org.quorate.model.VmId;
 import org.quorate.model.config.GuestConfig;
 import org.quorate.model.config.SectionConfig;
+import org.quorate.model.remote.TestCopies;
 import org.quorate.model.replication.GuestReplicas;
 import org.quorate.model.replication.ReplicaLookup;
 import org.quorate.model.replication.ReplicaState;
@@ -82,8 +84,8 @@ public final class EnrolmentSurvey {
   }
 
   /**
-   * Of these guests, by their nodes, those that are in scope, enrolled or opted out. Templates are
-   * in no scope.
+   * Of these guests, by their nodes, those that are in scope, enrolled or opted out. Templates and
+   * the copies of a recovery plan's test are in no scope.
    */
   public List<Standing> of(Map<ServiceId, NodeName> guests) throws IOException {
     List<Standing> all = new ArrayList<>();
@@ -125,13 +127,14 @@ public final class EnrolmentSurvey {
     Map<ServiceId, HostConstraints> ties = new TieFiles(files, stored).read(guests, _ -> true);
     ReplicaLookup replicas = new ReplicaLookup(files.tree()::read, stored);
     boolean containers = Collections.disjoint(ContainerSupport.read(files).older(), members);
+    Set<VmId> copies = TestCopies.all(files.tree());
     List<Standing> all = new ArrayList<>();
     for (Map.Entry<ServiceId, ServiceConfig> guest : guests.entrySet()) {
       ServiceId sid = guest.getKey();
       NodeName node = guest.getValue().home();
       GuestConfig config =
           stored.at(HaFiles.guestPath(sid, node)).map(StoredGuest::config).orElse(null);
-      if (config == null || config.isTemplate()) {
+      if (config == null || config.isTemplate() || copies.contains(VmId.parse(sid.name()))) {
         continue;
       }
       Optional<Message> obstacle =

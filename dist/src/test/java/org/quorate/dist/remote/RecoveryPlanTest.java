@@ -1,0 +1,173 @@
+package org.quorate.dist.remote;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.quorate.testing.Suite;
+import tools.jackson.databind.JsonNode;
+
+/** Recovery plans between two whole daemons, with real QEMU. Each test has its own guests. */
+@Tag(Suite.GUESTS)
+class RecoveryPlanTest {
+  private static final Duration LIMIT = Duration.ofMinutes(2);
+
+  /** The VMs have no operating system that could shut down. */
+  private static final String FORCE = " --force-stop --shutdown-timeout 1";
+
+  @TempDir private static Path directory;
+  private static TwoClusters clusters;
+  private static Site east;
+  private static Site west;
+
+  @BeforeAll
+  static void start() throws IOException {
+    clusters = TwoClusters.paired(directory);
+    east = clusters.east();
+    west = clusters.west();
+  }
+
+  @AfterAll
+  static void stop() throws IOException {
+    clusters.close();
+  }
+
+  @AfterEach
+  void heal() {
+    clusters.heal();
+  }
+
+  /** A running VM with a replica. */
+  private static void replicated(int vmid, String options) throws IOException {
+    east.run(
+        "qm create "
+            + vmid
+            + " --memory 32 --kvm 0 --vga none --scsi0 local:0.008,format=raw "
+            + options);
+    east.run("qm start " + vmid);
+    write(east, vmid, 1);
+    east.run("quorate remote sync " + vmid + " west");
+  }
+
+  private static void plan(String name, String options) throws IOException {
+    east.run("quorate recovery create " + name + " --remote west " + options);
+    await()
+        .atMost(LIMIT)
+        .until(() -> east.json("quorate recovery show " + name).path("delivered").asInt() == 1);
+  }
+
+  private static void write(Site site, int vmid, int pattern) throws IOException {
+    for (String command : List.of("write -P " + pattern + " 0 64k", "flush")) {
+      String line = "qemu-io -d /machine/peripheral/scsi0 \"" + command + "\"";
+      JsonNode answer =
+          site.call(
+              "POST",
+              "/nodes/" + site.node() + "/qemu/" + vmid + "/monitor",
+              Map.of("command", line));
+      assertThat(answer.path("status").asInt()).as(answer.toString()).isEqualTo(200);
+    }
+  }
+
+  private static int firstByte(Site site, int vmid) throws IOException {
+    String volume =
+        site.run("qm config " + vmid).replaceFirst("(?s).*scsi0: local:([^,\\n]+).*", "$1");
+    try (InputStream disk = Files.newInputStream(site.storage().resolve("images/" + volume))) {
+      return disk.read();
+    }
+  }
+
+  private static List<String> states(JsonNode result) {
+    return result
+        .path("guests")
+        .valueStream()
+        .map(guest -> guest.path("state").asString())
+        .toList();
+  }
+
+  @Test
+  void guestsSwitchOverAndFailBackWithTheirLastWrites() throws IOException {
+    replicated(100, "--name web --startup order=2");
+    replicated(101, "--name db --startup order=1");
+    east.run("qm stop 100");
+    plan("shop", "--guests 100,101");
+    write(east, 101, 2);
+
+    assertThat(east.refusal("quorate recovery switchover shop --shutdown-timeout 1"))
+        .contains("the switchover of recovery plan 'shop' failed");
+    assertThat(east.run("qm status 101")).contains("running");
+    assertThat(west.refusal("quorate recovery switchover shop")).contains("on remote 'east'");
+
+    assertThat(states(east.json("quorate recovery switchover shop" + FORCE)))
+        .containsExactly("stopped", "started");
+    assertThat(firstByte(west, 101)).isEqualTo(2);
+    assertThat(east.refusal("qm start 101")).contains("west");
+    write(west, 101, 3);
+
+    JsonNode failback = west.json("quorate recovery failback shop" + FORCE);
+    assertThat(states(failback)).containsExactly("stopped", "started");
+    assertThat(failback.path("bytes").asLong()).isLessThan(1 << 20);
+    assertThat(firstByte(east, 101)).isEqualTo(3);
+    assertThat(east.run("quorate recovery show shop")).contains("failback at", "switchover at");
+    east.run("quorate remote sync 101 west");
+  }
+
+  @Test
+  void aTestKeepsAndRemovesItsCopiesAndAFailedOneIsAFinding() throws IOException {
+    replicated(200, "--name mail");
+    plan("mail", "--guests 200");
+
+    assertThat(states(west.json("quorate recovery test mail --keep 5"))).containsExactly("started");
+    int copy = west.json("quorate recovery show mail").path("copies").path(0).asInt();
+    assertThat(firstByte(west, copy)).isEqualTo(1);
+    east.run("quorate remote sync 200 west");
+    west.run("quorate recovery test mail --cleanup");
+    assertThat(west.storage().resolve("images/" + copy + "/vm-" + copy + "-disk-0.raw"))
+        .doesNotExist();
+
+    east.run("quorate recovery set mail --ready 200=agent --timeout 1");
+    await().atMost(LIMIT).until(() -> west.run("quorate recovery show mail").contains("agent"));
+    assertThat(west.refusal("quorate recovery test mail")).contains("did not pass the check agent");
+    assertThat(west.run("qm list")).doesNotContain("mail");
+    assertThat(west.run("quorate recovery list")).contains("failed");
+    await()
+        .atMost(LIMIT)
+        .until(
+            () ->
+                west.attempt("quorate doctor")
+                    .toString()
+                    .contains("the last test of recovery plan 'mail' failed"));
+  }
+
+  @Test
+  void aFailoverNeedsOnlyAConfirmationAndIsFailedBack() throws IOException {
+    replicated(300, "--name files");
+    plan("files", "--guests 300");
+    write(east, 300, 2);
+    assertThat(west.refusal("quorate recovery failover files"))
+        .contains("remote 'east' answers", "add --yes");
+    clusters.cut();
+    east.run("qm stop 300");
+
+    assertThat(west.run("quorate recovery failover files --yes")).contains("does not answer");
+    assertThat(firstByte(west, 300)).isEqualTo(1);
+    write(west, 300, 3);
+    west.run("quorate recovery failover files --yes");
+
+    clusters.heal();
+    west.run("quorate recovery failback files" + FORCE);
+    assertThat(firstByte(east, 300)).isEqualTo(3);
+    assertThat(east.run("qm status 300")).contains("running");
+  }
+}

@@ -1,0 +1,118 @@
+package org.quorate.api.daemon;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import org.quorate.access.store.AccessStore;
+import org.quorate.api.MethodSet;
+import org.quorate.api.bulk.NodeRequests;
+import org.quorate.api.remote.plans.ClusterGuests;
+import org.quorate.api.remote.plans.NodeNetworks;
+import org.quorate.api.remote.plans.PeerPlanRights;
+import org.quorate.api.remote.plans.PlanMethods;
+import org.quorate.api.remote.plans.PlanPeerMethods;
+import org.quorate.api.remote.plans.PlanStartOrder;
+import org.quorate.api.remote.plans.RecoveryNodeMethods;
+import org.quorate.cluster.status.ClusterMembers;
+import org.quorate.model.remote.GuestOwnership;
+import org.quorate.model.remote.RemoteReplicas;
+import org.quorate.model.remote.RemoteSyncs;
+import org.quorate.remote.pairing.Pairings;
+import org.quorate.remote.plan.PlanContext;
+import org.quorate.remote.plan.PlanDefinition;
+import org.quorate.remote.plan.PlanEditor;
+import org.quorate.remote.plan.PlanExchange;
+import org.quorate.remote.plan.PlanStatus;
+import org.quorate.remote.plan.PlanStatuses;
+import org.quorate.remote.plan.run.PlanRuns;
+import org.quorate.remote.plan.run.TestSchedule;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Builds the recovery plans. */
+final class RemotePlansWiring {
+  private static final Logger LOG = LoggerFactory.getLogger(RemotePlansWiring.class);
+  private static final Duration INTERVAL = Duration.ofSeconds(10);
+
+  private final NodeContext node;
+  private final PlanContext plans;
+  private final ClusterGuests guests;
+  private final PlanExchange exchange;
+  private final PlanRuns runs;
+
+  /** Set once by {@link #schedule}. */
+  private volatile Runnable wakeExchange = () -> {};
+
+  RemotePlansWiring(
+      RemoteWiring.Context context,
+      Pairings remotes,
+      GuestOwnership ownership,
+      RemoteSyncs syncs,
+      RemoteReplicas replicas) {
+    node = context.node();
+    AccessStore users = context.access().users();
+    guests =
+        new ClusterGuests(new NodeRequests(context.dispatch()), context.ha().resources(), users);
+    plans =
+        new PlanContext(
+            node.clock(),
+            node.members()::quorate,
+            node.sectionFile(PlanDefinition.FILE),
+            remotes,
+            ownership,
+            syncs,
+            replicas,
+            guests,
+            new PlanStartOrder(context.ha().files()),
+            new PeerPlanRights(remotes, users));
+    exchange = new PlanExchange(plans);
+    runs =
+        new PlanRuns(plans, node.name(), node.journal(), new NodeNetworks(guests), Thread::sleep);
+    remotes.usedBy(new PlanEditor(plans)::using);
+  }
+
+  List<MethodSet> methods() {
+    return List.of(
+        new PlanMethods(plans, runs, () -> wakeExchange.run()),
+        new PlanPeerMethods(plans.remotes(), exchange, runs),
+        new RecoveryNodeMethods(guests, node.cluster()));
+  }
+
+  List<PlanStatus> statuses() throws IOException {
+    return new PlanStatuses(plans).all();
+  }
+
+  void schedule() {
+    ClusterMembers members = node.members();
+    wakeExchange =
+        node.scheduler()
+                .after(
+                    "recovery-plans",
+                    INTERVAL,
+                    INTERVAL,
+                    () -> {
+                      if (members.isFirst()) {
+                        exchange.round();
+                      }
+                    })
+            ::wake;
+    TestSchedule tests = new TestSchedule(plans, runs, node.tasks());
+    node.scheduler()
+        .after(
+            "recovery-tests",
+            INTERVAL,
+            INTERVAL,
+            () -> {
+              if (!members.quorate().isEmpty()) {
+                runs.dropOrphans();
+              }
+              if (members.isFirst()) {
+                try {
+                  runs.removeExpiredTests(LOG::info);
+                } finally {
+                  tests.startDue();
+                }
+              }
+            });
+  }
+}

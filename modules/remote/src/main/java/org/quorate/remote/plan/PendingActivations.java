@@ -1,0 +1,46 @@
+package org.quorate.remote.plan;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.quorate.model.remote.GuestIdentity;
+
+/**
+ * The guests that this cluster is taking over, and whose recovery point is not their disks yet.
+ * Only they are activated, so that a repeated run never overwrites a guest that has run.
+ */
+public final class PendingActivations {
+  private static final String FILE = "activations.json";
+
+  private final RecoveryFiles files;
+
+  record Stored(List<GuestIdentity> guests) {
+    Stored {
+      guests = guests.stream().distinct().sorted().toList();
+    }
+  }
+
+  public PendingActivations(RecoveryFiles files) {
+    this.files = files;
+  }
+
+  public List<GuestIdentity> all() throws IOException {
+    return files.readIfValid(FILE, Stored.class).map(Stored::guests).orElse(List.of());
+  }
+
+  public void set(GuestIdentity guest, boolean pending) throws IOException {
+    files.edit(
+        FILE,
+        Stored.class,
+        before -> {
+          List<GuestIdentity> guests =
+              new ArrayList<>(before.map(Stored::guests).orElse(List.of()));
+          guests.remove(guest);
+          if (pending) {
+            guests.add(guest);
+          }
+          return Optional.of(new Stored(guests));
+        });
+  }
+}

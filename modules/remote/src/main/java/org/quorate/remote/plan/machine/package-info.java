@@ -1,0 +1,3 @@
+/** The phases of a run of a recovery plan, as a pure state machine. */
+@org.jspecify.annotations.NullMarked
+package org.quorate.remote.plan.machine;

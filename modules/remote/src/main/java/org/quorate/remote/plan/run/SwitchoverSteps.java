@@ -1,0 +1,263 @@
+package org.quorate.remote.plan.run;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
+import org.quorate.model.Plural;
+import org.quorate.model.Refused;
+import org.quorate.model.remote.GuestIdentity;
+import org.quorate.model.remote.GuestOwnership;
+import org.quorate.model.remote.RemoteName;
+import org.quorate.model.remote.RemoteSyncs;
+import org.quorate.remote.plan.GuestResult;
+import org.quorate.remote.plan.PlanContext;
+import org.quorate.remote.plan.PlanExchange;
+import org.quorate.remote.plan.PlanLink;
+import org.quorate.remote.plan.PlannedGuest;
+import org.quorate.remote.plan.ResolvedPlan;
+import org.quorate.remote.plan.RunResult;
+
+/** The phases of a switchover or failback in the cluster that gives the guests up. */
+final class SwitchoverSteps {
+  private static final Duration POLL = Duration.ofSeconds(1);
+
+  /** Failed polls in a row; the result then arrives with the regular exchange. */
+  private static final int SILENT_POLLS_MAX = 10;
+
+  /** Four hours. */
+  private static final int POLLS_MAX = 14_400;
+
+  private final Run run;
+  private final PlanContext context;
+  private final RunState state;
+  private final PlanLink link;
+  private final RemoteName remote;
+
+  SwitchoverSteps(Run run) {
+    this.run = run;
+    this.context = run.context();
+    this.state = run.state();
+    this.link = new PlanLink(context, run.plan());
+    this.remote = run.plan().remote();
+  }
+
+  void prepare() throws IOException, InterruptedException {
+    if (run.plan().definedHere()) {
+      new PlanExchange(context).deliver(run.plan());
+    }
+    if (!link.verify(handover(false)).reversePairing()) {
+      run.log()
+          .warn(
+              "remote '"
+                  + remote
+                  + "' cannot replicate back to this cluster, which a failback needs: run 'quorate remote token' here and 'quorate remote add' there");
+    }
+    run.log().line("syncing while the guests run");
+    sync(false);
+    run.requireAll(
+        state.guests,
+        Run.PARALLEL,
+        guest -> {
+          Optional<Boolean> ha = context.guests().isStartedByHa(guest.vmid);
+          guest.managed = ha.isPresent();
+          guest.start = context.guests().isRunning(guest.vmid) || ha.orElse(false);
+        });
+    state.downMs = run.nowMs();
+  }
+
+  private void sync(boolean stopped) throws IOException, InterruptedException {
+    run.requireAll(
+        state.guests,
+        Run.PARALLEL,
+        guest -> {
+          RemoteSyncs.Synced synced = context.syncs().sync(guest.vmid, remote, run.log(guest));
+          guest.point = synced.point();
+          state.sent(synced.bytes());
+        });
+    run.log().line("sent " + state.bytes + " bytes" + (stopped ? " in total" : ""));
+    var unused = link.verify(handover(stopped));
+  }
+
+  private PlanLink.Handover handover(boolean stopped) {
+    long now = run.nowMs();
+    return new PlanLink.Handover(
+        state.id,
+        state.kind,
+        now - state.startedMs,
+        now - state.downMs,
+        state.bytes,
+        stopped,
+        state.guests.stream()
+            .map(
+                guest ->
+                    new PlanLink.Released(
+                        guest.identity, guest.point, guest.generation, guest.start))
+            .toList());
+  }
+
+  void shutDown() throws IOException, InterruptedException {
+    for (List<PlannedGuest> stage : run.plan().plan().stages().reversed()) {
+      List<GuestIdentity> identities = stage.stream().map(PlannedGuest::identity).toList();
+      List<RunGuest> guests =
+          state.guests.stream().filter(guest -> identities.contains(guest.identity)).toList();
+      run.requireAll(
+          guests,
+          ResolvedPlan.GUESTS_MAX,
+          guest -> {
+            if (guest.start) {
+              run.log().line("shutting down " + guest);
+              context
+                  .guests()
+                  .shutDown(
+                      guest.vmid,
+                      Duration.ofSeconds(state.shutdownSeconds),
+                      state.forceStop,
+                      run.log(guest));
+            }
+            guest.lastStart = context.guests().lastStart(guest.vmid);
+            requireStopped(guest);
+          });
+    }
+  }
+
+  private void requireStopped(RunGuest guest) throws IOException {
+    if (context.guests().isRunning(guest.vmid)
+        || !context.guests().lastStart(guest.vmid).equals(guest.lastStart)) {
+      throw new Refused(
+          Message.of(
+              "recovery.started-meanwhile",
+              "it was started during the switchover, so the remote would lack its last writes"));
+    }
+  }
+
+  void finalSync() throws IOException, InterruptedException {
+    run.log().line("syncing the stopped guests");
+    sync(true);
+  }
+
+  void release() throws IOException, InterruptedException {
+    run.requireAll(
+        state.guests,
+        Run.PARALLEL,
+        guest -> {
+          requireStopped(guest);
+          guest.generation = context.ownership().release(guest.identity).generation();
+          requireStopped(guest); // only the release keeps it from starting
+        });
+  }
+
+  void handOver() throws IOException, InterruptedException {
+    run.log().line("released the guests; handing them over to remote '" + remote + "'");
+    link.handOver(handover(true));
+  }
+
+  void settle() throws IOException, InterruptedException {
+    Map<RunGuest, Message> unsettled =
+        run.attempt(
+            state.pending(),
+            Run.PARALLEL,
+            guest -> {
+              if (run.has(guest, GuestOwnership.Role.RELEASED)
+                  && context.ownership().settle(guest.identity) == GuestOwnership.Outcome.UNKNOWN) {
+                throw new Refused(
+                    Message.of(
+                        "recovery.unsettled",
+                        "it stays stopped until remote '{remote}' says whether it has accepted it",
+                        remote));
+              }
+              if (!run.has(guest, GuestOwnership.Role.OWNER)) {
+                guest.state = GuestResult.State.UNKNOWN;
+              }
+            });
+    restart(state.pending().stream().filter(guest -> !unsettled.containsKey(guest)).toList());
+    Run.throwFirst(unsettled);
+    if (state.guests.stream().allMatch(guest -> guest.state == GuestResult.State.UNKNOWN)) {
+      state.error = null; // only an answer was lost
+    }
+  }
+
+  private void restart(List<RunGuest> guests) throws IOException, InterruptedException {
+    if (guests.isEmpty()) {
+      return;
+    }
+    run.log()
+        .line(
+            "the guests "
+                + guests.stream().map(guest -> guest.vmid).toList()
+                + " stay in this cluster");
+    Map<RunGuest, Message> errors;
+    try {
+      errors =
+          OrderedStart.of(run)
+              .start(
+                  guests,
+                  guest -> {
+                    if (guest.managed && guest.start) {
+                      context.guests().manage(guest.vmid, true);
+                    }
+                  });
+    } finally {
+      guests.stream()
+          .filter(guest -> !guest.pending())
+          .forEach(
+              guest ->
+                  guest.fail(
+                      Objects.requireNonNullElse(
+                          guest.error,
+                          Message.of("recovery.stays-here", "it was not handed over"))));
+    }
+    run.retry(errors);
+    errors.forEach(
+        (guest, why) ->
+            guest.fail(
+                Message.of(
+                    "recovery.not-restarted",
+                    "it was not handed over, and cannot be started again: {reason}",
+                    why)));
+  }
+
+  void await() throws IOException, InterruptedException {
+    List<RunGuest> there =
+        state.guests.stream().filter(guest -> guest.state == GuestResult.State.UNKNOWN).toList();
+    if (there.isEmpty()) {
+      return;
+    }
+    run.log()
+        .line(
+            "remote '"
+                + remote
+                + "' has accepted "
+                + Plural.of(there.size(), "guest")
+                + "; waiting until it has started them");
+    int silent = 0;
+    for (int poll = 0; poll < POLLS_MAX && silent < SILENT_POLLS_MAX; poll++) {
+      try {
+        PlanExchange.Answer answer = new PlanExchange(context).ask(run.plan(), state.id);
+        if (answer.result().isPresent()) {
+          there.forEach(guest -> adopt(guest, answer.result().get()));
+          return;
+        }
+        silent = answer.running() ? 0 : silent + 1;
+      } catch (IOException | Refused | InvalidInput unreachable) {
+        silent++;
+      }
+      run.sleeper().sleep(POLL);
+    }
+  }
+
+  private static void adopt(RunGuest guest, RunResult result) {
+    for (GuestResult theirs : result.guests()) {
+      if (theirs.identity().equals(guest.identity)) {
+        guest.state = theirs.state();
+        guest.elapsedMs = theirs.elapsedMs().orElse(null);
+        guest.pointAge = 0L;
+        guest.error = theirs.error().orElse(null);
+      }
+    }
+  }
+}

@@ -1,0 +1,137 @@
+package org.quorate.remote.plan.run;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.quorate.model.Message;
+import org.quorate.model.Refused;
+import org.quorate.model.remote.GuestIdentity;
+import org.quorate.model.remote.GuestOwnership;
+import org.quorate.model.remote.RemoteName;
+import org.quorate.remote.plan.PlanContext;
+import org.quorate.remote.plan.PlanExchange;
+import org.quorate.remote.plan.RunKind;
+
+/** The phases in the cluster that takes guests over, with or without the other one. */
+final class TakeoverSteps {
+  private final Run run;
+  private final PlanContext context;
+  private final RunState state;
+
+  TakeoverSteps(Run run) {
+    this.run = run;
+    this.context = run.context();
+    this.state = run.state();
+  }
+
+  void acquire() throws IOException, InterruptedException {
+    Map<RunGuest, Message> errors = run.attempt(state.pending(), Run.PARALLEL, this::acquire);
+    for (var error : errors.entrySet()) {
+      // A write that has failed may have taken effect.
+      if (!run.has(error.getKey(), GuestOwnership.Role.OWNER)) {
+        context.activations().set(error.getKey().identity, false);
+        error.getKey().fail(error.getValue());
+      }
+    }
+  }
+
+  private void acquire(RunGuest guest) throws IOException, InterruptedException {
+    if (run.has(guest, GuestOwnership.Role.OWNER)) {
+      return;
+    }
+    if (state.kind == RunKind.FAILOVER) {
+      if (run.claim(guest).filter(claim -> claim.generation() == guest.generation).isEmpty()) {
+        throw new Refused(
+            Message.of(
+                "recovery.owner-changed",
+                "its owner has changed since the failover was confirmed: repeat the failover"));
+      }
+      context.replicas().requireUsable(guest.identity, guest.point, run.plan().bridges());
+    }
+    // HA may be waiting for a guest that was here before, and would start it out of order.
+    if (context.guests().isStartedByHa(guest.vmid).isPresent()) {
+      guest.managed = true;
+      context.guests().manage(guest.vmid, false);
+    }
+    context.activations().set(guest.identity, true);
+    GuestOwnership.Claim claim =
+        state.kind == RunKind.FAILOVER
+            ? context.ownership().takeOver(guest.identity)
+            : context.ownership().accept(guest.identity, run.plan().remote(), guest.generation);
+    run.log().line(guest + " belongs to this cluster, in generation " + claim.generation());
+  }
+
+  void activate() throws IOException, InterruptedException {
+    List<GuestIdentity> pending = context.activations().all();
+    List<RunGuest> guests =
+        state.pending().stream().filter(guest -> pending.contains(guest.identity)).toList();
+    fail(
+        run.attempt(
+            guests,
+            Run.PARALLEL,
+            guest -> {
+              run.log().line("activating recovery point " + guest.point + " of " + guest);
+              if (context
+                  .replicas()
+                  .activate(guest.identity, guest.point, run.plan().bridges(), run.log(guest))
+                  .highlyAvailable()) {
+                guest.managed = true;
+              }
+              run.save();
+              context.activations().set(guest.identity, false);
+            }));
+  }
+
+  void start() throws IOException, InterruptedException {
+    fail(OrderedStart.of(run).start(state.pending(), _ -> {}));
+  }
+
+  private void fail(Map<RunGuest, Message> errors) throws IOException {
+    // A failover does not delay its other guests: the administrator who waits for it repeats it.
+    if (run.recovering() || state.kind != RunKind.FAILOVER) {
+      run.retry(errors);
+    }
+    errors.forEach(RunGuest::fail);
+  }
+
+  void protect() throws IOException, InterruptedException {
+    List<GuestIdentity> inactive = context.activations().all();
+    RemoteName remote = run.plan().remote();
+    boolean reverse = context.canSendTo(remote);
+    List<RunGuest> guests = new ArrayList<>();
+    for (RunGuest guest : state.guests) {
+      if (run.has(guest, GuestOwnership.Role.OWNER) && !inactive.contains(guest.identity)) {
+        guests.add(guest);
+      }
+    }
+    Map<RunGuest, Message> errors = new LinkedHashMap<>();
+    errors.putAll(
+        run.attempt(
+            guests.stream().filter(guest -> guest.managed).toList(),
+            1,
+            guest -> context.guests().manage(guest.vmid, guest.start)));
+    if (reverse) {
+      errors.putAll(run.attempt(guests, 1, guest -> context.syncs().protect(guest.vmid, remote)));
+    } else {
+      run.log()
+          .warn(
+              "the guests are not replicated back, because this cluster has no token of remote '"
+                  + remote
+                  + "': run 'quorate remote token' there and 'quorate remote add' here");
+    }
+    run.retry(errors);
+    errors.forEach(
+        (guest, why) ->
+            guest.error =
+                Objects.requireNonNullElse(
+                    guest.error,
+                    Message.of(
+                            "recovery.not-protected",
+                            "it could not be added to HA or to the reverse replication: {reason}",
+                            why)
+                        .shortened(PlanExchange.ERROR_CHARS_MAX)));
+  }
+}

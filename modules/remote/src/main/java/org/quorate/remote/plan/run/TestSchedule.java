@@ -1,0 +1,75 @@
+package org.quorate.remote.plan.run;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.quorate.model.UserId;
+import org.quorate.operations.tasks.Tasks;
+import org.quorate.remote.plan.PlanContext;
+import org.quorate.remote.plan.PlanStatuses;
+import org.quorate.remote.plan.StoredPlan;
+
+/** Starts the scheduled tests, one at a time, in the cluster that has the replicas. */
+public record TestSchedule(PlanContext context, PlanRuns runs, Tasks tasks) {
+  private static final String FILE = "schedule.json";
+
+  /**
+   * @param attempts epoch seconds of each plan's last scheduled test
+   */
+  record Stored(Map<String, Long> attempts) {
+    Stored {
+      attempts = Map.copyOf(attempts);
+    }
+  }
+
+  /** The attempt is recorded first, so that no other node repeats it. */
+  public void startDue() throws IOException {
+    Instant now = context.clock().instant();
+    List<StoredPlan> plans = context.plans().all();
+    if (plans.isEmpty() || !context.running().active().isEmpty()) {
+      return;
+    }
+    Map<String, Long> seen = attempts(context.files().readIfValid(FILE, Stored.class));
+    for (StoredPlan plan :
+        plans.stream()
+            .sorted(Comparator.comparing(one -> seen.getOrDefault(one.name().value(), 0L)))
+            .toList()) {
+      String name = plan.name().value();
+      boolean due =
+          PlanStatuses.nextTest(
+                  plan, context.results().of(plan.name()), seen.getOrDefault(name, 0L))
+              .filter(time -> !time.isAfter(now))
+              .isPresent();
+      if (due
+          && context.guestsOf(plan).stream().anyMatch(member -> !member.isHere())
+          && !runs.isKept(plan.name())) {
+        context
+            .files()
+            .edit(
+                FILE,
+                Stored.class,
+                before -> {
+                  if (!attempts(before).equals(seen)) {
+                    throw Run.displaced();
+                  }
+                  Map<String, Long> after = new HashMap<>(seen);
+                  after.keySet().retainAll(plans.stream().map(one -> one.name().value()).toList());
+                  after.put(name, now.getEpochSecond());
+                  return Optional.of(new Stored(after));
+                });
+        var unused =
+            runs.test(
+                plan.name(), PointChoice.NEWEST, 0, new PlanRuns.Requester(tasks, UserId.ROOT));
+        return;
+      }
+    }
+  }
+
+  private static Map<String, Long> attempts(Optional<Stored> stored) {
+    return stored.map(Stored::attempts).orElse(Map.of());
+  }
+}

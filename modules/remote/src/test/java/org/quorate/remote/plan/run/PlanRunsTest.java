@@ -1,0 +1,313 @@
+package org.quorate.remote.plan.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.quorate.remote.plan.run.Sites.SHOP;
+import static org.quorate.remote.plan.run.Sites.status;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.quorate.model.Message;
+import org.quorate.model.Progress;
+import org.quorate.model.VmId;
+import org.quorate.model.remote.Peer;
+import org.quorate.model.remote.RemoteName;
+import org.quorate.model.tree.Tree;
+import org.quorate.remote.plan.GuestResult;
+import org.quorate.remote.plan.GuestResult.State;
+import org.quorate.remote.plan.PlanDefinition;
+import org.quorate.remote.plan.PlanEditor;
+import org.quorate.remote.plan.PlanExchange;
+import org.quorate.remote.plan.PlanLink;
+import org.quorate.remote.plan.PlanName;
+import org.quorate.remote.plan.PlanStatus;
+import org.quorate.remote.plan.PlanStatuses;
+import org.quorate.remote.plan.ResolvedPlan;
+import org.quorate.remote.plan.RunKind;
+import org.quorate.remote.plan.RunResult;
+import org.quorate.remote.plan.RunningPlans;
+
+class PlanRunsTest {
+  private Sites sites;
+  private FakeSite east;
+  private FakeSite west;
+
+  @BeforeEach
+  void pair(@TempDir Path directory) throws Exception {
+    sites = Sites.in(directory);
+    east = sites.east();
+    west = sites.west();
+  }
+
+  private static RunResult last(FakeSite site, RunKind kind) throws IOException {
+    return status(site).last(kind).orElseThrow();
+  }
+
+  private static void failAt(FakeSite site, String name) {
+    site.faults =
+        (_, call, _) -> {
+          if (call.equals(name)) {
+            throw new IOException("no route to host");
+          }
+        };
+  }
+
+  @Test
+  void aSwitchoverAndAFailbackKeepOrderDataAndHa() throws Exception {
+    Sites.handOver(east, RunKind.SWITCHOVER);
+
+    assertThat(east.taskError).isEmpty();
+    assertThat(east.events).containsExactly("shutdown 101", "shutdown 100");
+    assertThat(west.events).containsExactly("start 5100", "ready 5100", "start 5101");
+    assertThat(west.machine(101).ha).contains(true);
+    assertThat(west.machine(100).ha).isEmpty();
+    assertThat(west.machine(100).options).containsEntry("net0", "virtio,bridge=vmbr1");
+    assertThat(west.replicatedBack).hasSize(3);
+    for (FakeSite site : List.of(east, west)) {
+      assertThat(last(site, RunKind.SWITCHOVER).guests())
+          .extracting(GuestResult::state)
+          .containsExactly(State.READY, State.STARTED, State.STOPPED);
+    }
+    assertThatThrownBy(() -> Sites.handOver(east, RunKind.FAILBACK))
+        .hasMessageEndingWith("run the failback on remote 'west'");
+
+    east.events.clear();
+    Sites.handOver(west, RunKind.FAILBACK);
+
+    assertThat(east.events).containsExactly("start 100", "ready 100", "start 101");
+    assertThat(east.machine(100).writes).isEqualTo(202);
+    assertThat(last(east, RunKind.FAILBACK).bytes()).contains(6000L);
+    assertThat(status(east).location()).isEqualTo(PlanStatus.Location.HERE);
+  }
+
+  @Test
+  void anUnreachableRemoteStopsASwitchoverBeforeAnyShutdown() throws Exception {
+    failAt(east, "call");
+    Sites.handOver(east, RunKind.SWITCHOVER);
+
+    assertThat(east.taskError).contains("no route to host");
+    assertThat(east.events).isEmpty();
+  }
+
+  @Test
+  void aGuestThatRanAfterItsLastSyncIsNotReleased() throws Exception {
+    AtomicInteger requests = new AtomicInteger();
+    west.faults =
+        (_, call, _) -> {
+          if (call.equals("request") && requests.incrementAndGet() == 4) { // the last verification
+            east.machine(102).starts++;
+          }
+        };
+    Sites.handOver(east, RunKind.SWITCHOVER);
+
+    assertThat(east.taskError).contains("guest 102: it was started during the switchover");
+    assertThat(east.events).endsWith("start 100", "ready 100", "start 101");
+    assertThat(west.machines).isEmpty();
+  }
+
+  @Test
+  void aTestSeparatesVlansAndItsResultReachesTheOtherClock() throws Exception {
+    sites.pass(Duration.ofSeconds(90));
+    sites.test(10);
+
+    assertThat(west.events).containsSubsequence("start 9100", "ready 9100", "start 9101");
+    assertThat(west.machines.values())
+        .extracting(copy -> copy.options.get("net0"))
+        .containsExactly("virtio,bridge=test0", "virtio,bridge=test1", "virtio,bridge=test2");
+    assertThatThrownBy(() -> sites.test(0)).hasMessageContaining("--cleanup");
+    sites.exchange();
+    RunResult result = last(east, RunKind.TEST);
+    assertThat(result.started()).isEqualTo(east.context.clock().instant().getEpochSecond());
+    assertThat(result.guests().getFirst())
+        .isEqualTo(
+            new GuestResult(
+                FakeSite.identity(100),
+                new VmId(100),
+                "guest100",
+                State.READY,
+                Optional.of(0L),
+                Optional.of(90L),
+                Optional.empty()));
+
+    FakeSite.Machine clone = new FakeSite.Machine();
+    clone.options.putAll(west.machines.get(new VmId(9100)).options);
+    west.machines.put(new VmId(777), clone);
+    assertThat(west.recover()).isTrue();
+    assertThat(west.machines).hasSize(4);
+    sites.pass(Duration.ofMinutes(10));
+    assertThat(west.recover()).isTrue();
+    assertThat(west.machines).containsOnlyKeys(new VmId(777));
+    assertThat(west.networks).isEmpty();
+  }
+
+  @Test
+  void aGuestThatIsNeverReadyFailsTheTestAndTheOthersStart() throws Exception {
+    west.neverReady.add(new VmId(9100));
+    sites.test(0);
+
+    assertThat(west.taskError).endsWith("guest 5100 failed");
+    assertThat(last(west, RunKind.TEST).guests())
+        .extracting(GuestResult::state)
+        .containsExactly(State.FAILED, State.STARTED, State.STARTED);
+    assertThat(west.machines).isEmpty();
+  }
+
+  @Test
+  void aScheduledTestRunsOnceWhereTheReplicasAre() throws Exception {
+    new PlanEditor(east.context).change(SHOP, Map.of("test-schedule", "daily"), List.of());
+    sites.exchange();
+    sites.pass(Duration.ofDays(3));
+    assertThat(status(west).testOverdue()).isPresent();
+
+    for (FakeSite site : List.of(east, west, west)) {
+      new TestSchedule(site.context, site.runs, site.requester().tasks()).startDue();
+    }
+
+    assertThat(east.events).isEmpty();
+    assertThat(west.events).containsOnlyOnce("start 9100");
+    assertThat(status(west).testOverdue()).isEmpty();
+  }
+
+  @Test
+  void aFailoverNeedsNoSourceAndItsRepetitionOverwritesNothing() throws Exception {
+    east.crashed = true;
+    west.allowsNetworkChecks = false;
+    AtomicInteger activations = new AtomicInteger();
+    west.faults =
+        (_, call, done) -> {
+          if (call.equals("activate") && !done && activations.incrementAndGet() == 1) {
+            throw new IOException("storage is offline");
+          }
+        };
+    assertThat(west.runs.points(SHOP, PointChoice.NEWEST).sourceAnswers()).contains(false);
+    sites.failover(PointChoice.NEWEST);
+    assertThat(last(west, RunKind.FAILOVER).guests())
+        .extracting(GuestResult::state)
+        .containsExactlyInAnyOrder(State.FAILED, State.STARTED, State.STARTED);
+
+    sites.failover(PointChoice.NEWEST);
+
+    assertThat(west.taskError).isEmpty();
+    assertThat(activations).hasValue(4);
+    assertThat(west.events).containsExactlyInAnyOrder("start 5100", "start 5101", "start 5102");
+    assertThat(west.log).anyMatch(line -> line.contains("--network-checks 1"));
+  }
+
+  @Test
+  void aFailoverUsesOnlyTheConfirmedPoints() throws Exception {
+    Instant first = west.context.clock().instant();
+    sites.pass(Duration.ofHours(1));
+    east.machine(100).writes = 7;
+    var newer = east.context.syncs().sync(new VmId(100), west.name, Progress.SILENT);
+    assertThat(west.runs.points(SHOP, PointChoice.NEWEST).points())
+        .isEqualTo("5100=p1,5101=p0,5102=p0");
+    assertThat(west.runs.points(SHOP, new PointChoice(Map.of(), Optional.of(first))).points())
+        .isEqualTo("5100=p0,5101=p0,5102=p0");
+    assertThatThrownBy(() -> west.runs.failover(SHOP, List.of("5100=p9"), west.requester()))
+        .hasMessageContaining("no recovery point 'p9'");
+    assertThatThrownBy(() -> east.runs.points(SHOP, PointChoice.NEWEST))
+        .hasMessageEndingWith("run the failover on remote 'west'");
+
+    var unused = west.runs.failover(SHOP, List.of("5100=p0"), west.requester());
+
+    assertThat(west.machines).containsOnlyKeys(new VmId(5100));
+    assertThat(west.machine(100).writes).isEqualTo(1);
+    assertThat(status(west).location()).isEqualTo(PlanStatus.Location.SPLIT);
+  }
+
+  @Test
+  void aGuestIsInOneRunAndOnlyAFailoverDisplacesATest() throws Exception {
+    west.context
+        .running()
+        .add(
+            new RunningPlans.Running(
+                "0123456789ab",
+                new PlanName("other"),
+                RunKind.TEST,
+                FakeSite.NODE,
+                List.of(FakeSite.identity(101))));
+
+    assertThatThrownBy(() -> sites.test(0)).hasMessageContaining("plan 'other' is running");
+    Sites.handOver(east, RunKind.SWITCHOVER);
+    assertThat(east.taskError).contains("plan 'other' is running");
+    sites.failover(PointChoice.NEWEST);
+    assertThat(west.taskError).isEmpty();
+    assertThat(west.context.running().all()).isEmpty();
+  }
+
+  @Test
+  void aChangeAndARemovalAreSentUntilTheyArrive() throws Exception {
+    PlanEditor editor = new PlanEditor(east.context);
+    editor.change(SHOP, Map.of("bridge-map", "management"), List.of());
+    sites.exchange();
+    assertThat(status(east).delivered()).isFalse();
+    assertThat(status(east).deliveryError().orElseThrow().text())
+        .contains("Permission check failed");
+    assertThat(status(west).bridgeMap()).isEqualTo("vmbr0:vmbr1");
+
+    editor.change(SHOP, Map.of(), List.of("bridge-map"));
+    sites.exchange();
+    assertThat(status(east).delivered()).isTrue();
+
+    editor.remove(SHOP);
+    failAt(east, "call");
+    sites.exchange();
+    assertThat(new PlanStatuses(east.context).all()).isEmpty();
+    assertThat(west.context.plans().all()).hasSize(1);
+    failAt(east, "nothing");
+    sites.exchange();
+    assertThat(west.context.plans().all()).isEmpty();
+    assertThat(east.context.plans().all()).isEmpty();
+  }
+
+  @Test
+  void aRemoteReachesOnlyItsOwnPlansAndGuests() throws Exception {
+    Peer third = new Peer(new RemoteName("third"), "token");
+    PlanExchange exchange = new PlanExchange(west.context);
+    ResolvedPlan plan = west.context.plans().get(SHOP).plan();
+    PlanName own = new PlanName("own");
+    PlanLink.Handover handover =
+        new PlanLink.Handover(
+            "0123456789ab",
+            RunKind.SWITCHOVER,
+            0,
+            0,
+            0,
+            true,
+            List.of(new PlanLink.Released(FakeSite.identity(102), "p0", 2, true)));
+
+    assertThatThrownBy(() -> exchange.receive(third, SHOP, plan))
+        .hasMessageContaining("already exists");
+    exchange.receiveRemoval(third, SHOP);
+    assertThatThrownBy(() -> west.runs.receive(third, SHOP, handover, west.requester()))
+        .hasMessageContaining("does not exist");
+    var unused = exchange.receive(third, own, plan);
+    assertThatThrownBy(() -> west.runs.receive(third, own, handover, west.requester()))
+        .hasMessageContaining("does not expect");
+    assertThat(status(west).guests()).hasSize(3);
+  }
+
+  @Test
+  void aBadSectionDisablesOnlyItself() throws Exception {
+    Tree tree = east.context.definitions().tree();
+    tree.write(
+        PlanDefinition.FILE,
+        "plan: loop\n\tremote west\n\tguests 100,101\n\torder 100 after 101; 101 after 100\n\n"
+            + tree.read(PlanDefinition.FILE).orElseThrow());
+    sites.exchange();
+
+    assertThat(new PlanStatuses(east.context).all())
+        .extracting(plan -> plan.error().map(Message::code).orElse(""))
+        .containsExactly("recovery.cycle", "");
+    assertThat(west.context.plans().all()).hasSize(1);
+  }
+}

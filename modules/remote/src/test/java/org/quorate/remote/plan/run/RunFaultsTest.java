@@ -1,0 +1,131 @@
+package org.quorate.remote.plan.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.io.TempDir;
+import org.quorate.model.Refused;
+import org.quorate.model.remote.GuestOwnership;
+import org.quorate.remote.plan.RunKind;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.Property;
+
+/** Both clusters, while calls fail, answers are lost, tasks are stopped and daemons crash. */
+class RunFaultsTest {
+  private static final int FAULTS_MAX = 3;
+  private static final List<Integer> GUESTS = List.of(100, 101, 102);
+
+  @TempDir Path directory;
+
+  @FunctionalInterface
+  private interface Request {
+    void send() throws Exception;
+  }
+
+  @Property(tries = 10, soakTries = 1000)
+  void aSwitchoverLeavesEachGuestInOneClusterWithAllItsWrites(@ForAll long seed) throws Exception {
+    Sites sites = Sites.in(Files.createTempDirectory(directory, "sites"));
+    live(sites, seed, 330, () -> Sites.handOver(sites.east(), RunKind.SWITCHOVER));
+
+    for (int guest : GUESTS) {
+      List<FakeSite> owners =
+          Stream.of(sites.east(), sites.west()).filter(site -> owns(site, guest)).toList();
+      assertThat(owners).as("owners of %d", guest).hasSize(1);
+      FakeSite.Machine machine = owners.getFirst().machine(guest);
+      assertThat(machine.running).as("%d runs", guest).isEqualTo(guest != 102);
+      assertThat(machine.ha).isEqualTo(Optional.of(true).filter(_ -> guest == 101));
+      assertThat(owners.getFirst().other.machine(guest).running).isFalse();
+      assertThat(machine.writes)
+          .isEqualTo(sites.east().machine(guest).writes + sites.west().machine(guest).starts);
+    }
+    boolean allThere = GUESTS.stream().allMatch(guest -> owns(sites.west(), guest));
+    Sites.status(sites.east())
+        .last(RunKind.SWITCHOVER)
+        .ifPresent(result -> assertThat(result.passed()).isEqualTo(allThere));
+  }
+
+  @Property(tries = 5, soakTries = 1000)
+  void aTestLeavesNothingBehind(@ForAll long seed) throws Exception {
+    Sites sites = Sites.in(Files.createTempDirectory(directory, "sites"));
+    live(sites, seed, 90, () -> sites.test(0));
+
+    assertThat(sites.west().machines).isEmpty();
+    assertThat(sites.west().networks).isEmpty();
+    assertThat(sites.west().context.tests().all()).isEmpty();
+    assertThat(GUESTS).allMatch(guest -> owns(sites.east(), guest) && !owns(sites.west(), guest));
+  }
+
+  @Property(tries = 5, soakTries = 1000)
+  void aRepeatedFailoverStartsEachGuestOnceFromItsPoint(@ForAll long seed) throws Exception {
+    Sites sites = Sites.in(Files.createTempDirectory(directory, "sites"));
+    live(sites, seed, 150, () -> sites.failover(PointChoice.NEWEST));
+    sites.failover(PointChoice.NEWEST);
+
+    assertThat(sites.west().taskError).isEmpty();
+    assertThat(GUESTS)
+        .allMatch(
+            guest ->
+                sites.west().machine(guest).running && sites.west().machine(guest).writes == 1);
+    assertThat(sites.west().machine(101).ha).contains(true);
+  }
+
+  private static boolean owns(FakeSite site, int guest) {
+    return site.claims.get(FakeSite.identity(guest)).role() == GuestOwnership.Role.OWNER;
+  }
+
+  /**
+   * Sends the request under faults, and lets both daemons finish.
+   *
+   * @param chances about how many faults could hit a run
+   */
+  private static void live(Sites sites, long seed, int chances, Request request) throws Exception {
+    Random random = new Random(seed);
+    Map<Integer, Integer> faults = new HashMap<>();
+    for (int count = 1 + random.nextInt(FAULTS_MAX); count > 0; count--) {
+      faults.put(random.nextInt(chances), random.nextInt(3));
+    }
+    AtomicInteger calls = new AtomicInteger();
+    List<FakeSite> both = List.of(sites.east(), sites.west());
+    both.forEach(
+        site ->
+            site.faults =
+                (_, _, _) -> {
+                  switch (faults.getOrDefault(calls.getAndIncrement(), -1)) {
+                    case 0 -> throw new IOException("injected");
+                    case 1 -> throw new FakeSite.Crash();
+                    case 2 -> throw new InterruptedException();
+                    default -> {}
+                  }
+                });
+    try {
+      request.send();
+    } catch (FakeSite.Crash | IOException | InterruptedException | Refused failed) {
+      var cleared = Thread.interrupted();
+      assertThat(calls.get()).isGreaterThan(Collections.min(faults.keySet()));
+    }
+    for (int round = 0; round < 2 * FAULTS_MAX; round++) {
+      for (FakeSite site : both) {
+        var finished = site.recover();
+      }
+    }
+    both.forEach(site -> site.faults = (_, _, _) -> {});
+    for (FakeSite site : both.reversed()) {
+      assertThat(site.recover()).as("%s", site.log).isTrue();
+      assertThat(site.context.running().all()).isEmpty();
+      assertThat(site.violations).isEmpty();
+    }
+    sites.pass(Duration.ofMinutes(1));
+    sites.exchange();
+  }
+}
