@@ -47,6 +47,7 @@ final class ClaimText {
             UNCONFIRMED,
             fields.numberOrZero("since"),
             0,
+            0,
             conflicts(fields)),
         fields.has("ending"));
   }
@@ -60,6 +61,7 @@ final class ClaimText {
         .with(ACKNOWLEDGED, confirmation.acknowledged())
         .withFlag("ownerless", confirmation.ownerless())
         .withUnlessZero("ran", claim.state().ranAtMs())
+        .withUnlessZero("ran-generation", claim.state().ranGeneration())
         .line();
   }
 
@@ -82,6 +84,7 @@ final class ClaimText {
             confirmation,
             state.ownedSinceMs(),
             fields.numberOrZero("ran"),
+            fields.numberOrZero("ran-generation"),
             state.conflicts()));
   }
 

@@ -22,6 +22,7 @@ import org.quorate.remote.ownership.machine.Confirmation.Status;
  * OWNER      | KeepThere                | SUPERSEDED 5
  * OWNER      | Heard OWNER 6            | SUPERSEDED 6
  * OWNER      | Heard RELEASED 6         | SUPERSEDED 5
+ * OWNER      | Heard RELEASED 6 answers | SUPERSEDED 6
  * OWNER      | Heard STANDBY 6          | OWNER 6
  * OWNER      | Heard STANDBY 6 answers  | OWNER 6
  * RELEASED   | Release                  | RELEASED 5
@@ -34,6 +35,7 @@ import org.quorate.remote.ownership.machine.Confirmation.Status;
  * RELEASED   | Heard OWNER 6            | SUPERSEDED 6
  * RELEASED   | Heard RELEASED 5         | SUPERSEDED 5
  * RELEASED   | Heard RELEASED 6         | STANDBY 5
+ * RELEASED   | Heard RELEASED 6 answers | STANDBY 6
  * RELEASED   | Heard STANDBY 6 answers  | OWNER 6
  * STANDBY    | Expect 5                 | STANDBY 5
  * STANDBY    | Expect 6                 | STANDBY 6
@@ -44,6 +46,7 @@ import org.quorate.remote.ownership.machine.Confirmation.Status;
  * STANDBY    | KeepThere                | STANDBY 5
  * STANDBY    | Heard OWNER 5 asks       | STANDBY 6
  * STANDBY    | Heard OWNER 6            | STANDBY 6
+ * STANDBY    | Heard RELEASED 6 answers | STANDBY 6
  * STANDBY    | Heard STANDBY 6          | STANDBY 6
  * STANDBY    | Heard STANDBY 6 answers  | STANDBY 6
  * SUPERSEDED | Expect 5                 | SUPERSEDED 5
@@ -53,6 +56,7 @@ import org.quorate.remote.ownership.machine.Confirmation.Status;
  * SUPERSEDED | KeepThere                | SUPERSEDED 5
  * SUPERSEDED | Heard OWNER 5 asks       | SUPERSEDED 6
  * SUPERSEDED | Heard OWNER 6            | SUPERSEDED 6
+ * SUPERSEDED | Heard RELEASED 6 answers | SUPERSEDED 6
  * SUPERSEDED | Heard STANDBY 6          | SUPERSEDED 6
  * SUPERSEDED | Heard STANDBY 6 answers  | SUPERSEDED 6
  * </pre>
@@ -229,18 +233,23 @@ public final class ClaimMachine {
   }
 
   private static ClaimState asPassive(ClaimState state, Statement theirs, long nowMs) {
-    ClaimState next =
-        answers(state, theirs.acknowledged()) ? state.with(Status.CONFIRMED, "") : state;
-    if (theirs.generation() < state.generation()) {
-      return next;
+    ClaimState next = state;
+    if (answers(state, theirs.acknowledged())) {
+      // Declines a release that is older than this side's boot: it may have accepted it before.
+      next =
+          state
+              .as(state.role(), Math.max(state.generation(), theirs.generation()))
+              .with(Status.CONFIRMED, "");
     }
-    next = next.with(next.confirmation().withOwnerless(!theirs.holds() && !theirs.ended()));
+    if (theirs.generation() >= state.generation()) {
+      next = next.with(next.confirmation().withOwnerless(!theirs.holds() && !theirs.ended()));
+    }
     // A late statement makes the takeover seem later: that can hide a run, but not invent one.
-    if (theirs.ownedForMs().isPresent() && state.ranAtMs() > 0) {
-      boolean bothRan = state.ranAtMs() > nowMs - theirs.ownedForMs().getAsLong();
-      return bothRan ? next.with(next.conflicts().opened()).withTimes(0, 0) : next;
-    }
-    return next;
+    boolean bothRan =
+        theirs.ownedForMs().isPresent()
+            && theirs.generation() > state.ranGeneration()
+            && state.ranAtMs() > Math.max(0, nowMs - theirs.ownedForMs().getAsLong());
+    return bothRan ? next.with(next.conflicts().opened()).withTimes(0, 0) : next;
   }
 
   private static ClaimState acknowledge(ClaimState state, Statement theirs) {

@@ -11,6 +11,7 @@ import org.quorate.remote.ownership.machine.Confirmation.Status;
  * @param generation of a standby: the highest that it knows; it accepts only a higher one
  * @param ownedSinceMs when this cluster took the guest from the other
  * @param ranAtMs when the guest was last known to run here
+ * @param ranGeneration the generation under which it ran then
  */
 public record ClaimState(
     Role role,
@@ -18,10 +19,11 @@ public record ClaimState(
     Confirmation confirmation,
     long ownedSinceMs,
     long ranAtMs,
+    long ranGeneration,
     Conflicts conflicts) {
   /** The claim of a guest that had none. */
   public static ClaimState first(Role role, long generation) {
-    return new ClaimState(role, generation, Confirmation.CONFIRMED, 0, 0, Conflicts.NONE);
+    return new ClaimState(role, generation, Confirmation.CONFIRMED, 0, 0, 0, Conflicts.NONE);
   }
 
   public Status status() {
@@ -57,11 +59,11 @@ public record ClaimState(
   }
 
   ClaimState as(Role next, long at) {
-    return new ClaimState(next, at, confirmation, ownedSinceMs, ranAtMs, conflicts);
+    return new ClaimState(next, at, confirmation, ownedSinceMs, ranAtMs, ranGeneration, conflicts);
   }
 
   ClaimState with(Confirmation next) {
-    return new ClaimState(role, generation, next, ownedSinceMs, ranAtMs, conflicts);
+    return new ClaimState(role, generation, next, ownedSinceMs, ranAtMs, ranGeneration, conflicts);
   }
 
   ClaimState with(Status status, String challenge) {
@@ -69,10 +71,12 @@ public record ClaimState(
   }
 
   ClaimState with(Conflicts next) {
-    return new ClaimState(role, generation, confirmation, ownedSinceMs, ranAtMs, next);
+    return new ClaimState(
+        role, generation, confirmation, ownedSinceMs, ranAtMs, ranGeneration, next);
   }
 
   ClaimState withTimes(long ownedSince, long ranAt) {
-    return new ClaimState(role, generation, confirmation, ownedSince, ranAt, conflicts);
+    long under = ranAt == 0 ? 0 : ranAt == ranAtMs ? ranGeneration : generation;
+    return new ClaimState(role, generation, confirmation, ownedSince, ranAt, under, conflicts);
   }
 }

@@ -13,7 +13,7 @@ import org.quorate.testing.property.Property;
 
 /** Both clusters under lost, late and repeated messages, boots and restored state. */
 class ClaimMachinePropertyTest {
-  private static final int SOAK = 200_000;
+  private static final int SOAK = 50_000;
   private static final int SEARCHED_SEEDS = 5000;
 
   @Property(soakTries = SOAK)

@@ -59,6 +59,7 @@ class ClaimTransitionsTest {
     }
     inputs.put("Heard OWNER 5 asks", heard(Role.OWNER, 5, "c2", ""));
     inputs.put("Heard STANDBY 6 answers", heard(Role.STANDBY, 6, "", CHALLENGE));
+    inputs.put("Heard RELEASED 6 answers", heard(Role.RELEASED, 6, "", CHALLENGE));
     inputs.put("Release", new ClaimInput.Release());
     inputs.put("TakeOver", new ClaimInput.TakeOver());
     inputs.put("StandBy", new ClaimInput.StandBy());

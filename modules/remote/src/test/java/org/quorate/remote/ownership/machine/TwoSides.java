@@ -6,6 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.quorate.model.remote.GuestOwnership.Role;
 import org.quorate.remote.ownership.machine.Confirmation.Status;
 
@@ -24,6 +26,10 @@ final class TwoSides {
   enum Hazard {
     /** One side's {@code /etc/pve} returns to any earlier version. */
     RESTORE_ONE,
+    /**
+     * Both can forget a generation, so an acceptance must not outlast its sender's restore, as no
+     * connection does. All other messages still may.
+     */
     RESTORE_BOTH,
     TAKEOVER,
     /** The default for an unreachable remote, or its override. */
@@ -59,7 +65,7 @@ final class TwoSides {
         state = step.state();
         versions.add(state);
         if (!(input instanceof ClaimInput.Ran)) {
-          story.add(name + ": " + input + " -> " + state);
+          story.add(() -> name + ": " + input + " -> " + step.state());
         }
       }
       return step.refusal().isEmpty();
@@ -73,7 +79,7 @@ final class TwoSides {
   private final Machine machine;
   private final Set<Hazard> hazards;
   private final Random random;
-  private final List<String> story = new ArrayList<>();
+  private final List<Supplier<String>> story = new ArrayList<>();
   private final Side a = new Side("a", Role.OWNER, 1_000_000);
   private final Side b = new Side("b", Role.STANDBY, 9_000_000);
   private long nowMs;
@@ -102,7 +108,11 @@ final class TwoSides {
       heal();
       requireConverged();
     } catch (AssertionError violated) {
-      throw new AssertionError(violated.getMessage() + "\n" + String.join("\n", story), violated);
+      throw new AssertionError(
+          violated.getMessage()
+              + "\n"
+              + story.stream().map(Supplier::get).collect(Collectors.joining("\n")),
+          violated);
     }
   }
 
@@ -173,16 +183,19 @@ final class TwoSides {
   }
 
   private void restore(Side side) {
+    if (hazards.contains(Hazard.RESTORE_BOTH)) {
+      (side == a ? b : a).inbox.removeIf(ClaimInput.Accept.class::isInstance);
+    }
     side.state = side.versions.get(random.nextInt(side.versions.size()));
-    story.add(side.name + ": restored " + side.state);
+    ClaimState restored = side.state;
+    story.add(() -> side.name + ": restored " + restored);
     boot(side);
   }
 
   private void observe(Side side, Side other) {
     if (side.running) {
       side.take(new ClaimInput.Ran(side.now()));
-      bothRan |=
-          !other.state.isPassive() && other.state.generation() > side.state.generation();
+      bothRan |= !other.state.isPassive() && other.state.generation() > side.state.generation();
     }
     if (isWithout(Hazard.TAKEOVER, Hazard.ASSUME, Hazard.RESOLVE)) {
       assertThat(side.state.mayStart() && other.state.mayStart()).as("two owners").isFalse();
@@ -194,7 +207,7 @@ final class TwoSides {
 
   /** The link works, and only one side has a token for the other. */
   private void heal() {
-    story.add("healing");
+    story.add(() -> "healing");
     boolean first = random.nextBoolean();
     for (int round = 0; round < HEALING_ROUNDS; round++) {
       nowMs += 1000;
