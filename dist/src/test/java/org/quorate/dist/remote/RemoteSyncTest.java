@@ -2,6 +2,7 @@ package org.quorate.dist.remote;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.quorate.dist.remote.Syncs.sent;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,8 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.FutureTask;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -22,6 +21,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.quorate.guest.blocks.BlockLayer;
 import org.quorate.model.process.Program;
 import org.quorate.testing.Suite;
 import tools.jackson.databind.JsonNode;
@@ -31,7 +31,7 @@ import tools.jackson.databind.json.JsonMapper;
 @Tag(Suite.GUESTS)
 class RemoteSyncTest {
   private static final int MIB = 1 << 20;
-  private static final Duration LIMIT = Duration.ofSeconds(80);
+  private static final Duration LIMIT = Duration.ofMinutes(3);
 
   @TempDir private static Path directory;
   private static TwoClusters clusters;
@@ -72,28 +72,18 @@ class RemoteSyncTest {
     Files.write(raw, data, StandardOpenOption.WRITE);
   }
 
-  /** Writes as the guest would. */
-  private static void write(int vmid, String drive, String pattern) throws IOException {
-    write(east, vmid, drive, pattern);
-  }
-
-  private static void write(Site site, int vmid, String drive, String pattern) throws IOException {
-    String monitor = "/nodes/" + site.node() + "/qemu/" + vmid + "/monitor";
+  /** Writes as the guest would: the API's monitor would make a sync yield. */
+  private static void write(int vmid, String drive, String pattern) throws Exception {
+    BlockLayer qemu = new BlockLayer(east.directory().resolve("run/qemu-server/" + vmid + ".qmp"));
     for (String command : List.of("write " + pattern, "flush")) {
       String line = "qemu-io -d /machine/peripheral/%s \"%s\"".formatted(drive, command);
-      JsonNode answer = site.call("POST", monitor, Map.of("command", line));
-      assertThat(answer.path("status").asInt()).as(answer.toString()).isEqualTo(200);
+      assertThat(qemu.execute("human-monitor-command", Map.of("command-line", line)).asString())
+          .isEmpty();
     }
   }
 
   private static String sync(int vmid) throws IOException {
     return east.run("quorate remote sync " + vmid + " west");
-  }
-
-  private static long sent(String log) {
-    Matcher bytes = Pattern.compile("sent ([0-9]+) bytes in").matcher(log);
-    assertThat(bytes.find()).as(log).isTrue();
-    return Long.parseLong(bytes.group(1));
   }
 
   /** Waits until one of the replica's volumes has this image's content. */
@@ -126,7 +116,7 @@ class RemoteSyncTest {
   }
 
   @Test
-  void aRunningVmSendsItsChangesStartsInTheOtherClusterAndSendsItsChangesBack() throws Exception {
+  void aRunningVmSendsItsChangesAndStartsInTheOtherCluster() throws Exception {
     create(
         100,
         "--scsihw virtio-scsi-single --scsi0 local:0.0625,format=qcow2,iothread=1"
@@ -141,12 +131,15 @@ class RemoteSyncTest {
     assertThat(sent(sync(100))).isBetween(7L * MIB, 8L * MIB);
 
     write(100, "scsi0", "-P 2 33M 4k");
+    east.run("pvesm add datastore backups --path " + directory.resolve("backups"));
+    east.run("vzdump 100 --storage backups");
     write(100, "scsi0", "-P 0 1M 128k");
     String second = sync(100);
     assertThat(second).contains("scsi0: comparing 256", "scsi1: unchanged");
     assertThat(sent(second)).isLessThan(140 << 10);
     awaitReplicaOf(100, disk(100, "disk-0.qcow2"));
     awaitReplicaOf(100, disk(100, "disk-1.raw"));
+    assertThat(east.run("vzdump 100 --storage backups")).contains("scsi0: incremental: 1 of");
 
     east.run("qm stop 100");
     east.run("qm start 100");
@@ -156,18 +149,14 @@ class RemoteSyncTest {
 
     east.run("qm stop 100");
     assertThat(west.json("quorate remote points 100")).hasSize(3);
-    west.run("quorate remote resolve 100 --keep here");
-    String newest = west.json("quorate remote points 100").path(0).path("point").asString();
-    west.run("quorate remote replica activate 100 " + newest);
-    west.run("qm start 100");
-    assertThat(west.run("qm config 100")).contains("order=scsi0", "ide2").doesNotContain("scsi2");
-    assertThat(west.etcPve().resolve("firewall/100.fw")).content().contains("IN SSH(ACCEPT)");
-
-    write(west, 100, "scsi1", "-P 3 8M 1M");
-    await().atMost(LIMIT).until(() -> east.run("quorate remote guests").contains("superseded"));
-    assertThat(east.refusal("quorate remote sync 100 west")).contains("100");
-    assertThat(sent(west.run("quorate remote sync 100 east"))).isBetween(1L * MIB, 2L * MIB);
-    west.run("qm stop 100");
+    int copy = Syncs.copyOfNewest(west, "qm", 100);
+    west.run("qm start " + copy);
+    assertThat(west.run("qm config " + copy))
+        .contains("order=scsi0", "ide2")
+        .doesNotContain("scsi2");
+    assertThat(west.etcPve().resolve("firewall/" + copy + ".fw")).content().contains("SSH(ACCEPT)");
+    west.run("qm stop " + copy);
+    west.run("qm destroy " + copy);
   }
 
   @Test

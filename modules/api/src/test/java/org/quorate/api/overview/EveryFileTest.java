@@ -202,6 +202,8 @@ class EveryFileTest {
             "plan: shop\n\tremote west\n\tguests 100",
             "\ttimeout never",
             "\torder 100"),
+        sections(
+            "remote-replication.cfg", "job: west-web\n\tremote west\n\tpool web", "\trate fast"),
         sections("remotes.cfg", "remote: west\n\tid-map +5000", "\tids many", "\tfingerprint 00"),
         sections(
             "status.cfg",

@@ -211,6 +211,7 @@ public final class Connection implements AutoCloseable {
       lastMessage = System.nanoTime();
     } catch (IOException lost) {
       var unused = reader.join(POLL); // it may be reading the reason
+      lose("the connection was lost: " + ErrorText.describe(lost));
       throw explained(lost);
     }
   }

@@ -171,6 +171,7 @@ final class OutgoingSync implements SyncStages, Closeable {
       passed = true;
       return Answer.NOT_DONE;
     }
+    node.replication().requireOwnDisks(vmid);
     yielding = node.waiters().yieldAfter(vmid, request.turn());
     Set<String> earlier = new HashSet<>();
     known.values().forEach(all -> all.forEach(one -> earlier.add(one.point())));

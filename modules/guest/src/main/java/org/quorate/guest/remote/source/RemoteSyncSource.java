@@ -54,7 +54,6 @@ public final class RemoteSyncSource {
 
     /** Call with the guest's lock held. */
     SentGuest describe(VmId vmid) throws IOException, InterruptedException {
-      replication.requireOwnDisks(vmid);
       return SentGuest.read(
           storages, vmid, replication.guests().require(vmid), replication.isInUse(vmid));
     }
