@@ -86,6 +86,7 @@ class ApiBoundaryTest {
           "reserve.ReserveQuotas",
           // Ports of other modules that are implemented by requests to other nodes.
           "backup.RemoteBackups",
+          "bulk.NodeRequests",
           "bulk.RemoteShutdown",
           "bulk.RemoteTask",
           "ceph.CephDelegation",
@@ -98,6 +99,7 @@ class ApiBoundaryTest {
           "lxcnodes.RemoteContainerTarget",
           "lxcnodes.StreamAnswer",
           "remote.replicas.ClusterReplicas",
+          "remote.syncs.ClusterSyncs",
           "replication.RemoteReplicas",
           "remote.ownership.LocalCluster",
           "update.RemoteNodes",
