@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.quorate.lab.RecordHistory.Acknowledged;
 import org.quorate.lab.network.Namespaces;
+import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.Network;
 import org.quorate.lab.plan.Site;
 import org.quorate.lab.process.Command;
@@ -69,6 +70,12 @@ final class GuestNetwork implements Closeable {
 
   static String address(int host) {
     return "10.72.0." + host;
+  }
+
+  /** Gives a node an address, for its readiness checks, until it reboots. */
+  static void connect(TestLab lab, LabNode node) {
+    String address = address(10 * node.site().ordinal() + node.index()) + "/24";
+    var unused = lab.run(node, "ip", "address", "replace", address, "dev", node.site().bridge());
   }
 
   /** Of the guest with that name. */

@@ -26,7 +26,7 @@ final class PortableGuests {
   static final long VM_DATA_BYTES = 48 << 20;
 
   /** The same for the container's volume. */
-  static final long CONTAINER_DATA_BYTES = 16 << 20;
+  static final long CONTAINER_DATA_BYTES = 32 << 20;
 
   private static final Duration LIMIT = Duration.ofMinutes(3);
 
@@ -46,7 +46,7 @@ final class PortableGuests {
       """
       tar -xf busybox.tar.zst -C root
       head -c "$1" /dev/urandom >root/data
-      echo "::respawn:/heartbeat $2" >>root/etc/inittab
+      printf '::respawn:%s\\n' "/heartbeat $2" '/bin/busybox httpd -f' >>root/etc/inittab
       tar --zstd -C root -cf heartbeat.tar.zst .
       rm -r root
       """;

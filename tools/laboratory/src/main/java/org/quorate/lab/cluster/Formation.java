@@ -208,6 +208,7 @@ public final class Formation {
   }
 
   private void configure(LabNode first) throws IOException {
+    String content = plan.site() == Site.FIRST ? "images,iso,snippets" : "images,rootdir";
     write(
         first,
         "/etc/pve/storage.cfg",
@@ -218,10 +219,10 @@ public final class Formation {
 
         dir: %s
         \tpath /mnt/shared
-        \tcontent images,iso,snippets
+        \tcontent %s
         \tshared 1
         """
-            .formatted(plan.site().storage()));
+            .formatted(plan.site().storage(), content));
     if (hasFenceDevices()) {
       new FenceDevices(plan, paths).configure();
     }
