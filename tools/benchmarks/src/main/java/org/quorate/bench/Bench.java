@@ -23,6 +23,7 @@ import picocli.CommandLine.Command;
       EvacuateCommand.class,
       SizeCommand.class,
       BackupCommand.class,
+      RemoteCommand.class,
       StorageCommand.class
     },
     footerHeading = "%nExamples:%n",
@@ -39,6 +40,7 @@ import picocli.CommandLine.Command;
       "  ./bench api                            REST API requests, about 2 minutes",
       "  ./bench storage                        disk operations compared with plain QEMU, 1 minute",
       "  ./bench backup                         incremental backups compared with restic and borg",
+      "  ./bench remote                         a sync to another cluster compared with bare TLS",
       "  ./bench size                           16 nodes with 5,000 guests, about 10 minutes",
       "  ./bench idle                           an idle node with 100 guests, about 4 minutes",
       "  ./bench firewall                       rules and traffic of 1,000 guests, about 2 minutes",
