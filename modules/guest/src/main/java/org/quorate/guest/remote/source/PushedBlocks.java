@@ -137,10 +137,12 @@ final class PushedBlocks implements BlockReader {
   private void awaitNextQuery() {
     lock.lock();
     try {
+      long left = QUERY_INTERVAL.toNanos();
+      while (left > 0 && !closed && !congested && !missing.isEmpty()) {
+        left = jobEnded.awaitNanos(left);
+      }
       if (closed) {
         throw new CancellationException();
-      } else if (!congested && !missing.isEmpty()) {
-        var orTimeout = jobEnded.await(QUERY_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
       }
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
