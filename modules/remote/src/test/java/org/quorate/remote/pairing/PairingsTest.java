@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -90,16 +91,25 @@ class PairingsTest {
 
   @Test
   void aRemoteIsRemovedOnlyWhenNothingUsesIt() throws IOException {
-    Pairings remotes = with("remote: west\n");
+    Pairings remotes = with("remote: west\n\taccount remote-west@pve!incoming\n");
+    List<String> calls = new ArrayList<>();
+    PeerAccounts accounts =
+        (PeerAccounts)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {PeerAccounts.class},
+                (_, method, arguments) -> calls.add(method.getName() + " " + arguments[0]));
     List<Message> uses = new ArrayList<>(List.of(Message.verbatim("job west-100")));
     remotes.usedBy(_ -> uses);
-    PairingEditor editor = new PairingEditor(remotes, null, null);
+    PairingEditor editor = new PairingEditor(remotes, accounts, (_, _) -> null);
 
     assertThatThrownBy(() -> editor.remove(WEST)).hasMessageEndingWith("in use: job west-100");
     assertThat(remotes.names()).containsExactly(WEST);
+    assertThat(calls).isEmpty();
     uses.clear();
     editor.remove(WEST);
     assertThat(remotes.names()).isEmpty();
+    assertThat(calls).containsExactly("remove remote-west@pve!incoming");
   }
 
   @Property
