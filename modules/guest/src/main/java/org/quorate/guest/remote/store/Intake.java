@@ -33,7 +33,6 @@ import org.quorate.model.remote.GuestIdentity;
 import org.quorate.model.remote.GuestOwnership;
 import org.quorate.model.remote.RemoteName;
 import org.quorate.model.remote.ReplicaIndex;
-import org.quorate.simulator.clusterfs.world.Disk;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
