@@ -102,7 +102,7 @@ public record RemoteMigrateMethods(
   }
 
   private boolean namesRemote(Call call) throws IOException {
-    String endpoint = call.string(ENDPOINT).strip();
+    String endpoint = call.optional(ENDPOINT).orElse("").strip();
     return remotes.names().stream().map(RemoteName::value).anyMatch(endpoint::equals);
   }
 
