@@ -12,7 +12,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
-import org.quorate.access.pool.GuestPools;
 import org.quorate.cluster.status.ReportedGuest;
 import org.quorate.ha.manage.report.HaInsights;
 import org.quorate.health.CheckOutcome;
@@ -49,7 +48,6 @@ public record RecoveryStatements(
             cluster.members(),
             incidents.call());
     Sites sites = Sites.parse(cluster.ha().tree().read(Sites.PATH).orElse(""));
-    Map<String, String> pools = GuestPools.byGuest(cluster.ha().tree());
     List<GuestProtection> all = new ArrayList<>();
     for (ReportedGuest guest : cluster.guests()) {
       if (guest.template()
@@ -57,7 +55,7 @@ public record RecoveryStatements(
           || copies.offsite().notOwned().contains(guest.vmid())) {
         continue;
       }
-      String pool = pools.getOrDefault(guest.vmid().toString(), "");
+      String pool = guest.pool();
       List<GuestProtection.LossStatement> losses = new ArrayList<>();
       for (Loss loss : Loss.values()) {
         RecoveryTarget target = targets.of(guest.vmid(), pool, loss);
