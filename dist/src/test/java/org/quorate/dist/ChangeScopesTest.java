@@ -21,6 +21,7 @@ class ChangeScopesTest {
               List.of(
                   "\\w+ /(storage|pools|access/(acl|domains|groups|roles|users))(/.*)?(?<!unlock-tfa|/key|/key/export)",
                   "\\w+ /cluster/(acme/plugins|backup|jobs|mapping|qemu|remotes|replication|notifications/(endpoints|matchers))(/.*)?",
+                  "\\w+ /cluster/(protection|recovery-plans(/[^/]+)?|remote-replication(/jobs/[^/]+)?)",
                   "\\w+ /cluster/ha/(groups|resources|rules|quorate/(default|fence|fence-options|order|probes|sites))(/[^/]+)?",
                   "DELETE /nodes/[^/]+/(disks|ceph/(fs|pool))/.*",
                   "\\w+ /nodes/[^/]+/quorate/(history|config-restore|rebuild)"),

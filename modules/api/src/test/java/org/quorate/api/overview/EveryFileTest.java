@@ -198,6 +198,11 @@ class EveryFileTest {
         row(VZDUMP_CONF, Syntax.OPTIONS, "compress: zstd", "mode: sometimes", "pigz: 4"),
         sections("replication.cfg", "local: 100-0\n\ttarget n2", "\trate fast"),
         sections(
+            "protection.cfg",
+            "target: 100\n\tsite-rpo 15m",
+            "\tsite-rto soon",
+            "\ntarget: web\n\tsite-rpo 15m"),
+        sections(
             "recovery-plans.cfg",
             "plan: shop\n\tremote west\n\tguests 100",
             "\ttimeout never",

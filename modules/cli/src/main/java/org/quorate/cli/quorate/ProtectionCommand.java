@@ -72,7 +72,7 @@ final class ProtectionCommand {
       }
       out.println();
       out.println("Downtime / lost writes. ~ is a forecast, and ? was not measured.");
-      out.println("'quorate protection VMID' explains a guest's figures.");
+      out.println("'quorate protection VMID' explains a guest's RTO and RPO.");
     }
     return 0;
   }

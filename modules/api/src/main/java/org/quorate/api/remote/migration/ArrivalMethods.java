@@ -25,7 +25,13 @@ public record ArrivalMethods(Arrivals arrivals, Remotes remotes) implements Meth
 
   /** See {@link Arrivals.Prepared}. */
   public record PreparedMigration(
-      String node, String ticket, Map<String, String> answer, List<String> log) {}
+      String node, String ticket, Map<String, String> answer, List<String> log) {
+    /** Omits the ticket. */
+    @Override
+    public String toString() {
+      return "migration prepared on " + node;
+    }
+  }
 
   /** See {@link Arrivals.Ended}. */
   public record EndedMigration(boolean accepted, @Nullable String problem) {}

@@ -119,15 +119,16 @@ public final class PlanMethods implements MethodSet {
                 })
             .changing(ChangeScope.CLUSTER),
         new Method(
-            Verb.DELETE,
-            PLAN,
-            "Remove a recovery plan from both clusters. Its guests and replicas stay.",
-            Parameters.none(),
-            EDIT,
-            call -> {
-              editor.remove(plan(call));
-              return changed();
-            }));
+                Verb.DELETE,
+                PLAN,
+                "Remove a recovery plan from both clusters. Its guests and replicas stay.",
+                Parameters.none(),
+                EDIT,
+                call -> {
+                  editor.remove(plan(call));
+                  return changed();
+                })
+            .changing(ChangeScope.CLUSTER));
   }
 
   private @Nullable Object changed() {
