@@ -81,6 +81,10 @@ export type AddedFactor = {
   challenge?: string;
 };
 
+export type AffectedClaims = {
+  guests: number[];
+};
+
 export type AgentProcess = {
   pid: number;
 };
@@ -219,6 +223,10 @@ export type BootTest = {
   seconds: number;
   reason: string;
   'reason-coded'?: CodedMessage;
+};
+
+export type BootWitness = {
+  witness: 0 | 1;
 };
 
 export type CapacityReport = {
@@ -362,6 +370,31 @@ export type CheckedQemuCommand = {
   words: string[];
   missing: string[];
   'missing-coded'?: CodedMessage[];
+};
+
+export type ChosenPoint = {
+  vmid: number;
+  name: string;
+  point?: string;
+  taken?: number;
+  age?: number;
+  here: 0 | 1;
+};
+
+export type ClaimAnswer = {
+  claims: string;
+  absent: string[];
+};
+
+export type ClaimStatus = {
+  vmid: number;
+  state: 'owner' | 'waiting' | 'unconfirmed' | 'contested' | 'released' | 'standby' | 'superseded' | 'ownerless' | 'unreadable';
+  remote?: string;
+  identity?: string;
+  generation?: number;
+  'both-ran': 0 | 1;
+  reason?: string;
+  'reason-coded'?: CodedMessage;
 };
 
 export type ClockProblem = {
@@ -640,6 +673,11 @@ export type DnsSettings = {
   dns1?: string;
   dns2?: string;
   dns3?: string;
+};
+
+export type EndedMigration = {
+  accepted: 0 | 1;
+  problem?: string;
 };
 
 export type ExportedKey = {
@@ -982,6 +1020,21 @@ export type ForecastWait = {
   'in-vain': 0 | 1;
 };
 
+export type Grants = {
+  guests: 0 | 1;
+  storages: string[];
+  bridges: string[];
+  'any-bridge': 0 | 1;
+};
+
+export type Greeting = {
+  cluster?: string;
+  version: string;
+  protocol: number;
+  'oldest-protocol': number;
+  grants: Grants;
+};
+
 export type GroupDetails = {
   members: string[];
   comment?: string;
@@ -1017,6 +1070,26 @@ export type GuestNicCounters = {
   dev: string;
   in: string;
   out: string;
+};
+
+export type GuestProtection = {
+  vmid: number;
+  type: 'qemu' | 'lxc';
+  name: string;
+  node: string;
+  pool: string;
+  losses: LossStatement[];
+};
+
+export type GuestResult = {
+  identity: string;
+  vmid: number;
+  name: string;
+  state: 'ready' | 'started' | 'stopped' | 'failed' | 'unknown';
+  'elapsed-ms'?: number;
+  'point-age'?: number;
+  error?: string;
+  'error-coded'?: CodedMessage;
 };
 
 export type HaArmingRow = {
@@ -1550,6 +1623,11 @@ export type IssuedJoinToken = {
   seconds: number;
 };
 
+export type IssuedRemoteToken = {
+  remote: string;
+  token: string;
+};
+
 export type KernelInfo = {
   sysname: string;
   release: string;
@@ -1623,6 +1701,15 @@ export type LossImpact = {
   guests: ImpactOnGuest[];
   unknown: string[];
   'unknown-coded'?: CodedMessage[];
+};
+
+export type LossStatement = {
+  loss: 'host' | 'site' | 'deletion';
+  cost: RecoveryCost;
+  target: RecoveryTarget;
+  state: 'none' | 'met' | 'unproven' | 'missed';
+  reason: string;
+  'reason-coded'?: CodedMessage;
 };
 
 export type LvmGroup = {
@@ -1746,6 +1833,10 @@ export type MountUsage = {
   total: number;
   used: number;
   avail: number;
+};
+
+export type NewestPoint = {
+  point?: string;
 };
 
 export type NodeEntry = {
@@ -1917,6 +2008,41 @@ export type PlacementReport = {
   'no-failover-coded'?: CodedMessage;
 };
 
+export type PlanGuestStatus = {
+  vmid: number;
+  type: string;
+  name: string;
+  here: 0 | 1;
+  after: number[];
+  ready: string[];
+  timeout: number;
+};
+
+export type PlanStatus = {
+  plan: string;
+  remote: string;
+  'defined-here': 0 | 1;
+  options: { [key: string]: string };
+  error?: string;
+  'error-coded'?: CodedMessage;
+  location: 'here' | 'remote' | 'split' | 'none';
+  delivered: 0 | 1;
+  'delivery-error'?: string;
+  'delivery-error-coded'?: CodedMessage;
+  'network-checks': 0 | 1;
+  'bridge-map': string;
+  'test-schedule'?: string;
+  guests: PlanGuestStatus[];
+  unprotected: number[];
+  missing: string[];
+  running?: 'test' | 'switchover' | 'failover' | 'failback';
+  'test-overdue'?: number;
+  'kept-until'?: number;
+  copies: number[];
+  'left-over': 0 | 1;
+  results: RunResult[];
+};
+
 export type PowerResult = {
   node: string;
   power?: string;
@@ -1925,6 +2051,26 @@ export type PowerResult = {
   'timeout-seconds'?: number;
   'off-seconds'?: number;
   'left-seconds'?: number;
+};
+
+export type PreparedMigration = {
+  node: string;
+  ticket: string;
+  answer: { [key: string]: string };
+  log: string[];
+};
+
+export type ProbeResult = {
+  remote: string;
+  node: string;
+  state: 'ok' | 'unreachable' | 'unusable';
+  checked: number;
+  since: number;
+  'round-trip-ms'?: number;
+  version?: string;
+  'own-version': string;
+  error?: string;
+  'error-coded'?: CodedMessage;
 };
 
 export type PruneMark = {
@@ -1959,11 +2105,126 @@ export type RealmSyncJob = {
   'next-run'?: number;
 } & { [key: string]: string };
 
+export type Receipt = {
+  'network-checks': 0 | 1;
+};
+
+export type RecoveryCost = {
+  recovery: 'automatic' | 'manual' | 'none' | 'not-running' | 'unknown';
+  how: string;
+  'how-coded'?: CodedMessage;
+  downtime?: number;
+  'data-loss'?: number;
+  shown?: RecoveryProof;
+};
+
+export type RecoveryPoints = {
+  remote: string;
+  guests: ChosenPoint[];
+  'source-answers'?: 0 | 1;
+  points: string;
+};
+
+export type RecoveryProof = {
+  kind: 'incident' | 'test' | 'switchover' | 'failover' | 'failback' | 'boot-test';
+  time: number;
+  passed: 0 | 1;
+  seconds?: number;
+  name: string;
+};
+
+export type RecoveryTarget = {
+  rto?: number;
+  rpo?: number;
+};
+
 export type RemainingGuest = {
   sid: string;
   reason: string;
   'reason-coded'?: CodedMessage;
   stays: 0 | 1;
+};
+
+export type RemoteJobRow = {
+  job: string;
+  remote?: string;
+  guests?: string;
+  pool?: string;
+  schedule: string;
+  rate?: string;
+  disable: 0 | 1;
+  comment?: string;
+  digest: string;
+};
+
+export type RemoteRow = {
+  remote: string;
+  sends: 0 | 1;
+  account?: string;
+  grants?: Grants;
+  options: { [key: string]: string };
+};
+
+export type RemoteStatus = {
+  remote: string;
+  sends: 0 | 1;
+  receives: 0 | 1;
+  probes: ProbeResult[];
+};
+
+export type RemoteSyncRow = {
+  job: string;
+  remote: string;
+  guest: number;
+  type: string;
+  node: string;
+  enabled: 0 | 1;
+  schedule: string;
+  'last-point'?: number;
+  age?: number;
+  bytes?: number;
+  duration?: number;
+  'last-try'?: number;
+  'next-sync'?: number;
+  failures: number;
+  error?: string;
+  'error-coded'?: CodedMessage;
+  running: 0 | 1;
+  overdue: 0 | 1;
+};
+
+export type ReplicaPointRow = {
+  point: string;
+  taken: number;
+  age: number;
+  bytes: number;
+  stopped: 0 | 1;
+};
+
+export type ReplicaResult = {
+  vmid: number;
+  config: string;
+  firewall?: string;
+  ha: 0 | 1;
+  refusal?: string;
+  'refusal-coded'?: CodedMessage;
+};
+
+export type ReplicaRow = {
+  vmid: number;
+  type: string;
+  name: string;
+  identity: string;
+  remote: string;
+  source: number;
+  node: string;
+  storage: string;
+  points: number;
+  bytes: number;
+  age?: number;
+  activated: 0 | 1;
+  problem?: string;
+  'problem-coded'?: CodedMessage;
 };
 
 export type ReplicationJobRow = {
@@ -2096,6 +2357,12 @@ export type RestoredFile = {
   diff: string;
 };
 
+export type Results = {
+  now: number;
+  results: RunResult[];
+  running: string[];
+};
+
 export type RoleRow = {
   roleid: string;
   privs: string;
@@ -2107,6 +2374,19 @@ export type RootUsage = {
   used: number;
   free: number;
   avail: number;
+};
+
+export type RunResult = {
+  id: string;
+  kind: 'test' | 'switchover' | 'failover' | 'failback';
+  outcome: 'ok' | 'failed' | 'unknown';
+  here: 0 | 1;
+  started: number;
+  'duration-ms': number;
+  bytes?: number;
+  error?: string;
+  'error-coded'?: CodedMessage;
+  guests: GuestResult[];
 };
 
 export type SavedConfiguration = {
@@ -2323,6 +2603,16 @@ export type SwapUsage = {
   free: number;
 };
 
+export type SyncTicket = {
+  node: string;
+  ticket: string;
+};
+
+export type Synced = {
+  point: string;
+  bytes: number;
+};
+
 export type TargetVolume = {
   size?: number;
   mtime?: number;
@@ -2517,6 +2807,10 @@ export type UserRow = {
   tokens?: TokenRow[];
 };
 
+export type Verified = {
+  'reverse-pairing': 0 | 1;
+};
+
 export type VmMigrationTargets = {
   running: 0 | 1;
   allowed_nodes: string[];
@@ -2703,6 +2997,7 @@ export type Answers = {
   'GET /cluster/notifications/matchers/{name}': NotificationEntry;
   'GET /cluster/notifications/targets': NotificationTarget[];
   'GET /cluster/options': { [key: string]: OptionValue };
+  'GET /cluster/protection': GuestProtection[];
   'GET /cluster/quorate/backups': BackupResultsAnswer;
   'GET /cluster/quorate/changes': ClusterChange;
   'GET /cluster/quorate/health': HealthAnswer;
@@ -2718,6 +3013,32 @@ export type Answers = {
   'GET /cluster/quorate/update/plan': UpdatePlan;
   'POST /cluster/quorate/update/reboot': UpdateProgress;
   'POST /cluster/quorate/update/resume': UpdateProgress;
+  'GET /cluster/recovery-plans': PlanStatus[];
+  'GET /cluster/recovery-plans/{plan}': PlanStatus;
+  'GET /cluster/recovery-plans/{plan}/points': RecoveryPoints;
+  'GET /cluster/remote-guests': ClaimStatus[];
+  'POST /cluster/remote-guests/abandon': AffectedClaims;
+  'POST /cluster/remote-guests/start': AffectedClaims;
+  'POST /cluster/remote-peer/claims': ClaimAnswer;
+  'GET /cluster/remote-peer/greeting': Greeting;
+  'POST /cluster/remote-peer/migrations': PreparedMigration;
+  'POST /cluster/remote-peer/pair': string;
+  'PUT /cluster/remote-peer/recovery-plans/{plan}': Receipt;
+  'POST /cluster/remote-peer/recovery-plans/{plan}/results': Results;
+  'POST /cluster/remote-peer/recovery-plans/{plan}/verify': Verified;
+  'GET /cluster/remote-peer/syncs/{identity}': NewestPoint;
+  'POST /cluster/remote-peer/syncs/{identity}': SyncTicket;
+  'GET /cluster/remote-replicas': ReplicaRow[];
+  'GET /cluster/remote-replicas/{vmid}/points': ReplicaPointRow[];
+  'GET /cluster/remote-replication': RemoteJobRow[];
+  'POST /cluster/remote-replication': RemoteJobRow;
+  'GET /cluster/remote-replication/jobs/{job}': RemoteJobRow;
+  'GET /cluster/remote-replication/status': RemoteSyncRow[];
+  'GET /cluster/remote-status': RemoteStatus[];
+  'GET /cluster/remotes': RemoteRow[];
+  'POST /cluster/remotes': Greeting;
+  'GET /cluster/remotes/{remote}': RemoteRow;
+  'POST /cluster/remotes/{remote}/token': IssuedRemoteToken;
   'GET /cluster/replication': ReplicationJobRow[];
   'GET /cluster/replication/{id}': ReplicationJobRow;
   'GET /cluster/resources': (ReportedGuest | ReportedNode | ReportedStorage | ReportedPool)[];
@@ -2862,6 +3183,13 @@ export type Answers = {
   'GET /nodes/{node}/quorate/history': FileChangeRow[];
   'GET /nodes/{node}/quorate/operations': NodeOperations;
   'POST /nodes/{node}/quorate/watchdog-drill': ArmedWatchdog;
+  'GET /nodes/{node}/remote-guests/witness': BootWitness;
+  'DELETE /nodes/{node}/remote-peer/migrations/{identity}': EndedMigration;
+  'POST /nodes/{node}/remote-peer/syncs/{identity}': SyncTicket;
+  'GET /nodes/{node}/remote-replicas/{vmid}/bridges': string[];
+  'POST /nodes/{node}/remote-replicas/{vmid}/result': ReplicaResult[];
+  'GET /nodes/{node}/remote-replication/{vmid}/log': TaskLogLine[];
+  'GET /nodes/{node}/remote-replication/{vmid}/point': Synced;
   'GET /nodes/{node}/replication': ReplicationStatusRow[];
   'GET /nodes/{node}/replication/{id}/log': TaskLogLine[];
   'GET /nodes/{node}/replication/{id}/status': ReplicationStatusRow;

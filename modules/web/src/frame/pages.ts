@@ -53,6 +53,8 @@ export const PAGES: Record<string, Page> = {
     allowed: () => audits() || may('VM.Replicate'),
     load: () => import('../replication/ReplicationPage.svelte'),
   },
+  remote: { label: () => t('Second cluster'), allowed: audits, load: () => import('../remote/RemotePage.svelte') },
+  protection: { label: () => t('Recovery'), allowed: audits, load: () => import('../protection/ProtectionPage.svelte') },
   access: { label: () => t('Access'), allowed: seesAccess, load: () => import('../access/AccessPage.svelte') },
   firewall: { label: () => t('Firewall'), allowed: audits, load: () => import('../firewall/ClusterFirewall.svelte') },
   acme: { label: () => 'ACME', allowed: () => mayOn('/', 'Sys.Modify'), load: () => import('../acme/AcmePage.svelte') },
@@ -72,7 +74,7 @@ const GROUPS: { label: () => string; icon: Shape; pages: string[] }[] = [
   { label: () => t('Guests'), icon: 'screen', pages: ['guests'] },
   { label: () => t('Availability'), icon: 'shield', pages: ['ha', 'what-if', 'incidents'] },
   { label: () => t('Storage'), icon: 'storage', pages: ['storage', 'ceph'] },
-  { label: () => t('Data protection'), icon: 'archive', pages: ['backup', 'replication'] },
+  { label: () => t('Data protection'), icon: 'archive', pages: ['backup', 'replication', 'remote', 'protection'] },
   { label: () => t('Settings'), icon: 'settings', pages: ['options', 'access', 'firewall', 'acme', 'notifications', 'update'] },
   { label: () => t('Tasks'), icon: 'menu', pages: ['tasks'] },
 ];

@@ -142,6 +142,7 @@ const LOCKS: Record<string, () => string> = {
   snapshot: () => t('snapshot'),
   'snapshot-delete': () => t('snapshot removal'),
   suspended: () => t('hibernated'),
+  migrated: () => t('migrated to another cluster'),
   suspending: () => t('hibernation'),
 };
 

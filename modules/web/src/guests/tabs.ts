@@ -63,6 +63,14 @@ const TABS: GuestTab[] = [
     offline: true,
     load: () => import('../replication/GuestReplication.svelte'),
   },
+  {
+    id: 'protection',
+    label: () => t('Recovery'),
+    allowed: () => mayOn('/', 'Sys.Audit'),
+    noTemplates: true,
+    offline: true,
+    load: () => import('../protection/GuestStatement.svelte'),
+  },
 
   { id: 'tasks', label: () => t('Tasks'), offline: true, load: () => import('./TasksTab.svelte') },
   { id: 'history', label: () => t('History'), allowed: mayReadHistory, load: () => import('./HistoryTab.svelte') },

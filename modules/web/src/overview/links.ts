@@ -74,6 +74,10 @@ const PAGES: [id: RegExp, link: (finding: Finding) => Link][] = [
       hint: riskOf(finding),
     }),
   ],
+  [/^(remotes|ownership)\//, () => ({ label: t('Second cluster'), href: '#/remote' })],
+  [/^remote-replica/, () => ({ label: t('Second cluster'), href: '#/remote/replication' })],
+  [/^recovery-plans\//, () => ({ label: t('Recovery plans'), href: '#/remote/plans' })],
+  [/^protection\//, () => ({ label: t('Recovery'), href: '#/protection' })],
   [/^notifications\//, () => ({ label: t('Notifications'), href: '#/notifications' })],
   [
     /^(configuration|references)\//,

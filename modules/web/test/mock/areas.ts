@@ -17,6 +17,7 @@ import { hardware } from './hardware';
 import { health } from './health';
 import { impairments } from './impairments';
 import { nodes } from './nodes';
+import { remote } from './remote';
 import { resources } from './resources';
 import { session } from './session';
 
@@ -38,6 +39,7 @@ const AREAS = [
   storageAnswers,
   failover,
   ha,
+  remote,
   resources,
   session,
 ];
