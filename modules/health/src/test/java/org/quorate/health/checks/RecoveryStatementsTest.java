@@ -13,6 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.quorate.cluster.status.ClusterResources;
 import org.quorate.health.backup.BackupRecord;
 import org.quorate.health.protection.Loss;
 import org.quorate.health.protection.OffsiteCopies;
@@ -161,7 +162,7 @@ class RecoveryStatementsTest {
 
   @Test
   void aGuestsValueOverridesItsPoolsAndABadLineDisablesOnlyItself() throws Exception {
-    cluster.write("user.cfg", "pool:shop::100::\n");
+    cluster.pools = List.of(new ClusterResources.Pool("shop", Set.of("100")));
     String pool = "target: pool/shop\r\n\thost-rto 1s\r\n\tsite-rpo soon\r\n\r\n";
     assertThat(findings(pool)).hasSize(1);
     assertThat(RecoveryTargets.read(cluster.tree).notices()).hasSize(1);

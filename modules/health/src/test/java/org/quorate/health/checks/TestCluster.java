@@ -111,6 +111,7 @@ final class TestCluster implements ClusterView, AutoCloseable {
   Map<String, Optional<List<String>>> archives = Map.of("nas", Optional.empty());
   boolean quorate;
   boolean foreign;
+  List<ClusterResources.Pool> pools = List.of();
   OffsiteCopies offsite = OffsiteCopies.NONE;
   Callable<Optional<List<Health>>> ceph = Optional::empty;
   private final Map<String, byte[]> values = new HashMap<>();
@@ -162,7 +163,7 @@ final class TestCluster implements ClusterView, AutoCloseable {
                 () -> now,
                 () -> now.toEpochMilli() * 1_000_000),
             new HealthModule.Sources(
-                new ClusterResources(this, tree.root(), _ -> 0),
+                new ClusterResources(this, new GuestConfigs(tree.root()), () -> pools, _ -> 0),
                 files,
                 () ->
                     new HaStatus(
