@@ -98,6 +98,8 @@ class ApiBoundaryTest {
           "qemu.RemoteTargetNode",
           "lxcnodes.RemoteContainerTarget",
           "lxcnodes.StreamAnswer",
+          "remote.plans.ClusterGuests",
+          "remote.plans.NodeNetworks",
           "remote.replicas.ClusterReplicas",
           "remote.syncs.ClusterSyncs",
           "replication.RemoteReplicas",
@@ -105,6 +107,8 @@ class ApiBoundaryTest {
           "update.RemoteNodes",
           // Adapters between modules that must not depend on each other.
           "bulk.HaBulkControl",
+          "remote.migration.MigratedGuestRegistry",
+          "remote.plans.PlanStartOrder",
           "remote.replicas.LocalActivation",
           "remote.pairing.OwnEndpoint",
           "remote.pairing.RemoteAccounts",

@@ -188,6 +188,8 @@ class ArchitectureTest {
           "org.quorate.health",
           "org.quorate.health.alert",
           "org.quorate.health.incident",
+          "org.quorate.remote.ownership.machine",
+          "org.quorate.remote.plan.machine",
           "org.quorate.update",
           "org.quorate.lab.history",
           "org.quorate.lab.nemesis.timeline",

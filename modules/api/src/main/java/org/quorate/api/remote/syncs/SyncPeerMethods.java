@@ -42,7 +42,13 @@ public record SyncPeerMethods(
   private static final String PATH = "/remote-peer/syncs/{identity}";
 
   /** Where a sync connects. */
-  public record SyncTicket(NodeName node, String ticket) {}
+  public record SyncTicket(NodeName node, String ticket) {
+    /** Omits the ticket. */
+    @Override
+    public String toString() {
+      return "sync to " + node;
+    }
+  }
 
   /** A replica's newest recovery point. */
   public record NewestPoint(Optional<String> point) {}
