@@ -15,6 +15,12 @@ public final class ConfigLock {
   /** The source that a migration to another cluster has kept. Only an administrator removes it. */
   public static final String MIGRATED = "migrated";
 
+  /**
+   * A guest whose disks receive another cluster's recovery points. No recovery removes it, only an
+   * activation.
+   */
+  public static final String REPLICA = "replica";
+
   public static final String SUSPENDED = "suspended";
 
   /** Both the lock and the {@link #SNAPSHOT_STATE} of a rollback. */
@@ -96,6 +102,10 @@ public final class ConfigLock {
                   "start it, or discard its saved state with '{command}'",
                   type.command("unlock", vmid));
           case MIGRATED -> keptSourceRemedy(type, vmid);
+          case REPLICA ->
+              Message.of(
+                  "guest.lock.replica",
+                  "its disks receive recovery points from another cluster, and may hold a part of one. Do not unlock it: bring it back with 'quorate recovery failback' there, or 'quorate recovery failover' here");
           case "mounted" ->
               Message.of(
                   "guest.lock.mounted",

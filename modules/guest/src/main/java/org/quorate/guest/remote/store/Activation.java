@@ -147,7 +147,7 @@ record Activation(KeptReplica replica, History history) {
       config = config.withNewGeneration();
     }
     if (old.isPresent()) {
-      config = withRemains(config, old.get(), progress);
+      config = withRemains(withExcluded(config, old.get(), progress), old.get(), progress);
     }
     history.commit(
         manifest
@@ -183,6 +183,21 @@ record Activation(KeptReplica replica, History history) {
       }
     }
     return config;
+  }
+
+  /** What the guest left here with {@code replicate=0} is in no recovery point's configuration. */
+  private ReplicaConfig withExcluded(ReplicaConfig config, ReplicaConfig old, Progress progress) {
+    ReplicaConfig result = config;
+    for (Map.Entry<String, String> option : old.excluded().entrySet()) {
+      String key = option.getKey();
+      VolumeId volume = old.disks().get(key);
+      if (result.file().get(key).isEmpty() && (volume == null || exists(volume))) {
+        result = result.with(key, option.getValue());
+      } else if (!result.file().get(key).equals(Optional.of(option.getValue()))) {
+        progress.warn("the former " + key + " is not attached again: " + option.getValue());
+      }
+    }
+    return result;
   }
 
   /** A volume on a storage that cannot be asked may exist. */

@@ -131,6 +131,11 @@ final class IncomingSync implements ReplicaIntake.IncomingPoint, KeptReplica.Wri
       }
 
       @Override
+      public Optional<String> resumed() {
+        return disk.resumed();
+      }
+
+      @Override
       public byte[] digests(int firstBlock, int count) throws IOException {
         return step(() -> disk.digests(firstBlock, count));
       }

@@ -270,7 +270,7 @@ final class Intake implements ReplicaIntake {
   private List<StoredPoint.Disk> place(
       NewPoint point, ReplicaConfig sent, Optional<ReplicaConfig> old) throws IOException {
     Map<String, VolumeId> volumes = new HashMap<>(sent.disks());
-    old.ifPresent(config -> volumes.putAll(config.disks()));
+    old.ifPresent(config -> volumes.putAll(config.replicatedDisks()));
     List<StoredPoint.Disk> disks = new ArrayList<>();
     for (Disk disk : point.disks()) {
       StorageId storage = Objects.requireNonNull(volumes.get(disk.key())).storage();

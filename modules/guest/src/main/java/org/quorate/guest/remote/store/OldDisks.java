@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import org.quorate.guest.ConfigLock;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.blocks.Exports;
@@ -40,7 +39,7 @@ import org.quorate.storage.image.Image;
  * conflict copies. The old configuration stays locked until an activation replaces it.
  */
 record OldDisks(KeptReplica replica, History history, GuestOwnership.Claim claim) {
-  private static final String LOCK = "migrate";
+  private static final String LOCK = ConfigLock.REPLICA;
   private static final int DIGEST_WINDOW = 1024;
 
   /** Whether nothing can have used the old disks since they were read. */
@@ -74,8 +73,7 @@ record OldDisks(KeptReplica replica, History history, GuestOwnership.Claim claim
     try (GuestLocks.Held held = guests.locker().lock(replica.vmid)) {
       ReplicaConfig old = node().config(type, replica.vmid).orElseThrow();
       requireIdle(guests, old);
-      SortedMap<String, VolumeId> volumes = new TreeMap<>(old.disks());
-      volumes.keySet().retainAll(disks.stream().map(StoredPoint.Disk::key).toList());
+      SortedMap<String, VolumeId> volumes = old.replicatedDisks();
       volumes
           .values()
           .removeIf(one -> one.isBase() || !one.owner().equals(Optional.of(replica.vmid)));
@@ -95,9 +93,11 @@ record OldDisks(KeptReplica replica, History history, GuestOwnership.Claim claim
                 .releasing(disk -> disk.head() != null && disk.head().borrowed())
                 .withActivation(null));
         for (VolumeId volume : volumes.values()) {
-          new Replicas(node().storages(), node().name())
-              .keepAsConflict(volume, "remote '" + claim.remote() + "' has taken its guest over");
-          progress.line("'" + volume + "' is kept as a conflict copy");
+          if (isOwn(volume)) {
+            new Replicas(node().storages(), node().name())
+                .keepAsConflict(volume, "remote '" + claim.remote() + "' has taken its guest over");
+            progress.line("'" + volume + "' is kept as a conflict copy");
+          }
         }
       }
     }
@@ -150,7 +150,7 @@ record OldDisks(KeptReplica replica, History history, GuestOwnership.Claim claim
     }
   }
 
-  /** A disk that another guest shares must not be overwritten. */
+  /** A disk that another guest shares must be neither overwritten nor renamed. */
   private boolean isOwn(VolumeId volume) throws IOException {
     return node().storages().usage().of(volume).stream()
         .allMatch(user -> user.guest().equals(replica.vmid));

@@ -22,6 +22,7 @@ import org.quorate.model.config.DriveKeys;
 import org.quorate.model.config.FileText;
 import org.quorate.model.config.Flag;
 import org.quorate.model.config.OptionLine;
+import org.quorate.model.config.PropertyString;
 import org.quorate.model.remote.GuestDefinition;
 import org.quorate.model.remote.NameMapping;
 import org.quorate.storage.DiskSize;
@@ -90,6 +91,26 @@ record ReplicaConfig(GuestType type, ConfigFile file) {
               }
             });
     return disks;
+  }
+
+  /** Those of the {@link #disks} that syncs send. No other cluster has the content of the rest. */
+  SortedMap<String, VolumeId> replicatedDisks() {
+    SortedMap<String, VolumeId> disks = disks();
+    disks.keySet().removeIf(key -> DriveKeys.UNUSED.matcher(key).matches());
+    disks.keySet().removeAll(excluded().keySet());
+    return disks;
+  }
+
+  /** The drives and mount points with {@code replicate=0}, by option. */
+  SortedMap<String, String> excluded() {
+    SortedMap<String, String> excluded = new TreeMap<>(file.values());
+    excluded
+        .keySet()
+        .removeIf(key -> !DriveKeys.DRIVE.matcher(key).matches() && !MountPoint.isKey(key));
+    excluded
+        .values()
+        .removeIf(value -> PropertyString.parse(value, "file").flag("replicate", true));
+    return excluded;
   }
 
   /** A VM's drives; none for a container. */

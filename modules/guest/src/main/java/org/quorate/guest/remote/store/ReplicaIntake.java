@@ -75,6 +75,9 @@ public interface ReplicaIntake {
     /** The blocks that differ from {@link #base}: treat them as dirty. */
     BitSet delivered();
 
+    /** The interrupted sync that left exactly the starting content, if one did. */
+    Optional<String> resumed();
+
     /** Of the starting content, without reading it: SHA-256, or zeros for a block of zeros. */
     byte[] digests(int firstBlock, int count) throws IOException;
 

@@ -132,6 +132,10 @@ final class IncomingSync {
   private void receive(
       SyncProposal proposal, ReplicaIntake.Inventory before, ReplicaIntake.IncomingPoint point)
       throws IOException, InterruptedException {
+    // The store may have read a returning guest's disks again, or given up a damaged disk.
+    arrived
+        .keySet()
+        .removeIf(disk -> !point.disk(disk.key()).resumed().equals(before.interrupted()));
     messages.endLog();
     for (ReplicaIntake.Disk disk : proposal.disks()) {
       messages.sendKnown(

@@ -294,7 +294,7 @@ final class ReceivingNode implements GuestOwnership {
 
   @Override
   public Claim expect(GuestIdentity guest, VmId here, RemoteName from, long sentGeneration) {
-    throw new AssertionError("not the store's decision");
+    return claim();
   }
 
   @Override

@@ -23,9 +23,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.quorate.guest.ConfigLock;
 import org.quorate.guest.StoppedGuests;
 import org.quorate.guest.TestedQemu;
 import org.quorate.guest.migration.nodes.Cluster;
+import org.quorate.guest.recovery.NextDaemon;
 import org.quorate.guest.remote.store.ReceivingNode.SourceDisk;
 import org.quorate.guest.remote.store.history.Segment;
 import org.quorate.guest.vm.GuestWiring;
@@ -341,7 +343,7 @@ class RemoteReplicaStoreTest {
     leaveOldGuest();
     String point = syncChange(7, 42);
     assertThat(node.blocksSent).isEqualTo(1);
-    assertThat(config(ID)).containsEntry("lock", "migrate");
+    assertThat(config(ID)).containsEntry("lock", "replica");
 
     var guest = node.activate(point, progress);
 
@@ -374,6 +376,102 @@ class RemoteReplicaStoreTest {
           files.filter(file -> file.toString().contains("-conflict-")).findAny().orElseThrow(),
           diverged);
     }
+  }
+
+  @Test
+  void theOldConfigurationStaysLockedWhenTheDaemonRestarts() throws Exception {
+    leaveOldGuest();
+    var point = syncChange(7, 42);
+
+    NextDaemon.recoverOnce(node.wiring.recovery, (_, _) -> {});
+
+    assertThatThrownBy(
+            () -> ConfigLock.requireUnlocked(ID, node.wiring.runtime.store.require(ID), false))
+        .hasMessageContaining("quorate recovery failback");
+  }
+
+  /** Gives the old configuration one more disk, whose content no other cluster has. */
+  private Path leaveDisk(String key, int number, String options) throws IOException {
+    String name = "100/vm-100-disk-" + number + ".raw";
+    Path config = node.guests.file(ID);
+    Files.writeString(config, key + ": other:" + name + options + "\n" + Files.readString(config));
+    return Files.write(node.dir.resolve("other/images").resolve(name), disk.content());
+  }
+
+  @Test
+  void disksThatWereNotReplicatedSurviveTheReturn() throws Exception {
+    leaveOldGuest();
+    Path displaced = leaveDisk("scsi1", 4, ",replicate=0");
+    Path attached = leaveDisk("scsi2", 5, ",replicate=0");
+    node.disks.put("scsi1", new SourceDisk("b", 8));
+
+    String point = node.sync();
+    var guest = node.activate(point, progress);
+
+    assertThat(displaced).hasBinaryContent(disk.content());
+    assertThat(attached).hasBinaryContent(disk.content());
+    assertThat(node.file(ID, "scsi1")).hasBinaryContent(new byte[8 * BLOCK]);
+    assertThat(config(ID))
+        .containsEntry("unused0", "other:100/vm-100-disk-4.raw")
+        .containsEntry("scsi2", "other:100/vm-100-disk-5.raw,replicate=0");
+  }
+
+  @Test
+  void aDiskThatTheTakeoverMissedIsKeptWhenAnotherGetsItsOption() throws Exception {
+    leaveOldGuest();
+    var missed = leaveDisk("scsi1", 4, "");
+    node.role = GuestOwnership.Role.SUPERSEDED;
+    var first = node.sync();
+
+    node.generation++; // as at a boot
+    node.disks.put("scsi1", new SourceDisk("b", 8));
+    var second = node.sync();
+
+    try (Stream<Path> files = Files.list(missed.getParent())) {
+      assertThat(files.filter(file -> file.toString().endsWith("-disk-4.raw")))
+          .singleElement()
+          .satisfies(kept -> assertThat(kept).hasBinaryContent(disk.content()));
+    }
+  }
+
+  @Test
+  void aDiskThatAnotherGuestUsesKeepsItsNameAfterATakeover() throws Exception {
+    leaveOldGuest();
+    Path shared = leaveDisk("scsi1", 4, "");
+    Files.writeString(node.guests.file(new VmId(200)), "scsi0: other:100/vm-100-disk-4.raw\n");
+    node.disks.put("scsi1", new SourceDisk("b", 8));
+    node.role = GuestOwnership.Role.SUPERSEDED;
+
+    var point = node.sync();
+
+    assertThat(shared).hasBinaryContent(disk.content());
+  }
+
+  @Test
+  void anInterruptedSyncIsNotResumedOnceTheOldDisksWereReadAgain() throws Exception {
+    leaveOldGuest();
+    InterruptedSyncs syncs = new InterruptedSyncs(node);
+    assertThat(syncs.next()).isEmpty();
+    assertThat(syncs.next()).hasSize(1);
+
+    Path config = node.guests.file(ID);
+    Files.writeString(config, Files.readString(config).replaceFirst("lock: .*\n", ""));
+
+    assertThat(syncs.next()).isEmpty();
+  }
+
+  @Test
+  void anInterruptedSyncIsNotResumedOnceItsDiskIsDamaged() throws Exception {
+    var point = node.sync();
+    InterruptedSyncs syncs = new InterruptedSyncs(node);
+    assertThat(syncs.next()).hasSize(1);
+    assertThat(syncs.next()).hasSize(2);
+
+    Segment first = node.history().manifest().logs().getFirst().segments().getFirst();
+    Files.delete(node.historyDirectory().resolve(first.name() + ".log"));
+    node.store.survey();
+
+    assertThat(syncs.next()).isEmpty();
   }
 
   @Test

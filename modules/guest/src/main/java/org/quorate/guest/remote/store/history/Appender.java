@@ -25,6 +25,9 @@ public final class Appender implements Closeable {
   private final List<StoredPoint.Disk> disks;
   private final Map<String, Disk> byKey = new LinkedHashMap<>();
 
+  /** The last appender before this one, unless it has completed its point. */
+  private final Optional<Manifest.Incoming> interrupted;
+
   /** One disk, and its content when the sync began. */
   public final class Disk {
     private final StoredPoint.Disk disk;
@@ -61,6 +64,12 @@ public final class Appender implements Closeable {
 
     public BitSet delivered() {
       return (BitSet) delivered.clone();
+    }
+
+    public Optional<String> resumed() {
+      return interrupted
+          .filter(last -> last.logs().contains(disk.log()))
+          .map(Manifest.Incoming::point);
     }
 
     public byte[] digests(int first, int count) throws IOException {
@@ -118,6 +127,7 @@ public final class Appender implements Closeable {
    */
   public Appender(History history, String point, List<StoredPoint.Disk> wanted) throws IOException {
     this.history = history;
+    interrupted = Optional.ofNullable(history.manifest().incoming());
     Map<String, DiskLog> logs = match(history.manifest(), wanted);
     Manifest next =
         history
