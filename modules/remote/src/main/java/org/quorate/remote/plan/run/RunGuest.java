@@ -38,6 +38,9 @@ final class RunGuest {
   /** {@link PlanGuests#lastStart} after the shutdown of a switchover. */
   volatile String lastStart = "";
 
+  /** The digest of its configuration; the syncs of a switchover set it. */
+  volatile String config = "";
+
   /** Set by a test. */
   volatile @Nullable VmId copy;
 

@@ -1,15 +1,18 @@
 package org.quorate.remote.plan.run;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.Plural;
 import org.quorate.model.Refused;
+import org.quorate.model.config.FileDigest;
 import org.quorate.model.remote.GuestIdentity;
 import org.quorate.model.remote.GuestOwnership;
 import org.quorate.model.remote.RemoteName;
@@ -77,6 +80,7 @@ final class SwitchoverSteps {
         guest -> {
           RemoteSyncs.Synced synced = context.syncs().sync(guest.vmid, remote, run.log(guest));
           guest.point = synced.point();
+          guest.config = configDigest(guest);
           state.sent(synced.bytes());
         });
     run.log().line("sent " + state.bytes + " bytes" + (stopped ? " in total" : ""));
@@ -135,6 +139,24 @@ final class SwitchoverSteps {
     }
   }
 
+  /** A new disk, a resize, a restore and a mount all show in the configuration. */
+  private void requireUnchanged(RunGuest guest) throws IOException {
+    requireStopped(guest);
+    if (!configDigest(guest).equals(guest.config)) {
+      throw new Refused(
+          Message.of(
+              "recovery.changed-meanwhile",
+              "its configuration was changed or locked after the last sync, so the remote may lack that change: repeat the run"));
+    }
+  }
+
+  private String configDigest(RunGuest guest) throws IOException {
+    return Optional.ofNullable(context.guests().all().get(guest.vmid))
+        .map(found -> new TreeMap<>(found.config().settings()).toString())
+        .map(text -> FileDigest.of(text.getBytes(StandardCharsets.UTF_8)))
+        .orElse("");
+  }
+
   void finalSync() throws IOException, InterruptedException {
     run.log().line("syncing the stopped guests");
     sync(true);
@@ -145,9 +167,9 @@ final class SwitchoverSteps {
         state.guests,
         Run.PARALLEL,
         guest -> {
-          requireStopped(guest);
+          requireUnchanged(guest);
           guest.generation = context.ownership().release(guest.identity).generation();
-          requireStopped(guest); // only the release keeps it from starting
+          requireUnchanged(guest); // only the release keeps it from starting
         });
   }
 

@@ -115,6 +115,21 @@ class PlanRunsTest {
   }
 
   @Test
+  void aGuestThatWasChangedAfterItsLastSyncIsNotReleased() throws Exception {
+    AtomicInteger requests = new AtomicInteger();
+    west.faults =
+        (_, call, _) -> {
+          if (call.equals("request") && requests.incrementAndGet() == 4) { // the last verification
+            east.machine(102).options.put("scsi1", "local:102/vm-102-disk-1.raw");
+          }
+        };
+    Sites.handOver(east, RunKind.SWITCHOVER);
+
+    assertThat(east.taskError).contains("guest 102: its configuration was changed");
+    assertThat(west.machines).isEmpty();
+  }
+
+  @Test
   void aTestSeparatesVlansAndItsResultReachesTheOtherClock() throws Exception {
     sites.pass(Duration.ofSeconds(90));
     sites.test(10);
