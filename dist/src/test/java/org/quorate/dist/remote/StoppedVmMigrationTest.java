@@ -305,6 +305,74 @@ class StoppedVmMigrationTest {
     assertWhole(west, 130);
   }
 
+  @Test
+  void aSourceNodeThatReturnsLeavesTheNextGuestWithThatIdAlone() throws Exception {
+    create(131);
+    Path image = directory.resolve("image-131");
+    west.link().cutWhen(() -> phases(west).contains("arrived"));
+    east.refusal("qm remote-migrate 131 west --delete");
+    save(east, image);
+    clusters.heal();
+    awaitEnd(clusters);
+    create(131);
+    Path resources = Files.createDirectories(east.etcPve().resolve("ha")).resolve("resources.cfg");
+    Files.writeString(resources, "vm: 131\n\tstate stopped\n");
+
+    restore(east, image, "state");
+    east.start();
+
+    awaitEnd(clusters);
+    assertThat(resources).content().contains("vm: 131");
+    assertWhole(east, 131);
+  }
+
+  @Test
+  void forgettingTheClaimEndsAnUndecidedHandover() throws Exception {
+    create(132);
+    west.link().cutWhen(() -> phases(east).contains("releasing"));
+    assertThat(east.refusal("qm remote-migrate 132 west")).contains("quorate remote resolve 132");
+
+    east.run("quorate remote forget 132");
+
+    await().until(() -> phases(east).isEmpty());
+    assertWhole(east, 132);
+  }
+
+  @Test
+  void aGuestThatWasNeverReleasedNeedsNoConfirmationAfterABoot() throws Exception {
+    create(133);
+    Path image = directory.resolve("image-133");
+    long halfway = west.link().bytes() + (1 << 20);
+    west.link()
+        .cutWhen(
+            () -> {
+              boolean reached = west.link().bytes() > halfway;
+              if (reached) {
+                save(east, image);
+              }
+              return reached;
+            });
+    east.refusal("qm remote-migrate 133 west");
+
+    restore(east, image, "pve", "state");
+    Files.delete(east.directory().resolve("run/quorate/claims-witness"));
+    east.start();
+
+    await().until(() -> phases(east).isEmpty());
+    assertThat(east.json("quorate remote guests")).isEmpty();
+    assertWhole(east, 133);
+  }
+
+  @Test
+  void aVolumeThatIsNotCopiedIsNotDeleted() throws Exception {
+    east.run("qm create 134 --scsi0 local:0.01,format=raw");
+    east.run("pvesm alloc local 134 vm-134-disk-1.raw 1M");
+    east.run("qm set 134 --ide2 local:134/vm-134-disk-1.raw,media=cdrom");
+
+    assertThat(east.refusal("qm remote-migrate 134 west --delete"))
+        .contains("vm-134-disk-1", "Omit --delete");
+  }
+
   /** Copies what a daemon that is killed now leaves on its disks. */
   private static void save(Site site, Path image) throws Exception {
     Files.createDirectories(image);
@@ -318,8 +386,14 @@ class StoppedVmMigrationTest {
   }
 
   private static void restartFrom(Site site, Path image) throws Exception {
+    restore(site, image, "pve", "state", "local");
+    site.start();
+  }
+
+  /** Stops the site, and returns these of its directories to the saved state. */
+  private static void restore(Site site, Path image, String... names) throws Exception {
     site.stop();
-    for (String name : List.of("pve", "state", "local")) {
+    for (String name : names) {
       program(
           "rsync",
           "-a",
@@ -329,6 +403,5 @@ class StoppedVmMigrationTest {
           image.resolve(name).toString(),
           site.directory().toString());
     }
-    site.start();
   }
 }

@@ -91,7 +91,10 @@ public interface GuestOwnership {
    */
   Outcome settle(GuestIdentity guest) throws IOException, InterruptedException;
 
-  /** On the target, at an administrator's request: becomes the owner without the source. */
+  /**
+   * On the target, at an administrator's request: becomes the owner without the source. An owner
+   * only stops waiting for a confirmation.
+   */
   Claim takeOver(GuestIdentity guest) throws IOException;
 
   /**

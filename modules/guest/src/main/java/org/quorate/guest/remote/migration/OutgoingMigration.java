@@ -2,6 +2,8 @@ package org.quorate.guest.remote.migration;
 
 import java.io.IOException;
 import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -12,6 +14,7 @@ import org.quorate.guest.ConfigLock;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.PendingRestart;
 import org.quorate.guest.ShutdownOptions;
+import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.EditableConfig;
 import org.quorate.guest.files.ReplicaCatalogs;
 import org.quorate.guest.migration.files.RemoteMigrationRecords;
@@ -124,6 +127,12 @@ final class OutgoingMigration<C extends EditableConfig<C>> {
               "remote-migration.claimed",
               "it is replicated to remote '{remote}', or its last migration has not ended. Move it with 'quorate recovery switchover', or see 'quorate remote guests'",
               claim.get().remote());
+    } else if (request.delete() && !uncopied(config).isEmpty()) {
+      reason =
+          Message.of(
+              "remote-migration.not-copied",
+              "--delete would free {volumes}, and CD images are not copied. Omit --delete, or remove them from the guest",
+              uncopied(config));
     } else if (guests.driver.running(vmid) && !request.whileRunning()) {
       reason =
           Message.of(
@@ -132,6 +141,14 @@ final class OutgoingMigration<C extends EditableConfig<C>> {
               type == GuestType.VM ? "--online" : "--restart");
     }
     return Optional.ofNullable(reason);
+  }
+
+  /** The guest's own volumes whose content the target does not get. */
+  private List<VolumeId> uncopied(C config) {
+    Collection<VolumeId> copied = guests.transport.copied(config).values();
+    return guests.volumes.owned(vmid, config).stream()
+        .filter(volume -> !copied.contains(volume) && !Drive.isSeedVolume(volume))
+        .toList();
   }
 
   void run() throws IOException, InterruptedException {

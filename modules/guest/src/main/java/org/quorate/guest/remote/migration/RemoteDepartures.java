@@ -31,7 +31,7 @@ import org.quorate.storage.VolumeId;
  * | phase     | claim             | action
  * | sending   | any               | roll back, unlock; the target frees its volumes
  * | releasing | owner             | the same
- * | releasing | released          | ask the target, until it answers
+ * | releasing | released          | ask the target, until it answers or the claim is ended
  * | releasing | the other cluster | end the process, leave HA, lock the source permanently
  * | moved     | any               | tell the target; then remove the source, if requested
  * | ended     | any               | remove the claim and the endpoint
@@ -201,7 +201,12 @@ public final class RemoteDepartures<C extends EditableConfig<C>> {
       return switch (link.claims().settle(departure.identity())) {
         case HERE -> Stage.STAYED;
         case THERE -> Stage.MOVED;
-        case UNKNOWN -> throw undecided();
+        case UNKNOWN -> {
+          if (role().isPresent()) {
+            throw undecided();
+          }
+          yield Stage.STAYED; // an administrator has ended the claim, so no answer can come
+        }
       };
     }
 
@@ -218,6 +223,11 @@ public final class RemoteDepartures<C extends EditableConfig<C>> {
       try (GuestLocks.Held held = guests.volumes.locker().lock(vmid)) {
         sender().rollBack(vmid, progress);
         guests.requireQuorum(vmid);
+        if (departure.isIn(RemoteMigrationRecords.SENDING)
+            && role().equals(Optional.of(Role.OWNER))) {
+          // It was never released, so it need not wait for a confirmation after a boot.
+          var confirmed = link.claims().takeOver(departure.identity());
+        }
         link.claims().forget(departure.identity());
         Optional<C> locked = guests.store().read(vmid).filter(ConfigLock::isMigrating);
         if (locked.isPresent()) {
@@ -248,20 +258,27 @@ public final class RemoteDepartures<C extends EditableConfig<C>> {
     private void leave() throws IOException, InterruptedException {
       try (GuestLocks.Held held = guests.volumes.locker().lock(vmid)) {
         sender().leave(vmid, progress);
-        guests.bootQueue.settle(vmid);
-        link.registry().leaveHa(guests.type(), vmid, progress);
-        Optional<C> config = guests.store().read(vmid);
-        if (config.isPresent()) {
-          C kept = config.get().without("onboot").with("lock", ConfigLock.MIGRATED);
-          guests.store().write(vmid, kept);
-        } else if (guests.driver.exists(vmid)) {
-          progress.warn(
-              "%s has failed over to another node, where it cannot start: remove it with '%s'"
-                  .formatted(departure.label(), guests.type().command("destroy", vmid)));
+        // Without its claim, the source may have been destroyed, and its ID used again.
+        if (role().isPresent() || hasSource(ConfigLock.MIGRATE)) {
+          lockPermanently();
         }
         advance(RemoteMigrationRecords.MOVED);
       }
       progress.line("the other cluster owns the guest now, as " + departure.targetLabel());
+    }
+
+    private void lockPermanently() throws IOException {
+      guests.bootQueue.settle(vmid);
+      link.registry().leaveHa(guests.type(), vmid, progress);
+      Optional<C> config = guests.store().read(vmid);
+      if (config.isPresent()) {
+        C kept = config.get().without("onboot").with("lock", ConfigLock.MIGRATED);
+        guests.store().write(vmid, kept);
+      } else if (guests.driver.exists(vmid)) {
+        progress.warn(
+            "%s has failed over to another node, where it cannot start: remove it with '%s'"
+                .formatted(departure.label(), guests.type().command("destroy", vmid)));
+      }
     }
 
     private void complete() throws IOException, InterruptedException {
@@ -298,10 +315,14 @@ public final class RemoteDepartures<C extends EditableConfig<C>> {
 
     /** False once an administrator has unlocked it, or another guest has its ID. */
     private boolean isKept() throws IOException {
+      return hasSource(ConfigLock.MIGRATED);
+    }
+
+    private boolean hasSource(String lock) throws IOException {
       return guests
           .store()
           .read(vmid)
-          .filter(config -> guests.isRecorded(departure.record(), config, ConfigLock.MIGRATED))
+          .filter(config -> guests.isRecorded(departure.record(), config, lock))
           .isPresent();
     }
 
