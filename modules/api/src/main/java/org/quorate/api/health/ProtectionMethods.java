@@ -48,8 +48,7 @@ public record ProtectionMethods(
             PATH,
             "Show what a host failure, a site failure and a deletion would cost each guest.",
             Parameters.builder().optional("vmid", Type.VMID, "Only this guest").build(),
-            Permission.on("/", "Sys.Audit")
-                .and(Permission.partial("only the guests that the caller may audit")),
+            ProtectionRights.READ,
             Answering.withList(GuestProtection.class, this::statements)),
         new Method(
                 Verb.PUT,
@@ -75,10 +74,7 @@ public record ProtectionMethods(
 
   private List<GuestProtection> statements(Call call) throws Exception {
     Optional<VmId> only = call.optional("vmid").map(VmId::parse);
-    if (only.isPresent()) {
-      call.require("/vms/" + only.get(), "VM.Audit");
-      requireGuest(only.get());
-    }
+    only.ifPresent(this::requireGuest);
     return protection.of(
         vmid -> only.map(vmid::equals).orElseGet(() -> call.may("/vms/" + vmid, "VM.Audit")));
   }
@@ -108,7 +104,7 @@ public record ProtectionMethods(
           "rto", Message.of("protection.no-target", "give an RTO, an RPO or both"));
     }
     String id = subject(call, values.values().stream().allMatch(RecoveryTargets.UNSET::equals));
-    file.edit(Optional.empty(), before -> new RecoveryTargets(before).with(id, values).file());
+    RecoveryTargets.set(file, id, values);
     return null;
   }
 

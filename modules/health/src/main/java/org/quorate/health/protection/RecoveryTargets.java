@@ -16,6 +16,7 @@ import org.quorate.model.VmId;
 import org.quorate.model.config.FileNotice;
 import org.quorate.model.config.Section;
 import org.quorate.model.config.SectionConfig;
+import org.quorate.model.tree.SectionFile;
 import org.quorate.model.tree.Tree;
 
 /**
@@ -35,6 +36,11 @@ public record RecoveryTargets(SectionConfig file) {
 
   public static RecoveryTargets read(Tree tree) throws IOException {
     return new RecoveryTargets(SectionConfig.parse(tree.read(FILE).orElse("")));
+  }
+
+  /** Stores the change that {@link #with} describes. */
+  public static void set(SectionFile stored, String id, Map<String, String> values) {
+    stored.edit(Optional.empty(), before -> new RecoveryTargets(before).with(id, values).file());
   }
 
   /** Reads {@code 90}, {@code 90s}, {@code 15m}, {@code 4h} or {@code 2d}. */

@@ -35,6 +35,7 @@ public final class ClassPreloader {
           "model.jar",
           "notifications.jar",
           "operations.jar",
+          "remote.jar",
           "storage.jar",
           "update.jar");
 

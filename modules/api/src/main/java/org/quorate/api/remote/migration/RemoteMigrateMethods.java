@@ -13,7 +13,6 @@ import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.guests.BandwidthLimit;
-import org.quorate.api.guests.GuestMigrateMethods;
 import org.quorate.api.guests.GuestTasks;
 import org.quorate.guest.lxc.migration.ContainerMigrationRequest;
 import org.quorate.guest.remote.migration.RemoteDepartures;
@@ -24,7 +23,6 @@ import org.quorate.model.Secret;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.remote.NameMapping;
-import org.quorate.model.remote.RemoteName;
 import org.quorate.model.remote.Remotes;
 
 /** The methods {@code remote_migrate} of VMs and containers. */
@@ -34,22 +32,14 @@ public record RemoteMigrateMethods(
     Remotes remotes,
     BandwidthLimit bandwidth)
     implements MethodSet {
-  private static final String ENDPOINT = "target-endpoint";
+  private static final String ENDPOINT = RemoteMigrateRights.ENDPOINT;
   private static final String STORAGES = "target-storage";
   private static final String BRIDGES = "target-bridge";
   private static final String TARGET_ID = "target-vmid";
 
   @Override
   public List<Method> methods() {
-    Permission may =
-        GuestMigrateMethods.MAY.and(
-            Permission.guarded(
-                "a remote's stored token needs Sys.Modify on /",
-                call -> {
-                  if (namesRemote(call)) {
-                    call.require("/", "Sys.Modify");
-                  }
-                }));
+    Permission may = RemoteMigrateRights.of(remotes);
     return List.of(
         new Method(
             Verb.POST,
@@ -101,11 +91,6 @@ public record RemoteMigrateMethods(
                 .formatted(noun));
   }
 
-  private boolean namesRemote(Call call) throws IOException {
-    String endpoint = call.optional(ENDPOINT).orElse("").strip();
-    return remotes.names().stream().map(RemoteName::value).anyMatch(endpoint::equals);
-  }
-
   private String migrate(Call call, RemoteDepartures<?> departures, String task, String running)
       throws IOException {
     VmId vmid = call.vmid();
@@ -128,7 +113,7 @@ public record RemoteMigrateMethods(
   }
 
   private Optional<NameMapping> mapping(Call call, String name) throws IOException {
-    if (call.optional(name).isEmpty() && !namesRemote(call)) {
+    if (call.optional(name).isEmpty() && !RemoteMigrateRights.namesRemote(call, remotes)) {
       throw ApiException.parameter(
           name,
           Message.of(

@@ -5,6 +5,7 @@ import org.quorate.guest.config.EditableConfig;
 import org.quorate.guest.migration.files.RemoteMigrationRecords;
 import org.quorate.model.GuestType;
 import org.quorate.model.VmId;
+import org.quorate.model.config.Flag;
 import org.quorate.model.remote.GuestIdentity;
 import org.quorate.model.remote.RemoteName;
 import org.quorate.operations.journal.Operation;
@@ -64,7 +65,7 @@ record Arrival(Operation record) {
   }
 
   boolean starts() {
-    return Boolean.parseBoolean(record.detail(START));
+    return Flag.isOn(record.detail(START));
   }
 
   Optional<String> problem() {

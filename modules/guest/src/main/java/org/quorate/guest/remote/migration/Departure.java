@@ -6,6 +6,7 @@ import org.quorate.guest.migration.files.RemoteMigrationRecords;
 import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
+import org.quorate.model.config.Flag;
 import org.quorate.model.remote.GuestIdentity;
 import org.quorate.model.remote.RemoteName;
 import org.quorate.operations.journal.Operation;
@@ -69,7 +70,7 @@ record Departure(Operation record) {
   }
 
   boolean deletes() {
-    return Boolean.parseBoolean(record.detail(DELETE));
+    return Flag.isOn(record.detail(DELETE));
   }
 
   boolean isIn(String phase) {

@@ -1,0 +1,32 @@
+package org.quorate.api.remote.migration;
+
+import java.io.IOException;
+import org.quorate.api.Call;
+import org.quorate.api.Permission;
+import org.quorate.api.guests.GuestMigrateMethods;
+import org.quorate.model.remote.RemoteName;
+import org.quorate.model.remote.Remotes;
+
+/** Who may migrate a guest to another cluster. */
+final class RemoteMigrateRights {
+  static final String ENDPOINT = "target-endpoint";
+
+  private RemoteMigrateRights() {}
+
+  static Permission of(Remotes remotes) {
+    return GuestMigrateMethods.MAY.and(
+        Permission.guarded(
+            "a remote's stored token needs Sys.Modify on /",
+            call -> {
+              if (namesRemote(call, remotes)) {
+                call.require("/", "Sys.Modify");
+              }
+            }));
+  }
+
+  /** Whether the endpoint is a remote's name, rather than an address with the caller's token. */
+  static boolean namesRemote(Call call, Remotes remotes) throws IOException {
+    String endpoint = call.optional(ENDPOINT).orElse("").strip();
+    return remotes.names().stream().map(RemoteName::value).anyMatch(endpoint::equals);
+  }
+}
