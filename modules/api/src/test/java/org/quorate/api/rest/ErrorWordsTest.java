@@ -78,6 +78,18 @@ class ErrorWordsTest {
       /cluster/ha/quorate/fence/\\{device}      | 500 fence device 'nope' does not exist
       /cluster/acme/account/.*                  | 500 ACME account 'nope' does not exist
       /cluster/acme/plugins/.*                  | 500 ACME plugin 'nope' does not exist
+      .*/remote-peer/.*                         | # only another cluster calls it
+      POST /cluster/remotes/.*/token            | # creates it
+      /cluster/remotes/.*                       | 500 remote 'nope' does not exist
+      DELETE /cluster/remote-replication/.*     | # needs a running cluster
+      /cluster/remote-replication/jobs/.*       | 500 no such replication job 'nope'
+      /cluster/recovery-plans/.*                | 500 recovery plan 'nope' does not exist
+      /cluster/remote-guests/.*                 | # needs a running cluster
+      .*/remote-replicas/.*/(instantiate|result) | # reports it in its task
+      .*/remote-replicas/.*                     | 500 the replica of guest 999 does not exist
+      /nodes/.*/remote-replication/.*/sync      | 500 VM 999 does not exist
+      /nodes/.*/remote-replication/.*           | # the record of a sync outlives its guest
+      /nodes/.*/quorate/recovery/.*             | # only a plan's run calls it
       .*/sdn(/.*)?                              | # see EmptyAnswersTest
       .*/firewall/.*                            | # see FileMethodsTest
       /cluster/(ha/quorate|config|quorate|template-mirrors)/.* | # needs a running cluster

@@ -205,7 +205,8 @@ class ParameterRulesTest {
                 "192.0.2.1",
                 "osd.1",
                 "00" + ":00".repeat(31),
-                "0".repeat(64));
+                "0".repeat(64),
+                "0".repeat(16));
     return words.filter(value -> type.refusal(value).isEmpty());
   }
 

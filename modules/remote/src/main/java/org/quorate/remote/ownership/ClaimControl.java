@@ -125,12 +125,12 @@ public record ClaimControl(
         .of(guest)
         .orElseThrow(
             () ->
-                new Refused(
-                    unreadable != null
-                        ? unreadable
-                        : Message.of(
+                unreadable != null
+                    ? new Refused(unreadable)
+                    : Refused.missing(
+                        Message.of(
                             "ownership.no-claim",
-                            "guest {vmid} is not shared with another cluster: see 'quorate remote guests'",
+                            "the claim of guest {vmid} does not exist, so it is not shared with another cluster: see 'quorate remote guests'",
                             guest)));
   }
 }

@@ -49,7 +49,7 @@ public record ReplicaIndexes(Path etcPve) {
     return Refused.missing(
         Message.of(
             "remote-replica.missing",
-            "this cluster has no replica of guest {guest}: see 'quorate remote replicas'",
+            "the replica of guest {guest} does not exist in this cluster: see 'quorate remote replicas'",
             guest));
   }
 
