@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.quorate.cluster.rename.NodeReaddress;
 import org.quorate.cluster.rename.NodeRename;
+import org.quorate.guest.migration.files.RemoteMigrationRecords;
 import org.quorate.operations.journal.Journal;
 import org.quorate.operations.journal.Operation;
 import org.quorate.operations.journal.OperationKind;
@@ -93,9 +94,12 @@ class RecoveryContractTest {
   void everyKindHasAScenario() throws Exception {
     // NodeChangeTest, which has their fake host, kills these after each step and recovers them
     // twice.
-    Stream<OperationKind> elsewhere =
-        Stream.concat(kindsOf(NodeRename.class).stream(), kindsOf(NodeReaddress.class).stream());
-    assertThat(Stream.concat(SCENARIOS.stream().map(CrashScenario::kind), elsewhere))
+    List<OperationKind> elsewhere = new ArrayList<>(kindsOf(NodeRename.class));
+    elsewhere.addAll(kindsOf(NodeReaddress.class));
+    // These need a second cluster: StoppedVmMigrationTest and RunFaultsTest crash both sides.
+    elsewhere.addAll(kindsOf(RemoteMigrationRecords.class));
+    elsewhere.addAll(kindsOf(Class.forName("org.quorate.remote.plan.run.RunDriver")));
+    assertThat(Stream.concat(SCENARIOS.stream().map(CrashScenario::kind), elsewhere.stream()))
         .containsExactlyInAnyOrderElementsOf(declaredKinds());
   }
 
