@@ -195,8 +195,8 @@ final class Intake implements ReplicaIntake {
         if (claim.role() == GuestOwnership.Role.SUPERSEDED) {
           standBy(guest, history);
         }
-        IncomingSync sync =
-            new IncomingSync(
+        PointWriter sync =
+            new PointWriter(
                 replica, history, point, definition, disks, taken, () -> upkeep.later(vmid));
         replica.writer = sync;
         return sync;
@@ -354,7 +354,7 @@ final class Intake implements ReplicaIntake {
               from));
     }
     if (disks.stream().mapToLong(StoredPoint.Disk::bytes).sum() > policy.maxBytes()) {
-      throw replica.refuse(history, IncomingSync.tooLarge(replica.vmid, from, policy.maxBytes()));
+      throw replica.refuse(history, PointWriter.tooLarge(replica.vmid, from, policy.maxBytes()));
     }
     Optional<Message> noRoom = context.lackOfRoom(from, replica.index().storage(), 0);
     if (noRoom.isPresent()) {

@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** One sync into a replica's history. After a failure, all its methods fail. */
-final class IncomingSync implements ReplicaIntake.IncomingPoint, KeptReplica.Writer {
-  private static final Logger log = LoggerFactory.getLogger(IncomingSync.class);
+final class PointWriter implements ReplicaIntake.IncomingPoint, KeptReplica.Writer {
+  private static final Logger log = LoggerFactory.getLogger(PointWriter.class);
 
   /** The free space is checked each time that this much has arrived. */
   private static final long CHECK_BYTES = 16L << 20;
@@ -57,7 +57,7 @@ final class IncomingSync implements ReplicaIntake.IncomingPoint, KeptReplica.Wri
    *
    * @param afterwards runs when the point is complete
    */
-  IncomingSync(
+  PointWriter(
       KeptReplica replica,
       History history,
       ReplicaIntake.NewPoint point,
