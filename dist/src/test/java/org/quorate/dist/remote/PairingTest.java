@@ -6,15 +6,12 @@ import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.quorate.cluster.pki.ClusterKeys;
 import org.quorate.cluster.pki.Fingerprint;
 import org.quorate.model.Secret;
@@ -27,26 +24,13 @@ import tools.jackson.databind.JsonNode;
 class PairingTest {
   private static final Duration LIMIT = Duration.ofMinutes(1);
 
-  @TempDir private static Path directory;
-  private static TwoClusters clusters;
-  private static Site east;
-  private static Site west;
-
-  @BeforeAll
-  static void start() throws IOException {
-    clusters = TwoClusters.unpaired(directory);
-    east = clusters.east();
-    west = clusters.west();
-  }
-
-  @AfterAll
-  static void stop() throws IOException {
-    clusters.close();
-  }
+  @RegisterExtension static final SharedClusters SHARED = SharedClusters.unpaired();
+  private static final TwoClusters clusters = SHARED.clusters();
+  private static final Site east = clusters.east();
+  private static final Site west = clusters.west();
 
   @AfterEach
   void unpair() throws IOException {
-    clusters.heal();
     for (Site site : List.of(east, west)) {
       for (JsonNode row : site.json("quorate remote list")) {
         site.run("quorate remote remove " + row.path("remote").asString());

@@ -6,16 +6,12 @@ import static org.awaitility.Awaitility.await;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.quorate.testing.Suite;
 import tools.jackson.databind.JsonNode;
 
@@ -27,27 +23,10 @@ class RecoveryPlanTest {
   /** The VMs have no operating system that could shut down. */
   private static final String FORCE = " --force-stop --shutdown-timeout 1";
 
-  @TempDir private static Path directory;
-  private static TwoClusters clusters;
-  private static Site east;
-  private static Site west;
-
-  @BeforeAll
-  static void start() throws IOException {
-    clusters = TwoClusters.paired(directory);
-    east = clusters.east();
-    west = clusters.west();
-  }
-
-  @AfterAll
-  static void stop() throws IOException {
-    clusters.close();
-  }
-
-  @AfterEach
-  void heal() {
-    clusters.heal();
-  }
+  @RegisterExtension static final SharedClusters SHARED = SharedClusters.paired();
+  private static final TwoClusters clusters = SHARED.clusters();
+  private static final Site east = clusters.east();
+  private static final Site west = clusters.west();
 
   /** A running VM with a replica. */
   private static void replicated(int vmid, String options) throws IOException {

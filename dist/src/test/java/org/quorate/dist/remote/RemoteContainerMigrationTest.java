@@ -10,14 +10,13 @@ import static org.quorate.dist.remote.Migrations.program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.quorate.testing.BusyboxTemplate;
 import org.quorate.testing.Suite;
 import tools.jackson.databind.JsonNode;
@@ -30,37 +29,28 @@ class RemoteContainerMigrationTest {
   private static final String CREATE =
       " local:vztmpl/busybox.tar.zst --unprivileged 1 --memory 64 ";
 
-  @TempDir static Path directory;
-  private static TwoClusters clusters;
-  private static Site east;
-  private static Site west;
+  @RegisterExtension static final SharedClusters SHARED = SharedClusters.paired();
+  private static final TwoClusters clusters = SHARED.clusters();
+  private static final Site east = clusters.east();
+  private static final Site west = clusters.west();
 
   @BeforeAll
   static void start() throws Exception {
-    Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
-    clusters = TwoClusters.paired(directory);
-    east = clusters.east();
-    west = clusters.west();
     Path templates = Files.createDirectories(east.storage().resolve("template/cache"));
     Files.copy(BusyboxTemplate.archive(), templates.resolve("busybox.tar.zst"));
   }
 
   @AfterAll
   static void stop() throws IOException {
-    try {
-      for (Site site : List.of(east, west)) {
-        for (JsonNode row : site.json("pct list")) {
-          var unused = site.attempt("pct stop " + row.path("vmid").asString() + " --skiplock");
-        }
+    for (Site site : List.of(east, west)) {
+      for (JsonNode row : site.json("pct list")) {
+        var unused = site.attempt("pct stop " + row.path("vmid").asString() + " --skiplock");
       }
-    } finally {
-      clusters.close();
     }
   }
 
   @AfterEach
   void nothingIsLeft() throws IOException {
-    clusters.heal();
     awaitEnd(clusters);
   }
 

@@ -13,11 +13,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.quorate.api.Request;
 import org.quorate.api.remote.replicas.ClusterReplicas;
 import org.quorate.api.remote.replicas.LocalActivation;
@@ -43,22 +42,15 @@ import tools.jackson.databind.json.JsonMapper;
 /** A replica in a whole daemon, as administrators and the cluster's other nodes use it. */
 @Tag(Suite.GUESTS)
 class RemoteReplicaCommandsTest {
-  @TempDir private static Path directory;
-  private static TwoClusters clusters;
-  private static Site east;
-  private static Site west;
+  @RegisterExtension static final SharedClusters SHARED = SharedClusters.paired();
+  private static final Path directory = SHARED.directory();
+  private static final TwoClusters clusters = SHARED.clusters();
+  private static final Site east = clusters.east();
+  private static final Site west = clusters.west();
 
   @BeforeAll
   static void start() throws IOException {
-    clusters = TwoClusters.paired(directory);
-    east = clusters.east();
-    west = clusters.west();
     west.run("quorate remote set east --replica-reserve 0");
-  }
-
-  @AfterAll
-  static void stop() throws IOException {
-    clusters.close();
   }
 
   private static Path disk(Site site, int vmid, int index) {

@@ -15,12 +15,10 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.quorate.guest.blocks.BlockLayer;
 import org.quorate.model.process.Program;
 import org.quorate.testing.Suite;
@@ -33,26 +31,14 @@ class RemoteSyncTest {
   private static final int MIB = 1 << 20;
   private static final Duration LIMIT = Duration.ofMinutes(3);
 
-  @TempDir private static Path directory;
-  private static TwoClusters clusters;
-  private static Site east;
-  private static Site west;
-
-  @BeforeAll
-  static void start() throws IOException {
-    clusters = TwoClusters.paired(directory);
-    east = clusters.east();
-    west = clusters.west();
-  }
-
-  @AfterAll
-  static void stop() throws IOException {
-    clusters.close();
-  }
+  @RegisterExtension static final SharedClusters SHARED = SharedClusters.paired();
+  private static final Path directory = SHARED.directory();
+  private static final TwoClusters clusters = SHARED.clusters();
+  private static final Site east = clusters.east();
+  private static final Site west = clusters.west();
 
   @AfterEach
   void removeJobs() throws IOException {
-    clusters.heal();
     for (JsonNode job : east.json("quorate remote job list")) {
       east.run("quorate remote job remove " + job.path("job").asString());
     }

@@ -12,12 +12,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.quorate.testing.Suite;
@@ -25,26 +23,13 @@ import org.quorate.testing.Suite;
 /** Running VMs migrate between east and west, and keep their memory whatever fails. */
 @Tag(Suite.GUESTS)
 class RunningVmMigrationTest {
-  @TempDir static Path directory;
-  private static TwoClusters clusters;
-  private static Site east;
-  private static Site west;
-
-  @BeforeAll
-  static void start() throws IOException {
-    clusters = TwoClusters.paired(directory);
-    east = clusters.east();
-    west = clusters.west();
-  }
-
-  @AfterAll
-  static void stop() throws IOException {
-    clusters.close();
-  }
+  @RegisterExtension static final SharedClusters SHARED = SharedClusters.paired();
+  private static final TwoClusters clusters = SHARED.clusters();
+  private static final Site east = clusters.east();
+  private static final Site west = clusters.west();
 
   @AfterEach
   void nothingIsLeft() throws IOException {
-    clusters.heal();
     awaitEnd(clusters);
   }
 

@@ -14,12 +14,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.quorate.model.Refused;
@@ -32,26 +30,14 @@ import org.quorate.testing.Suite;
 class StoppedVmMigrationTest {
   private static final Duration LIMIT = Duration.ofMinutes(1);
 
-  @TempDir static Path directory;
-  private static TwoClusters clusters;
-  private static Site east;
-  private static Site west;
-
-  @BeforeAll
-  static void start() throws IOException {
-    clusters = TwoClusters.paired(directory);
-    east = clusters.east();
-    west = clusters.west();
-  }
-
-  @AfterAll
-  static void stop() throws IOException {
-    clusters.close();
-  }
+  @RegisterExtension static final SharedClusters SHARED = SharedClusters.paired();
+  private static final Path directory = SHARED.directory();
+  private static final TwoClusters clusters = SHARED.clusters();
+  private static final Site east = clusters.east();
+  private static final Site west = clusters.west();
 
   @AfterEach
   void nothingIsLeft() throws IOException {
-    clusters.heal();
     awaitEnd(clusters);
   }
 

@@ -6,15 +6,14 @@ import java.nio.file.Path;
 
 /**
  * The clusters {@code east} and {@code west}, with the nodes {@code east1} and {@code west1}. They
- * take some seconds to start, so share them between the tests of a class.
+ * take some seconds to start, so the tests of a class use {@link SharedClusters}.
  */
 public record TwoClusters(Site east, Site west) implements Closeable {
   /** Each may send guests to the other's storage {@code local} and bridge {@code vmbr0}. */
   public static TwoClusters paired(Path directory) throws IOException {
     TwoClusters clusters = unpaired(directory);
     try {
-      pair(clusters.east, clusters.west);
-      pair(clusters.west, clusters.east);
+      clusters.pair();
       return clusters;
     } catch (IOException | RuntimeException | AssertionError failed) {
       clusters.close();
@@ -23,13 +22,25 @@ public record TwoClusters(Site east, Site west) implements Closeable {
   }
 
   public static TwoClusters unpaired(Path directory) throws IOException {
-    TwoClusters clusters =
-        new TwoClusters(new Site("east", directory), new Site("west", directory));
-    clusters.east.launch();
-    clusters.west.launch();
-    clusters.east.awaitHttps();
-    clusters.west.awaitHttps();
+    TwoClusters clusters = stopped(directory);
+    clusters.start();
     return clusters;
+  }
+
+  static TwoClusters stopped(Path directory) throws IOException {
+    return new TwoClusters(new Site("east", directory), new Site("west", directory));
+  }
+
+  void start() throws IOException {
+    east.launch();
+    west.launch();
+    east.awaitHttps();
+    west.awaitHttps();
+  }
+
+  void pair() throws IOException {
+    pair(east, west);
+    pair(west, east);
   }
 
   /** Lets one cluster send guests to the other, through its link. */
