@@ -9,7 +9,7 @@ final class JsonRecords {
   private JsonRecords() {}
 
   static String encode(Record value) {
-    return JsonData.mapper().writeValueAsString(JsonData.of(value));
+    return JsonData.text(value);
   }
 
   /** An unreadable record counts as none, and the next job replaces it. */

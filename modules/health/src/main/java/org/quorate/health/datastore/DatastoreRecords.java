@@ -13,9 +13,9 @@ import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
-import org.quorate.health.run.JsonFile;
 import org.quorate.model.json.StoredJson;
 import org.quorate.model.tree.FileLock;
+import org.quorate.model.tree.JsonFile;
 import org.quorate.model.tree.Tree;
 
 /**

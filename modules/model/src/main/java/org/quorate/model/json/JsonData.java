@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -101,6 +102,16 @@ public final class JsonData {
       }
       case null, default -> data;
     };
+  }
+
+  /** {@link #of} as text, for a record that travels in a parameter or a stream. */
+  public static String text(Object value) {
+    return JsonMapper.shared().writeValueAsString(of(value));
+  }
+
+  /** Reads a {@link #text}; anything else causes an unchecked exception. */
+  public static <T> T parse(String text, Class<T> type) {
+    return Objects.requireNonNull(read(JsonMapper.shared().readValue(text, Object.class), type));
   }
 
   /** Reads JSON data, such as the answer of a method. */

@@ -3,8 +3,8 @@ package org.quorate.remote.plan;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.quorate.model.remote.GuestIdentity;
+import org.quorate.model.tree.JsonFile;
 
 /**
  * The guests that this cluster is taking over, and whose recovery point is not their disks yet.
@@ -26,21 +26,24 @@ public final class PendingActivations {
   }
 
   public List<GuestIdentity> all() throws IOException {
-    return files.readIfValid(FILE, Stored.class).map(Stored::guests).orElse(List.of());
+    return file().read().guests();
   }
 
   public void set(GuestIdentity guest, boolean pending) throws IOException {
-    files.edit(
-        FILE,
-        Stored.class,
-        before -> {
-          List<GuestIdentity> guests =
-              new ArrayList<>(before.map(Stored::guests).orElse(List.of()));
-          guests.remove(guest);
-          if (pending) {
-            guests.add(guest);
-          }
-          return Optional.of(new Stored(guests));
-        });
+    file()
+        .edit(
+            files.lock(),
+            before -> {
+              List<GuestIdentity> guests = new ArrayList<>(before.guests());
+              guests.remove(guest);
+              if (pending) {
+                guests.add(guest);
+              }
+              return new Stored(guests);
+            });
+  }
+
+  private JsonFile<Stored> file() {
+    return files.file(FILE, Stored.class, new Stored(List.of()));
   }
 }

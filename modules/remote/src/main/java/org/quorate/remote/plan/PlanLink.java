@@ -6,6 +6,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
+import org.quorate.model.io.ErrorText;
+import org.quorate.model.json.JsonData;
 import org.quorate.model.remote.GuestIdentity;
 import org.quorate.model.remote.GuestOwnership;
 import tools.jackson.databind.JsonNode;
@@ -117,10 +121,28 @@ public record PlanLink(PlanContext context, StoredPlan plan) {
     return context
         .remotes()
         .api(plan.remote())
-        .call(verb, PATH + "/" + plan.name() + suffix, Map.of(DATA, PlanJson.text(data)), limit);
+        .call(verb, PATH + "/" + plan.name() + suffix, Map.of(DATA, JsonData.text(data)), limit);
   }
 
   private <T> T read(JsonNode answer, Class<T> type) {
-    return PlanJson.read(answer.toString(), type, plan.remote());
+    return parse(answer.toString(), type, plan.remote());
+  }
+
+  /**
+   * Reads a message of the other cluster.
+   *
+   * @throws InvalidInput if the text is not such a record
+   */
+  public static <T> T parse(String text, Class<T> type, Object sender) {
+    try {
+      return JsonData.parse(text, type);
+    } catch (RuntimeException damaged) {
+      throw new InvalidInput(
+          Message.of(
+              "recovery.invalid-data",
+              "invalid recovery plan data from '{source}': {reason}",
+              sender,
+              ErrorText.message(ErrorText.innermost(damaged)).shortened(200)));
+    }
   }
 }

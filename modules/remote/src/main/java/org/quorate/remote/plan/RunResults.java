@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.quorate.model.remote.GuestIdentity;
+import org.quorate.model.tree.JsonFile;
 
 /** Each plan's last result of each kind, and its last successful test. */
 public final class RunResults {
@@ -37,7 +38,7 @@ public final class RunResults {
 
   /** The newest first. */
   public List<RunResult> of(PlanName plan) throws IOException {
-    return files.readIfValid(plan + SUFFIX, Stored.class).map(Stored::results).orElse(List.of());
+    return file(plan).read().results();
   }
 
   /** The stored runs of all plans for each guest, the newest first. */
@@ -57,11 +58,7 @@ public final class RunResults {
 
   /** A run that is already stored is replaced only if its outcome was unknown. */
   public void add(PlanName plan, RunResult result) throws IOException {
-    files.edit(
-        plan + SUFFIX,
-        Stored.class,
-        before ->
-            Optional.of(new Stored(with(before.map(Stored::results).orElse(List.of()), result))));
+    file(plan).edit(files.lock(), before -> new Stored(with(before.results(), result)));
   }
 
   private static List<RunResult> with(List<RunResult> before, RunResult result) {
@@ -87,6 +84,10 @@ public final class RunResults {
   }
 
   public void remove(PlanName plan) throws IOException {
-    files.edit(plan + SUFFIX, Stored.class, _ -> Optional.empty());
+    file(plan).edit(files.lock(), _ -> new Stored(List.of()));
+  }
+
+  private JsonFile<Stored> file(PlanName plan) {
+    return files.file(plan + SUFFIX, Stored.class, new Stored(List.of()));
   }
 }

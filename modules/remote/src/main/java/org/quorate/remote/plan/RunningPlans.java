@@ -4,13 +4,13 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.remote.GuestIdentity;
+import org.quorate.model.tree.JsonFile;
 
 /** The runs in progress in this cluster. A guest is in one of them at a time. */
 public final class RunningPlans {
@@ -41,7 +41,7 @@ public final class RunningPlans {
 
   /** Also those of failed nodes, which continue when the node returns. */
   public List<Running> all() throws IOException {
-    return runs(files.readIfValid(FILE, Stored.class));
+    return file().read().runs();
   }
 
   /** Those of working nodes. */
@@ -59,15 +59,15 @@ public final class RunningPlans {
    * displaces a test.
    */
   public void add(Running run) throws IOException {
-    files.edit(
-        FILE,
-        Stored.class,
-        before -> {
-          List<Running> runs = new ArrayList<>(runs(before));
-          runs.removeAll(displaced(runs, run));
-          runs.add(run);
-          return Optional.of(new Stored(runs));
-        });
+    file()
+        .edit(
+            files.lock(),
+            before -> {
+              List<Running> runs = new ArrayList<>(before.runs());
+              runs.removeAll(displaced(runs, run));
+              runs.add(run);
+              return new Stored(runs);
+            });
   }
 
   /** Refuses if {@link #add} would. */
@@ -111,15 +111,14 @@ public final class RunningPlans {
   }
 
   public void remove(String id) throws IOException {
-    files.edit(
-        FILE,
-        Stored.class,
-        before ->
-            Optional.of(
-                new Stored(runs(before).stream().filter(run -> !run.id().equals(id)).toList())));
+    file()
+        .edit(
+            files.lock(),
+            before ->
+                new Stored(before.runs().stream().filter(run -> !run.id().equals(id)).toList()));
   }
 
-  private static List<Running> runs(Optional<Stored> stored) {
-    return stored.map(Stored::runs).orElse(List.of());
+  private JsonFile<Stored> file() {
+    return files.file(FILE, Stored.class, new Stored(List.of()));
   }
 }

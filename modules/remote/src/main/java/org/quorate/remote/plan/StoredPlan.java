@@ -1,10 +1,12 @@
 package org.quorate.remote.plan;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.quorate.model.Message;
+import org.quorate.model.json.StoredJson;
 import org.quorate.model.remote.NameMapping;
 import org.quorate.model.remote.RemoteName;
 import org.quorate.model.tree.TextDigest;
@@ -58,10 +60,11 @@ public record StoredPlan(
   }
 
   String digest() {
-    return TextDigest.of(PlanJson.text(plan));
+    return TextDigest.of(StoredJson.text(plan));
   }
 
   /** Whether both clusters have this version. */
+  @JsonIgnore
   public boolean isDelivered() {
     return !definedHere || delivery.digest().equals(digest());
   }

@@ -8,12 +8,15 @@ import java.util.function.UnaryOperator;
 import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.remote.Peer;
+import org.quorate.model.tree.JsonFile;
 
 /** The resolved plans of this cluster and of its remotes. They share one namespace. */
 public final class StoredPlans {
   private static final String SUFFIX = ".plan";
 
   private final RecoveryFiles files;
+
+  record Stored(Optional<StoredPlan> current) {}
 
   public StoredPlans(RecoveryFiles files) {
     this.files = files;
@@ -29,11 +32,19 @@ public final class StoredPlans {
   }
 
   public Optional<StoredPlan> find(PlanName name) throws IOException {
-    return files.readIfValid(name + SUFFIX, StoredPlan.class);
+    return file(name).read().current();
   }
 
   public StoredPlan get(PlanName name) throws IOException {
-    return files.read(name + SUFFIX, StoredPlan.class).orElseThrow(() -> missing(name));
+    Optional<StoredPlan> plan = find(name);
+    if (plan.isEmpty() && files.tree().exists(file(name).path())) {
+      throw new Refused(
+          Message.of(
+              "recovery.damaged",
+              "'/etc/pve/{file}' is damaged: wait until the remote sends the plan again, or create one here",
+              file(name).path()));
+    }
+    return plan.orElseThrow(() -> missing(name));
   }
 
   /** Another remote's plan counts as missing. */
@@ -44,11 +55,15 @@ public final class StoredPlans {
   }
 
   public void edit(PlanName name, UnaryOperator<Optional<StoredPlan>> change) throws IOException {
-    files.edit(name + SUFFIX, StoredPlan.class, change);
+    file(name).edit(files.lock(), before -> new Stored(change.apply(before.current())));
   }
 
   static Refused missing(PlanName name) {
     return Refused.missing(
         Message.of("recovery.missing", "recovery plan '{plan}' does not exist", name));
+  }
+
+  private JsonFile<Stored> file(PlanName name) {
+    return files.file(name + SUFFIX, Stored.class, new Stored(Optional.empty()));
   }
 }

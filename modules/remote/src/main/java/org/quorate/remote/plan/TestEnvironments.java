@@ -3,11 +3,11 @@ package org.quorate.remote.plan;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.remote.TestCopies;
+import org.quorate.model.tree.JsonFile;
 
 /** What tests have created, recorded before it exists, so that any node can remove it. */
 public final class TestEnvironments {
@@ -40,7 +40,7 @@ public final class TestEnvironments {
   }
 
   public List<Environment> all() throws IOException {
-    return files.readIfValid(FILE, Stored.class).map(Stored::tests).orElse(List.of());
+    return file().read().tests();
   }
 
   /** Adds or replaces it. */
@@ -53,18 +53,18 @@ public final class TestEnvironments {
   }
 
   private void replace(String id, List<Environment> with) throws IOException {
-    files.edit(
-        FILE,
-        Stored.class,
-        before ->
-            Optional.of(
-                    new Stored(
-                        Stream.concat(
-                                before.stream()
-                                    .flatMap(all -> all.tests().stream())
-                                    .filter(test -> !test.id().equals(id)),
-                                with.stream())
-                            .toList()))
-                .filter(all -> !all.tests().isEmpty()));
+    file()
+        .edit(
+            files.lock(),
+            before ->
+                new Stored(
+                    Stream.concat(
+                            before.tests().stream().filter(test -> !test.id().equals(id)),
+                            with.stream())
+                        .toList()));
+  }
+
+  private JsonFile<Stored> file() {
+    return files.file(FILE, Stored.class, new Stored(List.of()));
   }
 }

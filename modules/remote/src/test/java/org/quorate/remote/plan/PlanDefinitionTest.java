@@ -13,6 +13,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Section;
 import org.quorate.model.config.SectionConfig;
+import org.quorate.model.json.JsonData;
 import org.quorate.model.remote.GuestIdentity;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Property;
@@ -44,7 +45,7 @@ class PlanDefinitionTest {
       """;
 
   private static final String MESSAGE =
-      PlanJson.text(
+      JsonData.text(
           new ResolvedPlan(
               List.of(guest("a"), guest("b", 0)), "vmbr0:vmbr1", Optional.of("daily")));
 
@@ -93,7 +94,7 @@ class PlanDefinitionTest {
   @Property(tries = 500)
   void aDamagedMessageIsRefusedOrIsAPlanThatCanRun(@ForAll long seed) {
     try {
-      ResolvedPlan plan = PlanJson.read(damaged(MESSAGE, seed), ResolvedPlan.class, "west");
+      ResolvedPlan plan = PlanLink.parse(damaged(MESSAGE, seed), ResolvedPlan.class, "west");
       assertThat(plan.stages().stream().flatMap(List::stream))
           .containsExactlyInAnyOrderElementsOf(plan.guests());
     } catch (InvalidInput refused) {

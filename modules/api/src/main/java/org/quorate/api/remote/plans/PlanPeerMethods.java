@@ -15,7 +15,6 @@ import org.quorate.model.UserId;
 import org.quorate.model.remote.Peer;
 import org.quorate.model.remote.Remotes;
 import org.quorate.remote.plan.PlanExchange;
-import org.quorate.remote.plan.PlanJson;
 import org.quorate.remote.plan.PlanLink;
 import org.quorate.remote.plan.PlanName;
 import org.quorate.remote.plan.ResolvedPlan;
@@ -95,6 +94,6 @@ public record PlanPeerMethods(Remotes remotes, PlanExchange exchange, PlanRuns r
   }
 
   private <T> T data(Call call, Class<T> type) throws IOException {
-    return PlanJson.read(call.string(PlanLink.DATA), type, peer(call).name());
+    return PlanLink.parse(call.string(PlanLink.DATA), type, peer(call).name());
   }
 }

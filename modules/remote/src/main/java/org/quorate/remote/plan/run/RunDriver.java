@@ -11,6 +11,7 @@ import org.quorate.model.Upid;
 import org.quorate.model.UserId;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.io.ExplainedIOException;
+import org.quorate.model.json.StoredJson;
 import org.quorate.operations.journal.Journal;
 import org.quorate.operations.journal.Operation;
 import org.quorate.operations.journal.OperationKind;
@@ -19,7 +20,6 @@ import org.quorate.operations.journal.RunningOperation;
 import org.quorate.operations.tasks.CurrentTask;
 import org.quorate.operations.tasks.Tasks;
 import org.quorate.remote.plan.PlanContext;
-import org.quorate.remote.plan.PlanJson;
 import org.quorate.remote.plan.PlanName;
 import org.quorate.remote.plan.RunResult;
 import org.quorate.remote.plan.RunningPlans;
@@ -86,7 +86,7 @@ final class RunDriver {
       throws IOException {
     context.running().requireFree(reservation(state));
     RunningOperation record =
-        journal.begin(KIND.of(subject(state.plan, state.id)).with(STATE, PlanJson.text(state)));
+        journal.begin(KIND.of(subject(state.plan, state.id)).with(STATE, StoredJson.text(state)));
     Upid task = null;
     try {
       context.running().add(reservation(state));
@@ -120,7 +120,7 @@ final class RunDriver {
     if (context.members().get().isEmpty()) {
       return Recovery.Outcome.RETRY;
     }
-    RunState state = PlanJson.read(operation.detail(STATE), RunState.class, operation.id());
+    RunState state = StoredJson.read(operation.detail(STATE), RunState.class);
     RunMachine.Phase found =
         RunMachine.Phase.valueOf(operation.phase().toUpperCase(Locale.ROOT).replace('-', '_'));
     RunMachine.Phase next = RunMachine.next(found, RunMachine.Event.CRASHED);
@@ -168,7 +168,7 @@ final class RunDriver {
     }
 
     private synchronized void save() throws IOException {
-      journal.write(operation.inPhase(name(phase)).with(STATE, PlanJson.text(run.state())));
+      journal.write(operation.inPhase(name(phase)).with(STATE, StoredJson.text(run.state())));
     }
 
     /** Returns at the end of the run; throws if the journal's recovery is to continue it. */

@@ -6,8 +6,8 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.quorate.model.UserId;
+import org.quorate.model.tree.JsonFile;
 import org.quorate.operations.tasks.Tasks;
 import org.quorate.remote.plan.PlanContext;
 import org.quorate.remote.plan.PlanStatuses;
@@ -33,7 +33,7 @@ public record TestSchedule(PlanContext context, PlanRuns runs, Tasks tasks) {
     if (plans.isEmpty() || !context.running().active().isEmpty()) {
       return;
     }
-    Map<String, Long> seen = attempts(context.files().readIfValid(FILE, Stored.class));
+    Map<String, Long> seen = file().read().attempts();
     for (StoredPlan plan :
         plans.stream()
             .sorted(Comparator.comparing(one -> seen.getOrDefault(one.name().value(), 0L)))
@@ -47,19 +47,17 @@ public record TestSchedule(PlanContext context, PlanRuns runs, Tasks tasks) {
       if (due
           && context.guestsOf(plan).stream().anyMatch(member -> !member.isHere())
           && !runs.isKept(plan.name())) {
-        context
-            .files()
+        file()
             .edit(
-                FILE,
-                Stored.class,
+                context.files().lock(),
                 before -> {
-                  if (!attempts(before).equals(seen)) {
+                  if (!before.attempts().equals(seen)) {
                     throw Run.displaced();
                   }
                   Map<String, Long> after = new HashMap<>(seen);
                   after.keySet().retainAll(plans.stream().map(one -> one.name().value()).toList());
                   after.put(name, now.getEpochSecond());
-                  return Optional.of(new Stored(after));
+                  return new Stored(after);
                 });
         var unused =
             runs.test(
@@ -69,7 +67,7 @@ public record TestSchedule(PlanContext context, PlanRuns runs, Tasks tasks) {
     }
   }
 
-  private static Map<String, Long> attempts(Optional<Stored> stored) {
-    return stored.map(Stored::attempts).orElse(Map.of());
+  private JsonFile<Stored> file() {
+    return context.files().file(FILE, Stored.class, new Stored(Map.of()));
   }
 }

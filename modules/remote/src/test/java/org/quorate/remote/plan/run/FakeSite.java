@@ -29,6 +29,7 @@ import org.quorate.model.VmId;
 import org.quorate.model.config.GuestConfig;
 import org.quorate.model.config.PropertyString;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.json.JsonData;
 import org.quorate.model.remote.GuestDefinition;
 import org.quorate.model.remote.GuestIdentity;
 import org.quorate.model.remote.GuestOwnership;
@@ -49,7 +50,6 @@ import org.quorate.remote.plan.PlanContext;
 import org.quorate.remote.plan.PlanDefinition;
 import org.quorate.remote.plan.PlanExchange;
 import org.quorate.remote.plan.PlanGuests;
-import org.quorate.remote.plan.PlanJson;
 import org.quorate.remote.plan.PlanLink;
 import org.quorate.remote.plan.PlanName;
 import org.quorate.remote.plan.ResolvedPlan;
@@ -309,7 +309,7 @@ final class FakeSite {
         other.fault("request", false);
         return JsonMapper.shared()
             .readTree(
-                PlanJson.text(
+                JsonData.text(
                     other.answer(verb, path, parameters.getOrDefault(PlanLink.DATA, ""))));
       } catch (Crash | InterruptedException down) {
         throw new IOException("connection reset");
@@ -327,18 +327,18 @@ final class FakeSite {
     PlanExchange exchange = new PlanExchange(context);
     switch (parts.length == 1 ? verb : parts[1]) {
       case "PUT" -> {
-        return exchange.receive(peer(), plan, PlanJson.read(data, ResolvedPlan.class, name));
+        return exchange.receive(peer(), plan, PlanLink.parse(data, ResolvedPlan.class, name));
       }
       case "results" -> {
         return exchange.receiveResults(
-            peer(), plan, PlanJson.read(data, PlanLink.Results.class, name));
+            peer(), plan, PlanLink.parse(data, PlanLink.Results.class, name));
       }
       case "verify" -> {
-        return runs.verify(peer(), plan, PlanJson.read(data, PlanLink.Handover.class, name));
+        return runs.verify(peer(), plan, PlanLink.parse(data, PlanLink.Handover.class, name));
       }
       case "handover" ->
           runs.receive(
-              peer(), plan, PlanJson.read(data, PlanLink.Handover.class, name), requester());
+              peer(), plan, PlanLink.parse(data, PlanLink.Handover.class, name), requester());
       default -> exchange.receiveRemoval(peer(), plan);
     }
     return Map.of();
