@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -189,14 +190,40 @@ class HaNodeTest {
     assertThat(cluster.agentRuns).contains("bmc1 OFF");
   }
 
+  @Test
+  @Execution(CONCURRENT)
+  void anAgentThatTheLastRoundOfAStoppingDaemonStartsIsCancelled() throws Exception {
+    write("ha/fence.cfg", "options delay=0\n");
+    write("ceph.conf", "[global]\n");
+    write("storage.cfg", "rbd: disks\n\tpool vms\n");
+    write("nodes/node1/qemu-server/100.conf", "scsi0: disks:vm-100-disk-0,size=1G\n");
+    AtomicBoolean started = new AtomicBoolean();
+    AtomicBoolean cancelled = new AtomicBoolean();
+    cluster.rack =
+        (_, _, _, _) -> {
+          if (started.getAndSet(true)) {
+            return () -> {};
+          }
+          List.of(2, 3).forEach(id -> cluster.daemon(id).close());
+          return () -> cancelled.set(true);
+        };
+    startWithoutFenceDevices();
+    cluster.cutPower(1);
+    until("the agent is cancelled", cancelled::get);
+  }
+
   private void startWithTheGuestOnNode1AndTheMasterOnNode2() throws Exception {
+    startWithoutFenceDevices();
+    until("bmc1 is verified", () -> FenceStates.read(files).canFence(NODE1));
+  }
+
+  private void startWithoutFenceDevices() throws Exception {
     cluster.start(2);
     until("node2 is master", () -> files.managerStatus().masterNode() != null);
     cluster.start(1);
     cluster.start(3);
     until("vm:100 runs on node1", () -> Integer.valueOf(1).equals(cluster.running.get(VM)));
     until("the start is confirmed", () -> files.managerStatus().services().get(VM).running());
-    until("bmc1 is verified", () -> FenceStates.read(files).canFence(NODE1));
   }
 
   @Test

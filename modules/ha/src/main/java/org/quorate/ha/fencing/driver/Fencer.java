@@ -3,7 +3,6 @@ package org.quorate.ha.fencing.driver;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +10,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -154,7 +154,10 @@ public final class Fencer implements AutoCloseable {
   private final Map<NodeName, Ledger> ledgers = new TreeMap<>();
 
   /** Running fence agents. An entry is removed when the agent answers or is cancelled. */
-  private final Map<RunKey, AgentRunner.Running> running = new HashMap<>();
+  private final Map<RunKey, AgentRunner.Running> running = new ConcurrentHashMap<>();
+
+  /** Set once, by a thread that does not wait for the round in progress. */
+  private volatile boolean closed;
 
   /**
    * Agents that the ledgers requested in this round; started and cleared at the end of the round.
@@ -479,6 +482,9 @@ public final class Fencer implements AutoCloseable {
       }
     }
     toStart.clear();
+    if (closed) {
+      cancelAll();
+    }
   }
 
   private void answered(RunKey key, AgentOutcome said, String detail) {
@@ -522,9 +528,14 @@ public final class Fencer implements AutoCloseable {
     return Duration.ofMillis(ms);
   }
 
+  private void cancelAll() {
+    running.values().forEach(AgentRunner.Running::cancel);
+  }
+
   @Override
   public void close() {
-    running.values().forEach(AgentRunner.Running::cancel);
+    closed = true;
+    cancelAll();
     writer.close();
   }
 }
