@@ -40,7 +40,17 @@ public final class ExitWatcher {
   /** Schedules the cleanup for when the process exits; returns immediately. */
   public void expect(VmId vmid, QemuProcess process) {
     postStops.expect(vmid, process);
-    var unused = process.ended().thenRun(() -> exits.begin(vmid));
+    var unused = process.ended().thenRun(() -> afterExit(vmid));
+  }
+
+  /**
+   * An exit is reported only when the process has been reaped. If the VM runs again by then, asking
+   * for its lock would interrupt a sync for nothing.
+   */
+  private void afterExit(VmId vmid) {
+    if (!postStops.isRunning(vmid)) {
+      exits.begin(vmid);
+    }
   }
 
   /** Schedules the rest of the cleanup if a QEMU that has exited may have left writes pending. */

@@ -30,6 +30,12 @@ public final class PostStopHooks {
     running.put(vmid, process);
   }
 
+  /** Whether the guest's last expected process has yet to exit. */
+  boolean isRunning(VmId vmid) {
+    QemuProcess process = running.get(vmid);
+    return process != null && process.alive();
+  }
+
   /** Runs the hook if the guest has exited since. Call with the guest's lock held. */
   public void tell(VmId vmid, Progress progress) throws IOException, InterruptedException {
     QemuProcess process = running.get(vmid);
