@@ -8,6 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.parsers.ParserConfigurationException;
 import org.w3c.dom.Element;
@@ -22,6 +24,9 @@ import org.xml.sax.helpers.DefaultHandler;
 record Result(String group, String name, double seconds, Outcome outcome, String reason) {
   /** The start of the reason that {@code SharedData} gives. */
   static final String ACCEPTED_SKIP = "../shared is absent";
+
+  private static final Pattern OWN_FRAME =
+      Pattern.compile("\\tat org\\.quorate\\.[^(]*\\(([^)]*)\\)");
 
   enum Outcome {
     PASSED,
@@ -74,10 +79,14 @@ record Result(String group, String name, double seconds, Outcome outcome, String
     return of(test, Outcome.PASSED, "");
   }
 
-  /** The message in one line, without the stack trace. */
+  /** The message in one line. An unexpected exception also says where our code met it. */
   private static String reason(Element detail) {
     String message = detail.getAttribute("message");
     String text = message.isBlank() ? detail.getTextContent().split("\\R\\tat ", 2)[0] : message;
+    Matcher frame = OWN_FRAME.matcher(detail.getTextContent());
+    if (detail.getTagName().equals("error") && frame.find()) {
+      text += " (" + frame.group(1) + ")";
+    }
     return text.isBlank() ? "no reason given" : text.strip().replaceAll("\\s+", " ");
   }
 

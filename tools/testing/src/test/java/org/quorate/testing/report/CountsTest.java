@@ -81,6 +81,13 @@ class CountsTest {
   }
 
   @Test
+  void anUnexpectedExceptionNamesItsFirstFrameInOurCode() throws IOException {
+    String trace = "Failed\n\tat java.util.A.a(A.java:1)\n\tat org.quorate.C.c(C.java:2)\n";
+    assertThat(green(test("<error>" + trace + "</error>"))).isFalse();
+    assertThat(printed.toString(UTF_8)).startsWith("FAILED B: other: Failed (C.java:2)\n");
+  }
+
+  @Test
   void aRunWithoutTestsFails() throws IOException {
     assertThat(green("")).isFalse();
     assertThat(printed.toString(UTF_8)).contains("no test ran");
