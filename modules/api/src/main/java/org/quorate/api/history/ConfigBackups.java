@@ -10,7 +10,9 @@ import org.quorate.datastore.BackupWriter;
 import org.quorate.datastore.Chunker;
 import org.quorate.datastore.Datastore;
 import org.quorate.datastore.IndexReader;
+import org.quorate.datastore.StallGuard;
 import org.quorate.datastore.StoredBackup;
+import org.quorate.guest.backup.chunks.DatastoreWorkers;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.Progress;
@@ -23,7 +25,15 @@ public record ConfigBackups(ConfigCopies copies, Storages storages) {
   private static final String INDEX = "etc-pve.didx";
 
   public VolumeId take(StorageId storage, Progress log) throws IOException {
-    Datastore store = storages.datastores().openForWriting(storage);
+    try (DatastoreWorkers workers = new DatastoreWorkers(storage)) {
+      return take(storage, workers, log);
+    }
+  }
+
+  private VolumeId take(StorageId storage, DatastoreWorkers workers, Progress log)
+      throws IOException {
+    StallGuard guard = workers.guard();
+    Datastore store = guard.call(() -> storages.datastores().openForWriting(storage));
     storages.datastores().configurationTargets().add(storage, log);
     ConfigCopies.Current config = copies.current();
     if (store.key().isEmpty()) {
@@ -32,15 +42,14 @@ public record ConfigBackups(ConfigCopies copies, Storages storages) {
               + storage
               + "' is not encrypted: whoever can read its directory gets the cluster's keys and passwords. Encrypt it, or set cluster-config to 0");
     }
-    try (BackupWriter writer = store.begin()) {
-      writer.addIndex(INDEX, Chunker.store(config.stream(), writer));
-      String group = BackupId.hostId(config.name());
-      return VolumeId.of(
-          storage,
-          writer.commit(
-              new BackupId(
-                  BackupId.HOST, group, copies.clock().instant().truncatedTo(ChronoUnit.SECONDS))));
-    }
+    BackupWriter writer = guard.call(() -> workers.begin(store));
+    guard.run(() -> writer.addIndex(INDEX, Chunker.store(config.stream(), writer)));
+    BackupId name =
+        new BackupId(
+            BackupId.HOST,
+            BackupId.hostId(config.name()),
+            copies.clock().instant().truncatedTo(ChronoUnit.SECONDS));
+    return VolumeId.of(storage, guard.call(() -> writer.commit(name)));
   }
 
   /** Whether the text names a backup instead of a file. */
