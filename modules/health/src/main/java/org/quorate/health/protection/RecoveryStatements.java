@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
@@ -41,13 +42,16 @@ public record RecoveryStatements(
   private List<GuestProtection> statements(
       Predicate<VmId> wanted, RecoveryTargets targets, boolean onlyWithTarget) throws Exception {
     Instant now = cluster.clock().instant();
-    CopyCosts copies = new CopyCosts(offsite.call(), backups.all(cluster.nodes()), surveys(), now);
-    FailoverCosts failovers =
-        new FailoverCosts(
-            new HaInsights(cluster.ha(), cluster.view(), cluster.clock()).nodeForecasts()::losing,
-            cluster.members(),
-            incidents.call());
     Sites sites = Sites.parse(cluster.ha().tree().read(Sites.PATH).orElse(""));
+    Predicate<Loss> asked = loss -> !onlyWithTarget || targets.hasAny(loss);
+    CopyCosts copies =
+        asked.test(Loss.DELETION)
+            ? new CopyCosts(offsite.call(), backups.all(cluster.nodes()), surveys(), now)
+            : new CopyCosts(offsite.call(), Map.of(), Map.of(), now);
+    Optional<FailoverCosts> failovers =
+        asked.test(Loss.HOST) || (asked.test(Loss.SITE) && sites.all().size() > 1)
+            ? Optional.of(failovers())
+            : Optional.empty();
     List<GuestProtection> all = new ArrayList<>();
     for (ReportedGuest guest : cluster.guests()) {
       if (guest.template()
@@ -64,7 +68,7 @@ public record RecoveryStatements(
         }
         RecoveryCost cost =
             switch (loss) {
-              case HOST -> failovers.of(guest, new TreeSet<>(Set.of(guest.node())));
+              case HOST -> failovers.orElseThrow().of(guest, new TreeSet<>(Set.of(guest.node())));
               case SITE -> ofSite(guest, sites, failovers, copies);
               case DELETION -> copies.afterDeletion(guest.vmid());
             };
@@ -80,15 +84,22 @@ public record RecoveryStatements(
     return all;
   }
 
+  private FailoverCosts failovers() throws Exception {
+    return new FailoverCosts(
+        new HaInsights(cluster.ha(), cluster.view(), cluster.clock()).nodeForecasts()::losing,
+        cluster.members(),
+        incidents.call());
+  }
+
   /** A cluster that spans several sites may recover the guest itself. */
   private static RecoveryCost ofSite(
-      ReportedGuest guest, Sites sites, FailoverCosts failovers, CopyCosts copies) {
+      ReportedGuest guest, Sites sites, Optional<FailoverCosts> failovers, CopyCosts copies) {
     RecoveryCost remote = copies.fromRemote(guest.vmid());
     return sites
         .of(guest.node())
         .filter(_ -> sites.all().size() > 1)
         .map(site -> sites.all().get(site))
-        .map(nodes -> failovers.of(guest, nodes))
+        .map(nodes -> failovers.orElseThrow().of(guest, nodes))
         .filter(
             own ->
                 own.recovery() == RecoveryCost.Recovery.AUTOMATIC

@@ -75,6 +75,12 @@ public record RecoveryTargets(SectionConfig file) {
     return file.sections().isEmpty() && file.problems().isEmpty();
   }
 
+  /** Whether a guest or pool has a target for this loss. */
+  boolean hasAny(Loss loss) {
+    return file.sections().stream()
+        .anyMatch(section -> !of(section.id(), loss).equals(RecoveryTarget.NONE));
+  }
+
   /**
    * @param pool empty text for none
    */
