@@ -66,6 +66,8 @@ public record ProtectionMethods(
                         "for",
                         Type.LIST,
                         "The losses that they apply to: host, site, deletion (default: host, and site if there is a second one; for none, all)")
+                    .emptyAs("rto", RecoveryTargets.UNSET)
+                    .emptyAs("rpo", RecoveryTargets.UNSET)
                     .build(),
                 Permission.on("/", "Sys.Modify"),
                 this::set)

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -228,10 +229,12 @@ public final class PairingMethods implements MethodSet {
   private static PairingEditor.Edit edit(Call call) {
     Map<String, String> options = new LinkedHashMap<>(call.all());
     options.keySet().removeIf(key -> RemoteOptions.find(key).isEmpty());
+    List<String> deleted = new ArrayList<>(call.list(DELETE));
+    boolean changesBridges = deleted.removeIf(BRIDGE::equals) || call.optional(BRIDGE).isPresent();
     return new PairingEditor.Edit(
         options,
-        call.list(DELETE),
+        deleted,
         call.optional(STORAGE).map(_ -> call.list(STORAGE)),
-        call.optional(BRIDGE).map(_ -> call.list(BRIDGE)));
+        Optional.of(call.list(BRIDGE)).filter(_ -> changesBridges));
   }
 }

@@ -60,6 +60,7 @@ public record RemoteJobMethods(RemoteJobConfig config, RemoteJobs jobs) implemen
                     "job",
                     Type.matching(RemoteJob.ID),
                     "Job ID (default: the remote, and the first guest or the pool)")
+                .omittedIfEmpty("job", "guests", "pool", "schedule", "rate", "disable", "comment")
                 .build(),
             RemoteJobRights.CHANGE,
             Answering.with(RemoteJobRow.class, this::create)),
