@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -20,9 +21,7 @@ final class Migrations {
 
   /** The phases of the migrations in the site's journal. */
   static List<String> phases(Site site) {
-    try (Journal journal =
-        Journal.ofNode(
-            site.directory().resolve("state"), site.directory().resolve("run"), (_, _) -> {})) {
+    try (Journal journal = journal(site)) {
       return Stream.concat(
               journal.list(RemoteMigrationRecords.OUTGOING).stream(),
               journal.list(RemoteMigrationRecords.INCOMING).stream())
@@ -31,6 +30,21 @@ final class Migrations {
     } catch (IOException unreadable) {
       throw new UncheckedIOException(unreadable);
     }
+  }
+
+  private static Journal journal(Site site) throws IOException {
+    return Journal.ofNode(
+        site.directory().resolve("state"), site.directory().resolve("run"), (_, _) -> {});
+  }
+
+  /** Boots the target as if it had failed before its record left that phase. */
+  static void bootIn(Site target, String phase) throws IOException {
+    target.stop();
+    try (Journal journal = journal(target)) {
+      journal.write(journal.list(RemoteMigrationRecords.INCOMING).getFirst().inPhase(phase));
+    }
+    Files.delete(target.directory().resolve("run/quorate/claims-witness"));
+    target.start();
   }
 
   /** Waits until neither side has a record, and checks that no claim is left. */

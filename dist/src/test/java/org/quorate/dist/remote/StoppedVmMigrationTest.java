@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.quorate.dist.remote.Migrations.awaitAbsent;
 import static org.quorate.dist.remote.Migrations.awaitEnd;
+import static org.quorate.dist.remote.Migrations.bootIn;
 import static org.quorate.dist.remote.Migrations.phases;
 import static org.quorate.dist.remote.Migrations.program;
 
@@ -20,15 +21,22 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.quorate.api.remote.link.RemoteClient;
 import org.quorate.model.Refused;
+import org.quorate.model.Secret;
 import org.quorate.model.process.Program;
 import org.quorate.model.remote.RemoteApi;
+import org.quorate.model.remote.RemoteName;
+import org.quorate.remote.pairing.Address;
+import org.quorate.remote.pairing.Endpoint;
 import org.quorate.testing.Suite;
+import tools.jackson.databind.JsonNode;
 
 /** Stopped VMs migrate from east to west, and stay on exactly one side whatever fails. */
 @Tag(Suite.GUESTS)
 class StoppedVmMigrationTest {
   private static final Duration LIMIT = Duration.ofMinutes(1);
+  private static final Map<String, String> ACKNOWLEDGED = Map.of("acknowledged", "1");
 
   @RegisterExtension static final SharedClusters SHARED = SharedClusters.paired();
   private static final Path directory = SHARED.directory();
@@ -86,7 +94,8 @@ class StoppedVmMigrationTest {
     String log = east.run("qm remote-migrate 100 500 west");
 
     assertThat(log)
-        .contains("virtio1: 100 %", "qm unlock 100", "qm destroy 100", "ha-manager add vm:500");
+        .contains("virtio1: 100 %", "qm unlock 100", "qm destroy 100")
+        .containsPattern("WARN.*ha-manager add vm:500 --state stopped");
     assertThat(resources).content().doesNotContain("100");
     assertThat(west.link().bytes() - before).isLessThan(10 << 20);
     for (String key : List.of("scsi0", "virtio1", "unused0", "efidisk0", "tpmstate0")) {
@@ -107,7 +116,7 @@ class StoppedVmMigrationTest {
     east.restart();
     await().until(() -> !east.run("quorate operations").contains("guest-reattach"));
     assertThat(east.run("qm config 100")).contains("lock: migrated").doesNotContain("onboot");
-    assertThat(east.refusal("qm start 100"))
+    assertThat(east.refusal("qm start 100 --skiplock"))
         .contains("migrated to another cluster", "qm unlock 100");
     east.run("qm unlock 100");
     east.run("qm set 100 --protection 0");
@@ -357,6 +366,100 @@ class StoppedVmMigrationTest {
 
     assertThat(east.refusal("qm remote-migrate 134 west --delete"))
         .contains("vm-134-disk-1", "Omit --delete");
+  }
+
+  @Test
+  void aDeclinedGuestKeepsItsHaResourceAndRules() throws Exception {
+    create(135);
+    Path ha = Files.createDirectories(east.etcPve().resolve("ha"));
+    String resource = "vm: 135\n\tstate stopped\n\tmax_restart 3\n";
+    String rule = "node-affinity: home\n\tresources vm:135\n\tnodes east1\n";
+    Files.writeString(ha.resolve("resources.cfg"), resource);
+    Files.writeString(ha.resolve("rules.cfg"), rule);
+    west.link().cutWhen(() -> phases(east).contains("releasing"));
+
+    String log = east.refusal("qm remote-migrate 135 west --delete");
+    clusters.heal();
+    awaitEnd(clusters);
+
+    assertThat(ha.resolve("resources.cfg")).hasContent(resource);
+    assertThat(ha.resolve("rules.cfg")).hasContent(rule);
+    assertThat(log).as("it might have ended in the background").contains("ha-manager add vm:135");
+  }
+
+  /** Only the source can call, as with an endpoint. */
+  @ParameterizedTest
+  @CsvSource({"140, releasing, arrived", "141, releasing, accepting", "142, moved, arrived"})
+  void keepingTheSourceSupersedesAnAcceptedCopy(int vmid, String source, String target)
+      throws Exception {
+    create(vmid);
+    east.run("qm set " + vmid + " --onboot 0");
+    east.link().cut();
+    west.link().cutWhen(() -> phases(west).contains("arrived") && phases(east).contains(source));
+    var unused = east.attempt("qm remote-migrate " + vmid + " west --delete");
+    bootIn(west, target);
+
+    east.run("quorate remote resolve " + vmid + " --keep here");
+    await().until(() -> !phases(east).contains("releasing"));
+    west.link().heal();
+
+    await().until(() -> phases(east).isEmpty());
+    assertThat(west.refusal("qm start " + vmid)).contains("taken over by remote 'east'");
+    assertWhole(west, vmid);
+    assertThat(Path.of(disk(east, vmid, "scsi0"))).exists();
+
+    west.run("qm destroy " + vmid);
+  }
+
+  /** Hands a VM without disks over, which the target then starts. Returns the migration's path. */
+  private static String handOver(int vmid, int cores) throws Exception {
+    String offer =
+        """
+        {"identity": "%1$016d", "generation": 1, "type": "qemu", "source-vmid": "%1$d", "ha": false,
+         "config": "memory: 32\\nkvm: 0\\ncores: %2$d\\n", "vmid": "%1$d", "storages": "1",
+         "bridges": "1", "method": "offline", "start": true, "details": {}, "volumes": {}}
+        """
+            .formatted(vmid, cores);
+    String path = "/nodes/west1/remote-peer/migrations/%016d".formatted(vmid);
+    east.api(west).call("POST", "/cluster/remote-peer/migrations", Map.of("offer", offer), LIMIT);
+    east.api(west).call("POST", path + "/commit", Map.of("generation", "2"), LIMIT);
+    return path;
+  }
+
+  @Test
+  void theOutcomeIsRepeatedOnlyToItsSourceUntilThatAcknowledgesIt() throws Exception {
+    String path = handOver(143, 999);
+    Endpoint third =
+        Endpoint.parse(Secret.of(west.run("quorate remote token north --storage local")))
+            .at(Address.parseAll(west.link().address(), 0));
+
+    JsonNode first = east.api(west).call("DELETE", path, Map.of(), LIMIT);
+    west.restart();
+
+    assertThat(first.path("problem").asString()).isNotEmpty();
+    assertThat(east.api(west).call("DELETE", path, Map.of(), LIMIT)).isEqualTo(first);
+    RemoteApi other = new RemoteClient(new RemoteName("west"), third);
+    assertThat(other.call("DELETE", path, ACKNOWLEDGED, LIMIT).path("accepted").asInt()).isZero();
+    assertThat(east.api(west).call("DELETE", path, ACKNOWLEDGED, LIMIT)).isEqualTo(first);
+    assertThat(other.call("DELETE", path, Map.of(), LIMIT).path("accepted").asInt()).isZero();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"144, starting", "145, arrived"})
+  void theSourcesLastRequestEndsTheWaitAfterABoot(int vmid, String phase) throws Exception {
+    String path = handOver(vmid, 1);
+    west.run("qm stop " + vmid);
+    east.link().cut();
+    bootIn(west, phase);
+    await().until(() -> west.run("quorate remote guests").contains("waiting"));
+
+    assertThat(east.api(west).call("DELETE", path, Map.of(), LIMIT).has("problem")).isFalse();
+
+    assertThat(west.run("quorate remote guests")).doesNotContain("waiting");
+    assertThat(west.run("qm status " + vmid))
+        .contains(phase.equals("starting") ? "running" : "stopped");
+    east.api(west).call("DELETE", path, ACKNOWLEDGED, LIMIT);
+    west.run("qm stop " + vmid);
   }
 
   /** Copies what a daemon that is killed now leaves on its disks. */

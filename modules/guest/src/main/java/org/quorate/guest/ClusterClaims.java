@@ -48,6 +48,19 @@ public final class ClusterClaims {
     require(vmid, Message.of("ownership.cannot-resume", "cannot resume guest {vmid}", vmid));
   }
 
+  /**
+   * Whether the guest is the other cluster's.
+   *
+   * @throws Refused while it is unknown which cluster may run it
+   */
+  public boolean isAway(VmId vmid) throws IOException {
+    Optional<StartGate.Closed> closed = gate.check(vmid);
+    if (closed.isPresent() && !closed.get().away()) {
+      throw new Refused(closed.get().why());
+    }
+    return closed.isPresent();
+  }
+
   void started(VmId vmid) {
     gate.started(vmid);
   }

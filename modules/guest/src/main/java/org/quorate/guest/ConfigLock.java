@@ -139,6 +139,11 @@ public final class ConfigLock {
     return config.get("lock").filter(MIGRATE::equals).isPresent();
   }
 
+  /** Whether it has the lock {@link #MIGRATED}, which no start skips. */
+  public static boolean isKeptSource(GuestConfig config) {
+    return config.get("lock").filter(MIGRATED::equals).isPresent();
+  }
+
   /** Whether the guest's next start resumes it from saved memory. */
   public static boolean isHibernated(GuestConfig config) {
     return config.get("lock").filter(SUSPENDED::equals).isPresent()

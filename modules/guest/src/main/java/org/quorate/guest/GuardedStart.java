@@ -142,7 +142,8 @@ public final class GuardedStart {
       throws IOException, InterruptedException {
     GuestConfig config = store.require(vmid);
     ownership.claims().require(vmid, ownership.notStarted(vmid));
-    ConfigLock.requireNoLock(vmid, config, options.ignoreLock() || ConfigLock.isHibernated(config));
+    boolean skips = options.ignoreLock() && !ConfigLock.isKeptSource(config);
+    ConfigLock.requireNoLock(vmid, config, skips || ConfigLock.isHibernated(config));
     ConfigLock.requireNoUnfinishedRollback(vmid, config);
     requireNoTemplate(vmid, config);
     HaRule rule = options.fromHa() ? HaRule.NONE : ha;

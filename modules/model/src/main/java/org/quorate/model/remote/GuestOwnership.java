@@ -57,6 +57,12 @@ public interface GuestOwnership {
 
   Optional<Claim> of(GuestIdentity guest) throws IOException;
 
+  /** As {@link #of(GuestIdentity)}, or else the last state of a claim that has ended. */
+  Optional<Claim> last(GuestIdentity guest) throws IOException;
+
+  /** Exchanges the guest's claim with the other cluster now, and fails if that does not answer. */
+  void exchange(Claim claim) throws IOException, InterruptedException;
+
   /**
    * On the source, before each sync or migration: refuses unless this cluster is the owner.
    *

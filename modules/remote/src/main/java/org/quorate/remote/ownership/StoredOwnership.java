@@ -57,6 +57,17 @@ public final class StoredOwnership implements GuestOwnership {
   }
 
   @Override
+  public Optional<Claim> last(GuestIdentity guest) throws IOException {
+    ClaimTable table = store.read();
+    return table.of(guest).or(() -> table.ended(guest)).map(StoredClaim::claim);
+  }
+
+  @Override
+  public void exchange(Claim claim) throws IOException, InterruptedException {
+    exchange.ask(claim.remote(), other -> other.identity().equals(claim.identity()));
+  }
+
+  @Override
   public Claim own(VmId guest, GuestIdentity identity, RemoteName remote) throws IOException {
     return change(
         table -> {
@@ -120,10 +131,7 @@ public final class StoredOwnership implements GuestOwnership {
       step(guest, new ClaimInput.Settle(Steps.challenge()));
       askAbout(claim.get());
     }
-    ClaimTable table = store.read();
-    StoredClaim settled =
-        table.of(guest).or(() -> table.ended(guest)).orElseThrow(() -> unknown(guest));
-    return switch (settled.state().role()) {
+    return switch (last(guest).orElseThrow(() -> unknown(guest)).role()) {
       case OWNER -> Outcome.HERE;
       case STANDBY, SUPERSEDED -> Outcome.THERE;
       case RELEASED -> Outcome.UNKNOWN;
@@ -197,7 +205,7 @@ public final class StoredOwnership implements GuestOwnership {
 
   private void askAbout(Claim claim) throws InterruptedException {
     try {
-      exchange.ask(claim.remote(), other -> other.identity().equals(claim.identity()));
+      exchange(claim);
     } catch (IOException | Refused | InvalidInput unanswered) {
       LOG.info(
           "cannot ask remote {} about guest {}: {}",

@@ -67,7 +67,9 @@ public record ArrivalMethods(Arrivals arrivals, Remotes remotes) implements Meth
                 Verb.DELETE,
                 MIGRATION,
                 "Internal: end a migration from another cluster, and remove the guest unless it was accepted.",
-                Parameters.none(),
+                Parameters.builder()
+                    .optional("acknowledged", Type.BOOLEAN, "The source has recorded the answer")
+                    .build(),
                 RemotePeers.INCOMING,
                 Answering.with(EndedMigration.class, this::end))
             .waitingFor(Method.Wait.VOLUMES));
@@ -87,7 +89,9 @@ public record ArrivalMethods(Arrivals arrivals, Remotes remotes) implements Meth
   }
 
   private EndedMigration end(Call call) throws IOException, InterruptedException {
-    Arrivals.Ended ended = arrivals.end(RemotePeers.of(remotes, call), identity(call));
+    Arrivals.Ended ended =
+        arrivals.end(
+            RemotePeers.of(remotes, call), identity(call), call.flag("acknowledged", false));
     return new EndedMigration(ended.accepted(), ended.problem().orElse(null));
   }
 

@@ -28,6 +28,11 @@ public record MigratedGuestRegistry(
   }
 
   @Override
+  public boolean isResource(GuestType type, VmId vmid) {
+    return ha.managed(type.service(vmid));
+  }
+
+  @Override
   public void leaveHa(GuestType type, VmId vmid, Progress progress) throws IOException {
     new HaGuestRules(type, ha).leave(vmid, true, progress);
   }

@@ -92,10 +92,7 @@ public record LocalCluster(
     if (config.isEmpty()) {
       config = guests.containers().configs().readOnAnyNode(guest);
     }
-    return config
-        .flatMap(found -> found.get("lock"))
-        .filter(ConfigLock.MIGRATED::equals)
-        .isPresent();
+    return config.filter(ConfigLock::isKeptSource).isPresent();
   }
 
   @Override

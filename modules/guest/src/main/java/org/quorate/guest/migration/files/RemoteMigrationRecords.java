@@ -22,6 +22,9 @@ public final class RemoteMigrationRecords {
   /** The target owns the guest, and the source's copy can no longer start. */
   public static final String MOVED = "moved";
 
+  /** The source has the guest again after a release, which the target may not know. */
+  public static final String RETURNED = "returned";
+
   /** Only the claim and the endpoint remain to be removed. */
   public static final String ENDED = "ended";
 
@@ -46,7 +49,7 @@ public final class RemoteMigrationRecords {
   private static final Duration RETRY = Duration.ofSeconds(2);
 
   public static final OperationKind OUTGOING =
-      OperationKind.persistent("remote-departure", SENDING, RELEASING, MOVED, ENDED)
+      OperationKind.persistent("remote-departure", SENDING, RELEASING, MOVED, RETURNED, ENDED)
           .retriedEvery(RETRY);
 
   public static final OperationKind INCOMING =

@@ -15,7 +15,6 @@ import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.Secret;
 import org.quorate.model.remote.GuestIdentity;
-import org.quorate.model.remote.GuestOwnership;
 import org.quorate.model.remote.Peer;
 import org.quorate.operations.journal.Journal;
 import org.quorate.operations.journal.Operation;
@@ -40,7 +39,7 @@ public final class Arrivals {
       NodeName node, Secret ticket, Map<String, String> answer, List<String> log) {}
 
   /**
-   * @param accepted whether this cluster has all of the guest, durably, and owns it
+   * @param accepted whether this node knows that it has accepted all of the guest, durably
    * @param problem why it does not run although it should
    */
   public record Ended(boolean accepted, Optional<String> problem) {
@@ -161,28 +160,21 @@ public final class Arrivals {
   }
 
   /**
-   * The source has recorded the outcome: completes an accepted guest, and removes any other. It can
-   * be repeated.
+   * The source knows which cluster owns the guest: completes an accepted guest, and removes any
+   * other. A repetition has the same answer.
+   *
+   * @param acknowledged the source no longer needs that answer, so the migration is forgotten
    */
-  public Ended end(Peer from, GuestIdentity identity) throws IOException, InterruptedException {
+  public Ended end(Peer from, GuestIdentity identity, boolean acknowledged)
+      throws IOException, InterruptedException {
     Optional<IncomingMigration<?>> migration = take(from, identity);
     if (migration.isEmpty()) {
-      return new Ended(wasAccepted(identity), Optional.empty());
+      return Ended.NOT_ACCEPTED;
     }
     try {
-      return migration.get().end();
+      return migration.get().end(acknowledged);
     } finally {
       release(migration.get());
-    }
-  }
-
-  /** For a source that has lost the first answer: the last state of an ended claim is kept. */
-  private boolean wasAccepted(GuestIdentity identity) throws IOException, InterruptedException {
-    try {
-      return link.claims().of(identity).isEmpty()
-          && link.claims().settle(identity) == GuestOwnership.Outcome.HERE;
-    } catch (Refused unknown) {
-      return false;
     }
   }
 

@@ -1,6 +1,8 @@
 package org.quorate.guest.remote.migration;
 
+import java.io.IOException;
 import org.quorate.model.remote.Admission;
+import org.quorate.model.remote.GuestIdentity;
 import org.quorate.model.remote.GuestOwnership;
 import org.quorate.model.remote.Remotes;
 import org.quorate.model.remote.Tunnels;
@@ -11,4 +13,15 @@ public record ClusterLink(
     Tunnels tunnels,
     GuestOwnership claims,
     Admission admission,
-    GuestRegistry registry) {}
+    GuestRegistry registry) {
+  /** Lets an owner's guest start without the confirmation that it would wait for after a boot. */
+  void stopWaiting(GuestIdentity guest) throws IOException {
+    if (isOwner(guest)) {
+      var unused = claims.takeOver(guest);
+    }
+  }
+
+  boolean isOwner(GuestIdentity guest) throws IOException {
+    return claims.of(guest).filter(claim -> claim.role() == GuestOwnership.Role.OWNER).isPresent();
+  }
+}

@@ -21,6 +21,8 @@ record Departure(Operation record) {
   private static final String METHOD = "method";
   private static final String TARGET_ID = "target-vmid";
   private static final String DELETE = "delete";
+  private static final String ACCEPTED = "accepted";
+  private static final String PROBLEM = "problem";
 
   static Operation of(
       MigrationOffer offer, RemoteName remote, Collection<VolumeId> volumes, boolean delete) {
@@ -61,7 +63,25 @@ record Departure(Operation record) {
 
   /** The guest's name in the other cluster. */
   String targetLabel() {
-    return type().label(VmId.parse(record.detail(TARGET_ID)));
+    return type().label(targetId());
+  }
+
+  VmId targetId() {
+    return VmId.parse(record.detail(TARGET_ID));
+  }
+
+  /** The target's answer, once it is recorded. */
+  Optional<Arrivals.Ended> answer() {
+    return Optional.ofNullable(record.details().get(ACCEPTED))
+        .map(
+            accepted ->
+                new Arrivals.Ended(
+                    Flag.isOn(accepted), Optional.ofNullable(record.details().get(PROBLEM))));
+  }
+
+  Operation answered(Arrivals.Ended answer) {
+    Operation next = record.with(ACCEPTED, answer.accepted());
+    return answer.problem().map(why -> next.with(PROBLEM, why)).orElse(next);
   }
 
   /** Empty until the target has answered. */

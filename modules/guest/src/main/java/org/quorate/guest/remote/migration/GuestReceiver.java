@@ -38,9 +38,6 @@ public interface GuestReceiver {
    */
   void activate(VmId vmid, Progress progress) throws IOException, InterruptedException;
 
-  /**
-   * The guest will never be accepted: ends whatever uses its volumes, which are freed next. It can
-   * be repeated.
-   */
+  /** The guest will never continue here: ends whatever uses its volumes. It can be repeated. */
   void discard(VmId vmid, Progress progress) throws IOException, InterruptedException;
 }

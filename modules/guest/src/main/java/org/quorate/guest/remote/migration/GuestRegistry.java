@@ -12,6 +12,9 @@ public interface GuestRegistry {
   /** Whether HA decides when the guest starts. */
   boolean isManaged(GuestType type, VmId vmid) throws IOException;
 
+  /** As {@link #isManaged}, also while HA is disarmed. */
+  boolean isResource(GuestType type, VmId vmid);
+
   /** Removes a guest that has left the cluster from HA. It can be repeated. */
   void leaveHa(GuestType type, VmId vmid, Progress progress) throws IOException;
 

@@ -38,10 +38,11 @@ import org.quorate.operations.journal.Operation;
  * | phase      | when                               | action
  * | allocating | a failure, or a new daemon         | discard
  * | receiving  | the source is gone, or a new daemon| discard
- * | accepting  | the claim is not the owner's       | discard
- * | accepting  | it is                              | activate, add to the pool, unlock
- * | starting   |                                    | start a container that ran before
- * | arrived    | the source has learned the outcome | remove the claim
+ * | accepting  | the claim is the standby's         | discard
+ * | accepting  | it lets the guest start            | activate, add to the pool, unlock
+ * | accepting  | it is superseded                   | end its process, add to the pool, unlock
+ * | starting   | the claim is not in doubt          | start a container that ran before
+ * | arrived    | the source has recorded the answer | remove the claim
  * | discarding |                                    | remove the guest, its volumes and its claim
  * </pre>
  */
@@ -133,11 +134,7 @@ final class IncomingMigration<C extends EditableConfig<C>> {
                 volumes.put(key, new MigratedVolume(id, bytes));
                 report.line(key + " is stored as '" + id + "'");
               });
-      if (admitted.highlyAvailable()) {
-        report.line(
-            "HA is not configured for the guest: run 'ha-manager add %s' there"
-                .formatted(guests.type().service(vmid)));
-      }
+
       IncomingGuest guest = new IncomingGuest(identity, vmid, volumes, offer.details());
       GuestReceiver.Reception reception = receiver.open(guest, report);
       IncomingSession<C> opened =
@@ -259,7 +256,7 @@ final class IncomingMigration<C extends EditableConfig<C>> {
   }
 
   private boolean isAccepted() throws IOException {
-    if (isOwner()) {
+    if (hasOwned()) {
       return true;
     }
     // An acceptance whose outcome was unknown takes effect before this write, or never.
@@ -267,36 +264,43 @@ final class IncomingMigration<C extends EditableConfig<C>> {
     if (config.isPresent()) {
       guests.store().write(vmid, config.get());
     }
-    return isOwner();
+    var refusedIfUnreadable = link.claims().of(vmid);
+    return hasOwned();
   }
 
-  private boolean isOwner() throws IOException {
+  /** The guest may have run here, whatever has become of its claim since. */
+  private boolean hasOwned() throws IOException {
     return link.claims()
-        .of(identity)
-        .filter(claim -> claim.role() == GuestOwnership.Role.OWNER)
+        .last(identity)
+        .filter(claim -> claim.role() != GuestOwnership.Role.STANDBY)
         .isPresent();
   }
 
   private void activate() throws IOException, InterruptedException {
     Operation record = arrival.record();
     if (guests.store().read(vmid).filter(ConfigLock::isMigrating).isPresent()) {
-      receiver.activate(vmid, log);
-      if (!(receiver instanceof OfflineTransfer) && !guests.driver.running(vmid)) {
-        record = record.with(Arrival.PROBLEM, "its process has ended, start it there");
+      if (guests.ownership.claims().isAway(vmid)) {
+        receiver.discard(vmid, log);
+      } else {
+        receiver.activate(vmid, log);
       }
       closeSession();
       link.registry().register(guests.type(), vmid, from, log);
       guests.store().write(vmid, guests.store().require(vmid).without("lock"));
     }
+    if (!(receiver instanceof OfflineTransfer) && !guests.driver.running(vmid)) {
+      record = record.with(Arrival.PROBLEM, "its process has ended, start it there");
+    }
     write(record.inPhase(RemoteMigrationRecords.STARTING));
     log.line("it has arrived from remote '" + from + "'");
   }
 
-  /** A failed start is not repeated, unless it lacked quorum. */
+  /** A failed start is not repeated, unless it lacked quorum or the claim's confirmation. */
   private void start() throws IOException, InterruptedException {
     Operation record = arrival.record();
+    boolean starts = arrival.starts() && !guests.ownership.claims().isAway(vmid);
     try {
-      if (arrival.starts() && !guests.driver.running(vmid)) {
+      if (starts && !guests.driver.running(vmid)) {
         guests.driver.startAfterShutdown(vmid, log);
       }
     } catch (IOException | Refused | InvalidInput failed) {
@@ -307,9 +311,13 @@ final class IncomingMigration<C extends EditableConfig<C>> {
     write(record.inPhase(RemoteMigrationRecords.ARRIVED));
   }
 
-  Arrivals.Ended end() throws IOException, InterruptedException {
+  Arrivals.Ended end(boolean acknowledged) throws IOException, InterruptedException {
+    // A source that has taken the guest back has exchanged its claim before this request.
+    link.stopWaiting(identity);
     if (recorded && complete()) {
-      forget();
+      if (acknowledged) {
+        forget();
+      }
     } else if (recorded) {
       discard();
     }

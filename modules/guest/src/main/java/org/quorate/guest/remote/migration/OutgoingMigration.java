@@ -241,6 +241,13 @@ final class OutgoingMigration<C extends EditableConfig<C>> {
     progress.line(
         "migrating %s to %s on node '%s' of the other cluster"
             .formatted(label, guests.volumes.label(offer.vmid()), prepared.node()));
+    if (link.registry().isResource(guests.type(), vmid)) {
+      // Now, because the migration may end after its task.
+      progress.warn(
+          "the HA resource and rules of %s are not migrated: once it has arrived, run 'ha-manager add %s --state %s' in the other cluster, unless HA by default covers it"
+              .formatted(
+                  label, guests.type().service(offer.vmid()), running ? "started" : "stopped"));
+    }
     try (OutgoingSession<C> session =
         new OutgoingSession<>(guests, request, config, volumes, api, prepared, progress)) {
       session.begin();

@@ -33,7 +33,9 @@ import org.quorate.storage.VolumeId;
  * | releasing | owner             | the same
  * | releasing | released          | ask the target, until it answers or the claim is ended
  * | releasing | the other cluster | end the process, leave HA, lock the source permanently
- * | moved     | any               | tell the target; then remove the source, if requested
+ * | returned  | any               | exchange the claim, which supersedes an accepted copy
+ * | moved     | owner             | the same, and keep the source
+ * | moved     | any other         | record the target's answer; remove the source, if requested
  * | ended     | any               | remove the claim and the endpoint
  * </pre>
  */
@@ -146,7 +148,11 @@ public final class RemoteDepartures<C extends EditableConfig<C>> {
       this.progress = progress;
       departure = new Departure(record);
       vmid = departure.vmid();
-      stage = departure.isIn(RemoteMigrationRecords.SENDING) ? Stage.STAYED : Stage.UNDECIDED;
+      stage =
+          departure.isIn(RemoteMigrationRecords.SENDING)
+                  || departure.isIn(RemoteMigrationRecords.RETURNED)
+              ? Stage.STAYED
+              : Stage.UNDECIDED;
     }
 
     void run() throws IOException, InterruptedException {
@@ -157,9 +163,16 @@ public final class RemoteDepartures<C extends EditableConfig<C>> {
         }
       }
       if (stage == Stage.STAYED) {
-        rollBack();
+        if (!departure.isIn(RemoteMigrationRecords.RETURNED)) {
+          rollBack();
+        }
+        withdraw();
       } else if (departure.isIn(RemoteMigrationRecords.MOVED)) {
-        complete();
+        if (link.isOwner(departure.identity())) {
+          withdraw();
+        } else {
+          complete();
+        }
       }
       // The claim of a source that has failed over stays, and keeps it from starting.
       link.claims().forget(departure.identity());
@@ -168,7 +181,10 @@ public final class RemoteDepartures<C extends EditableConfig<C>> {
     }
 
     private void advance(String phase) throws IOException {
-      Operation next = departure.record().inPhase(phase);
+      write(departure.record().inPhase(phase));
+    }
+
+    private void write(Operation next) throws IOException {
       guests.journal().write(next);
       departure = new Departure(next);
     }
@@ -223,35 +239,54 @@ public final class RemoteDepartures<C extends EditableConfig<C>> {
       try (GuestLocks.Held held = guests.volumes.locker().lock(vmid)) {
         sender().rollBack(vmid, progress);
         guests.requireQuorum(vmid);
-        if (departure.isIn(RemoteMigrationRecords.SENDING)
-            && role().equals(Optional.of(Role.OWNER))) {
-          // It was never released, so it need not wait for a confirmation after a boot.
-          var confirmed = link.claims().takeOver(departure.identity());
+        boolean released = departure.isIn(RemoteMigrationRecords.RELEASING);
+        if (!released) {
+          link.stopWaiting(departure.identity());
+          link.claims().forget(departure.identity());
         }
-        link.claims().forget(departure.identity());
         Optional<C> locked = guests.store().read(vmid).filter(ConfigLock::isMigrating);
         if (locked.isPresent()) {
           guests.store().write(vmid, locked.get().without("lock"));
         }
-        advance(RemoteMigrationRecords.ENDED);
+        advance(released ? RemoteMigrationRecords.RETURNED : RemoteMigrationRecords.ENDED);
       }
       progress.line("the migration was aborted: " + departure.label() + " stays in this cluster");
       stayed.run();
-      try {
-        var nothing = tellTarget();
-      } catch (IOException | Refused | InvalidInput byItself) {
-        progress.line(
-            "the other cluster will remove its copy automatically: "
-                + ErrorText.describe(byItself));
-      }
     }
 
-    private Arrivals.Ended tellTarget() throws IOException, InterruptedException {
+    /**
+     * Tells the other cluster that the guest stays here. An administrator may have decided that
+     * after it was accepted there, so the claim ends only when that cluster has heard of it.
+     */
+    private void withdraw() throws IOException, InterruptedException {
+      Optional<GuestOwnership.Claim> claim = link.claims().of(departure.identity());
+      if (claim.isPresent() && !departure.isIn(RemoteMigrationRecords.ENDED)) {
+        link.claims().exchange(claim.get());
+      }
+      try {
+        if (tellTarget(true).accepted() && guests.driver.exists(vmid)) {
+          progress.warn(
+              "the other cluster had already accepted %s, and may run it as %s: stop that copy, save what you need from it, and run '%s' there"
+                  .formatted(
+                      departure.label(),
+                      departure.targetLabel(),
+                      guests.type().command("destroy", departure.targetId())));
+        }
+      } catch (IOException | Refused | InvalidInput byItself) {
+        progress.line(
+            "the other cluster removes its copy automatically, unless it has accepted it: "
+                + ErrorText.describe(byItself));
+      }
+      advance(RemoteMigrationRecords.ENDED);
+    }
+
+    private Arrivals.Ended tellTarget(boolean acknowledged)
+        throws IOException, InterruptedException {
       Optional<NodeName> node = departure.node();
       return node.isEmpty()
           ? Arrivals.Ended.NOT_ACCEPTED
           : new TargetCluster(link.remotes().api(departure.remote()), departure.identity())
-              .end(node.get());
+              .end(node.get(), acknowledged);
     }
 
     /** Afterwards the source cannot start, even without its claim. */
@@ -269,6 +304,7 @@ public final class RemoteDepartures<C extends EditableConfig<C>> {
 
     private void lockPermanently() throws IOException {
       guests.bootQueue.settle(vmid);
+
       link.registry().leaveHa(guests.type(), vmid, progress);
       Optional<C> config = guests.store().read(vmid);
       if (config.isPresent()) {
@@ -281,17 +317,24 @@ public final class RemoteDepartures<C extends EditableConfig<C>> {
       }
     }
 
-    private void complete() throws IOException, InterruptedException {
-      Arrivals.Ended ended;
+    /** The target forgets its answer only when it is recorded here. */
+    private Arrivals.Ended answer() throws IOException, InterruptedException {
       try {
-        ended = tellTarget();
+        if (departure.answer().isEmpty()) {
+          write(departure.answered(tellTarget(false)));
+        }
+        var repeated = tellTarget(true);
       } catch (IOException | Refused failed) {
         guests.requireQuorum(vmid);
-        if (role().isPresent()) {
+        if (role().isPresent()) { // otherwise an administrator has ended the claim
           throw failed;
         }
-        ended = Arrivals.Ended.NOT_ACCEPTED; // an administrator has ended the claim
       }
+      return departure.answer().orElse(Arrivals.Ended.NOT_ACCEPTED);
+    }
+
+    private void complete() throws IOException, InterruptedException {
+      Arrivals.Ended ended = answer();
       String there = departure.targetLabel();
       problem =
           ended.accepted()
@@ -302,7 +345,7 @@ public final class RemoteDepartures<C extends EditableConfig<C>> {
                   "the other cluster has not confirmed that it has " + there + ": check it there");
       guests.requireQuorum(vmid);
       if (isKept()) {
-        if (departure.deletes() && problem.isEmpty()) {
+        if (departure.deletes() && problem.isEmpty() && !link.isOwner(departure.identity())) {
           remove();
         } else {
           progress.line(

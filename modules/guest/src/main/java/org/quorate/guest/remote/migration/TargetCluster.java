@@ -8,6 +8,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Quoted;
 import org.quorate.model.Secret;
+import org.quorate.model.config.Flag;
 import org.quorate.model.remote.GuestIdentity;
 import org.quorate.model.remote.RemoteApi;
 import tools.jackson.databind.JsonNode;
@@ -59,9 +60,10 @@ record TargetCluster(RemoteApi api, GuestIdentity identity) {
             COMMIT_LIMIT);
   }
 
-  /** Tells the target that the outcome is recorded here. It can be repeated. */
-  Arrivals.Ended end(NodeName node) throws IOException, InterruptedException {
-    JsonNode data = api.call("DELETE", path(node), Map.of(), END_LIMIT);
+  /** See {@link Arrivals#end}. */
+  Arrivals.Ended end(NodeName node, boolean acknowledged) throws IOException, InterruptedException {
+    JsonNode data =
+        api.call("DELETE", path(node), Map.of("acknowledged", Flag.text(acknowledged)), END_LIMIT);
     return new Arrivals.Ended(
         data.path("accepted").asInt(0) == 1,
         Optional.of(text(data.path("problem"))).filter(problem -> !problem.isEmpty()));

@@ -283,6 +283,16 @@ final class ReceivingNode implements GuestOwnership {
   }
 
   @Override
+  public Optional<Claim> last(GuestIdentity guest) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public void exchange(Claim claim) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
   public void forget(GuestIdentity guest) {
     claimed = false;
   }
