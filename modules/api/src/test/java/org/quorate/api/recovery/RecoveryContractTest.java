@@ -37,6 +37,8 @@ class RecoveryContractTest {
                   new NetworkReloadScenario(),
                   new ClusterFormationScenario(),
                   new CaRenewalScenario(),
+                  new RemoteMigrationScenario(RemoteMigrationRecords.OUTGOING),
+                  new RemoteMigrationScenario(RemoteMigrationRecords.INCOMING),
                   new PackageInstallScenario()),
               GuestScenarios.all(),
               ContainerVolumeScenarios.all(),
@@ -96,8 +98,7 @@ class RecoveryContractTest {
     // twice.
     List<OperationKind> elsewhere = new ArrayList<>(kindsOf(NodeRename.class));
     elsewhere.addAll(kindsOf(NodeReaddress.class));
-    // These need a second cluster: StoppedVmMigrationTest and RunFaultsTest crash both sides.
-    elsewhere.addAll(kindsOf(RemoteMigrationRecords.class));
+    // This needs a second cluster: RunFaultsTest crashes both sides.
     elsewhere.addAll(kindsOf(Class.forName("org.quorate.remote.plan.run.RunDriver")));
     assertThat(Stream.concat(SCENARIOS.stream().map(CrashScenario::kind), elsewhere.stream()))
         .containsExactlyInAnyOrderElementsOf(declaredKinds());
