@@ -62,7 +62,7 @@ public final class GuestImages {
               ? Optional.of(open(drive, volume.get()).withLocks(locked))
               : expected(drive);
       if (image.isPresent()) {
-        obstacle(drive, image.get())
+        obstacle(drive, image.get(), /* inactive= */ false)
             .ifPresent(
                 why -> {
                   throw new Refused(why);
@@ -90,7 +90,7 @@ public final class GuestImages {
         Optional<Image> image = expected(drive);
         if (image.isPresent()) {
           images.put(drive.key(), image.get());
-          obstacle(drive, image.get()).ifPresent(missing::add);
+          obstacle(drive, image.get(), isInactive(drive, image.get())).ifPresent(missing::add);
         }
       } catch (InvalidInput | IOException unknown) {
         if (drive.volume().isEmpty()) {
@@ -151,7 +151,20 @@ public final class GuestImages {
         volume);
   }
 
-  private static Optional<Message> obstacle(Drive drive, Image image) {
+  /**
+   * A logical volume has a device only while it is active, which a shared one is not until it is
+   * used.
+   */
+  private boolean isInactive(Drive drive, Image image) throws IOException {
+    VolumeId volume = drive.volume().orElse(null);
+    return volume != null
+        && image.address().startsWith("/dev/")
+        && !Files.exists(Path.of(image.address()))
+        && !storages.definition(volume.storage()).offersLuns()
+        && storages.find(volume).isPresent();
+  }
+
+  private static Optional<Message> obstacle(Drive drive, Image image, boolean inactive) {
     if (drive.isRawOnly() && image.format() != DiskFormat.RAW) {
       return Optional.of(tpmNotRaw(drive.volume().orElseThrow()));
     }
@@ -168,7 +181,7 @@ public final class GuestImages {
     }
     Path path = Path.of(image.address());
     if (drive.volume().isPresent()) {
-      return Files.isReadable(path)
+      return inactive || Files.isReadable(path)
           ? Optional.empty()
           : Optional.of(
               Message.of(
