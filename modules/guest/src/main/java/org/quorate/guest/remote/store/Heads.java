@@ -157,6 +157,7 @@ record Heads(KeptReplica replica, History history) {
           BitSet zeros = blocks.writeData(segments, bytes, Blocks.all(bytes), image);
           if (!zeroed) {
             Blocks.writeZeros(zeros, bytes, image);
+            clearBeyond(node, volume, bytes, image);
           }
         });
   }
@@ -194,9 +195,21 @@ record Heads(KeptReplica replica, History history) {
               zeros.and(blocks.allocated(versions.between(0, head.from())));
             }
             Blocks.writeZeros(zeros, disk.bytes(), image);
+            if (grows && !thin) {
+              clearBeyond(node(), head.id(), disk.bytes(), image);
+            }
           });
     }
     commit(disk, head.at(disk.bytes(), target, target));
+  }
+
+  /** What LVM adds by rounding a size up has its former owner's data, and the guest sees it. */
+  private static void clearBeyond(
+      ReplicaNode node, VolumeId volume, long bytes, ImageWriters.Writer image) throws IOException {
+    long end = node.storages().find(volume).map(found -> found.size().bytes()).orElse(bytes);
+    for (long at = bytes; at < end; at += ImageBlocks.BLOCK_BYTES) {
+      image.writeZeros(at, (int) Math.min(ImageBlocks.BLOCK_BYTES, end - at));
+    }
   }
 
   private interface Content {
