@@ -248,6 +248,22 @@ suite_kernel_zfs() {
   stage "the cases on ZFS" bin/test-storages --zfs org.quorate.storage.StorageContractTest "${classes[@]}"
 }
 
+suite_remote_storages_host() {
+  prepare lab containers
+  QUORATE_OWN_CGROUPS=1 stage "two clusters on btrfs" tagged_tests remote-storages -Djvm="$PWD/tools/laboratory/src/test/own-host/bin/java"
+}
+
+suite_remote_storages_user_mode() {
+  prepare lab containers ceph
+  stage "two clusters on LVM, thin LVM and NFS" bin/test-storages "$(tagged_sources remote-storages | class_names)"
+  stage "two clusters on RBD" bin/test-storages --krbd "$(tagged_sources remote-storages | class_names)"
+}
+
+suite_remote_storages_zfs() {
+  prepare lab containers
+  stage "two clusters on ZFS" bin/test-storages --zfs "$(tagged_sources remote-storages | class_names)"
+}
+
 suite_disk_moves() {
   prepare lab
   tagged disk-moves

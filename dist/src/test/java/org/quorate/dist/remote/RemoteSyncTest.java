@@ -287,14 +287,14 @@ class RemoteSyncTest {
   void aJobThatCouldNotRunIsRefused() throws Exception {
     Files.writeString(
         east.etcPve().resolve("nodes/east1/lxc/106.conf"),
-        "rootfs: local:106/subvol-106-disk-0.subvol,size=0\n");
+        "rootfs: local:106/subvol-106-disk-0.subvol,size=0,replicate=0\n");
     Files.writeString(
         east.etcPve().resolve("nodes/east1/qemu-server/107.conf"), "scsi0: /dev/sdz\n");
     create(108, "--name plain");
     String replicate = "quorate remote replicate west --disable 1 ";
     east.run(replicate + "--guests 108");
 
-    assertThat(east.refusal(replicate + "--guests 106")).contains("not a disk image");
+    assertThat(east.refusal(replicate + "--guests 106")).contains("rootfs has replicate=0");
     assertThat(east.refusal(replicate + "--guests 107")).contains("Set replicate=0");
     assertThat(east.refusal(replicate + "--guests 999")).contains("guest 999 does not exist");
     assertThat(east.refusal(replicate + "--pool none")).contains("'none'");

@@ -54,6 +54,8 @@ public record VolumeId(StorageId storage, String name) implements Comparable<Vol
   private static final Pattern BASEVOL = Pattern.compile("((?:.*/)?)basevol-([^/]+)");
   private static final Pattern REMOTE_REPLICA =
       Pattern.compile("(?:.*/)?vm-[0-9]+-" + VolumeName.REMOTE_REPLICA + "[^/]+");
+  private static final Pattern REMOTE_STAGING =
+      Pattern.compile("(?:.*/)?vm-[0-9]+-" + VolumeName.REMOTE_STAGING + "[^/]+");
   private static final String BACKUP = "backup/";
   private static final int MAX_LENGTH = 250;
 
@@ -199,6 +201,11 @@ public record VolumeId(StorageId storage, String name) implements Comparable<Vol
               "'{volume}' belongs to the replica of another cluster's guest: see 'quorate remote replicas'",
               this));
     }
+  }
+
+  /** Whether it is the copy of a container's volume that syncs to another cluster read. */
+  public boolean isRemoteStaging() {
+    return REMOTE_STAGING.matcher(name).matches();
   }
 
   /** Whether it is a container's directory or ZFS dataset, and not an image. */

@@ -11,6 +11,9 @@ public final class VolumeName {
   /** Follows the guest's ID in the names that {@link VolumeId#isRemoteReplica} accepts. */
   public static final String REMOTE_REPLICA = "remote-replica-";
 
+  /** As {@link #REMOTE_REPLICA}, for {@link VolumeId#isRemoteStaging}. */
+  public static final String REMOTE_STAGING = "remote-staging-";
+
   private static final Pattern REST = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_+-]{0,99}");
 
   private VolumeName() {}
@@ -25,7 +28,8 @@ public final class VolumeName {
     String prefix = "vm-" + vmid + "-";
     if (!name.startsWith(prefix)
         || !REST.matcher(name.substring(prefix.length())).matches()
-        || name.startsWith(prefix + REMOTE_REPLICA)) {
+        || name.startsWith(prefix + REMOTE_REPLICA)
+        || name.startsWith(prefix + REMOTE_STAGING)) {
       throw new InvalidInput(
           Message.of(
               "volume.invalid-name",

@@ -110,6 +110,9 @@ public final class Suite {
   /** Two clusters on a link with latency: migration, replication and recovery plans. */
   public static final String REMOTE = "remote";
 
+  /** Two clusters with each storage type that the machine has. */
+  public static final String REMOTE_STORAGES = "remote-storages";
+
   /** Leases of two nodes with a QDevice, under faults. */
   public static final String WITNESS = "witness";
 

@@ -68,7 +68,7 @@ public record VolumeFreeze(VolumeRecords records, VolumeRecords.Name name) {
     control(root, "thaw", FITHAW, KernelException.EINVAL);
   }
 
-  boolean isFrozenFor(Holder holder) {
+  public boolean isFrozenFor(Holder holder) {
     return Files.exists(records.note(name, holder.note));
   }
 

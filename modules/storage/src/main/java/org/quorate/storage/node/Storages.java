@@ -37,6 +37,7 @@ import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeAction;
 import org.quorate.storage.VolumeChanges;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.VolumeName;
 import org.quorate.storage.VolumeSnapshots;
 import org.quorate.storage.block.BlockStorage;
 import org.quorate.storage.block.ProgramRunner;
@@ -157,6 +158,23 @@ public final class Storages {
   public VolumeId idOf(StorageId id, VmId vmid, String name, DiskFormat format) throws IOException {
     return new VolumeId(
         id, definition(id).isDirectory() ? vmid + "/" + name + "." + format.word() : name);
+  }
+
+  /**
+   * The staging volume for a container's volume; empty if a sync to another cluster can read its
+   * blocks at one point in time without one.
+   */
+  public Optional<VolumeId> remoteStaging(VmId vmid, VolumeId volume) throws IOException {
+    if (!volume.isSubvolume() && !definition(volume.storage()).type().equals("lvm")) {
+      return Optional.empty();
+    }
+    String rest =
+        volume
+            .name()
+            .replaceAll(".*/|\\.subvol$", "")
+            .replaceFirst("^(vm|subvol)-" + vmid + "-", "");
+    String name = "vm-" + vmid + "-" + VolumeName.REMOTE_STAGING + rest;
+    return Optional.of(idOf(volume.storage(), vmid, name, DiskFormat.RAW));
   }
 
   /** Claims a fixed name, which no volume may have. */
@@ -508,10 +526,17 @@ public final class Storages {
    * Checks that a guest may have the volume as a disk.
    *
    * @throws InvalidInput if it is the LUN under a volume group, which holds other guests' disks, or
-   *     the replica of another cluster's guest
+   *     a volume of the replication between clusters
    */
   public void requireNoBaseOfStorage(VolumeId volume) throws IOException {
     volume.requireNoRemoteReplica();
+    if (volume.isRemoteStaging()) {
+      throw new InvalidInput(
+          Message.of(
+              "volume.remote-staging",
+              "'{volume}' is a staging volume, which each sync to a remote overwrites: use another volume",
+              volume));
+    }
     guard().requireNoBaseOfStorage(volume);
   }
 
@@ -877,7 +902,7 @@ public final class Storages {
   private List<VolumeId> owned(
       VmId vmid, Predicate<StorageDefinition> asked, Consumer<String> skipped) throws IOException {
     return withId(vmid, asked, skipped).stream()
-        .filter(volume -> !volume.isRemoteReplica())
+        .filter(volume -> !volume.isRemoteReplica() && !volume.isRemoteStaging())
         .toList();
   }
 

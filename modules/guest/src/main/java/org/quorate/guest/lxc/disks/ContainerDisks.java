@@ -21,6 +21,7 @@ import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
+import org.quorate.model.config.StorageTrait;
 import org.quorate.model.container.VolumeRecord;
 import org.quorate.model.io.ErrorText;
 import org.quorate.operations.journal.OperationKind;
@@ -145,8 +146,10 @@ public final class ContainerDisks extends DiskOperations<ContainerConfig> {
     if (!ContainerConfig.isUnusedKey(key)) {
       requireStopped(move.vmid(), Message.of("ct.action.move", "move {key}", key));
     }
-    // The move turns a linked clone into a full volume.
-    if (old.origin().isEmpty() && move.target().equals(old.storage())) {
+    // The move turns a linked clone into a full volume, and an image on ZFS into a dataset.
+    if (old.origin().isEmpty()
+        && move.target().equals(old.storage())
+        && (old.isSubvolume() || !storages.definition(old.storage()).has(StorageTrait.DATASETS))) {
       throw new InvalidInput(
           Message.of(
               "ct.volume.same-storage",

@@ -27,6 +27,7 @@ import org.quorate.model.kernel.PathHandle;
 import org.quorate.model.process.Program;
 import org.quorate.model.process.Uninterruptible;
 import org.quorate.model.replication.LocalDisks;
+import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
 
@@ -52,7 +53,7 @@ public record CopyAdmission(Storages storages, ContainerPaths paths, Duration fr
   void requireRoom(List<VolumeId> volumes) throws IOException, InterruptedException {
     Map<FileStore, Long> needed = new HashMap<>();
     for (VolumeId volume : copied(volumes)) {
-      if (lacksReflinks(volume)) {
+      if (storages.definition(volume.storage()).isDirectory() && lacksReflinks(volume)) {
         Path path = storages.path(volume);
         FileStore store = Files.getFileStore(path);
         long bytes = needed.merge(store, new ViewCopy(path).bytes(freezeLimit), Long::sum);
@@ -86,7 +87,7 @@ public record CopyAdmission(Storages storages, ContainerPaths paths, Duration fr
     try {
       if (Files.exists(overrun(vmid))) {
         progress.line("the last copy failed: trying one without a freeze first");
-        trial(copied);
+        trial(vmid, copied);
       }
       DurableFile.writeUnsynced(overrun(vmid), List.of());
       capture.run();
@@ -94,7 +95,7 @@ public record CopyAdmission(Storages storages, ContainerPaths paths, Duration fr
     } catch (ContainerFreeze.LimitExceeded | Program.TimedOut slow) {
       throw new IOException(
           ("cannot replicate '%s': its storage has no snapshots, and a copy would freeze CT %s for more than %d s."
-                  + " %s. To try the copy again, run 'pvesr schedule-now'")
+                  + " %s. To try the copy again, run 'pvesr schedule-now', or for a remote 'quorate remote sync'")
               .formatted(
                   String.join("', '", copied.stream().map(VolumeId::toString).toList()),
                   vmid,
@@ -107,14 +108,14 @@ public record CopyAdmission(Storages storages, ContainerPaths paths, Duration fr
   /**
    * It gets two thirds of the limit, so that a copy near the limit does not keep causing outages.
    */
-  private void trial(List<VolumeId> volumes) throws IOException, InterruptedException {
+  private void trial(VmId vmid, List<VolumeId> volumes) throws IOException, InterruptedException {
     long end = System.nanoTime() + freezeLimit.toNanos() * 2 / 3;
     for (VolumeId volume : volumes) {
       var unused =
-          new ViewCopy(storages.path(volume)).make(Duration.ofNanos(end - System.nanoTime()));
+          ViewCopy.of(storages, vmid, volume).make(Duration.ofNanos(end - System.nanoTime()));
     }
     for (VolumeId volume : volumes) {
-      new ViewCopy(storages.path(volume)).remove();
+      ViewCopy.of(storages, vmid, volume).remove();
     }
   }
 
@@ -132,7 +133,7 @@ public record CopyAdmission(Storages storages, ContainerPaths paths, Duration fr
   private List<VolumeId> copied(List<VolumeId> volumes) throws IOException {
     List<VolumeId> copied = new ArrayList<>();
     for (VolumeId volume : volumes) {
-      if (storages.definition(volume.storage()).isDirectory()) {
+      if (ViewCopy.isNeeded(storages.definition(volume.storage()))) {
         copied.add(volume);
       }
     }
@@ -168,7 +169,11 @@ public record CopyAdmission(Storages storages, ContainerPaths paths, Duration fr
 
   private boolean lacksReflinks(VolumeId volume) {
     try {
-      Path directory = storages.definition(volume.storage()).directory();
+      StorageDefinition storage = storages.definition(volume.storage());
+      if (!storage.isDirectory()) {
+        return true;
+      }
+      Path directory = storage.directory();
       return !WITH_REFLINKS.contains(Files.getFileStore(directory).type()) || !clones(directory);
     } catch (IOException unknown) {
       return false; // the copy reports a storage that is unavailable

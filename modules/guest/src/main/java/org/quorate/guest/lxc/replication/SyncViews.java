@@ -32,7 +32,8 @@ import org.quorate.storage.node.Storages;
 /**
  * Point-in-time views of the volumes of a running container, which is frozen while they are made. A
  * view is a snapshot on ZFS and thin LVM. On a directory storage it is a hidden copy, which is
- * instant where the file system has reflinks.
+ * instant where the file system has reflinks. On thick LVM it is a copy in the volume of {@link
+ * Storages#remoteStaging}, which the caller provides.
  *
  * @param freezeLimit normally {@link #FREEZE_LIMIT}
  */
@@ -57,7 +58,13 @@ public record SyncViews(
   /** No snapshot of a user begins with an underscore. */
   private static final String SNAPSHOT = "_sync";
 
-  /** The views of one sync; closing removes them, except the snapshots of datasets. */
+  /** The name of a dataset's snapshot that is removed with the other views. */
+  public static final String TEMPORARY = ZfsStreams.ownName("view");
+
+  /** The detail with the name of the datasets' snapshot. */
+  private static final String DATASETS = "snapshot";
+
+  /** The views of one sync; closing removes them, except the lasting snapshots of datasets. */
   public final class Open implements Closeable {
     private final RunningOperation operation;
     private final Map<VolumeId, Path> paths = new HashMap<>();
@@ -111,7 +118,12 @@ public record SyncViews(
           return Outcome.DONE;
         });
     Open views =
-        new Open(journal.begin(KIND.of(vmid.toString()).withAllocated(volumes).with("thaw", 0)));
+        new Open(
+            journal.begin(
+                KIND.of(vmid.toString())
+                    .withAllocated(volumes)
+                    .with("thaw", 0)
+                    .with(DATASETS, snapshot)));
     boolean taken = false;
     try {
       admission().requireRoom(volumes);
@@ -153,7 +165,7 @@ public record SyncViews(
   }
 
   private boolean hasSnapshot(VolumeId volume) throws IOException {
-    return !volume.isSubvolume() && !storages.definition(volume.storage()).isDirectory();
+    return !volume.isSubvolume() && !ViewCopy.isNeeded(storages.definition(volume.storage()));
   }
 
   private void captureFrozen(
@@ -174,7 +186,7 @@ public record SyncViews(
       throws IOException, InterruptedException {
     // Freezing empties a file system's journal, so it is at rest while the processes are frozen.
     // It is thawed at once, because a frozen file system cannot be released.
-    mounts.freeze(vmid);
+    mounts.freezeAll(vmid);
     mounts.thaw(vmid);
     for (VolumeId volume : volumes) {
       check.run();
@@ -184,7 +196,7 @@ public record SyncViews(
       } else if (hasSnapshot(volume)) {
         storages.snapshots(volume).orElseThrow().take(SNAPSHOT);
       } else {
-        views.paths.put(volume, new ViewCopy(storages.path(volume)).make(freezeLimit));
+        views.paths.put(volume, ViewCopy.of(storages, vmid, volume).make(freezeLimit));
       }
     }
   }
@@ -236,6 +248,11 @@ public record SyncViews(
         if (snapshots.has(SNAPSHOT)) {
           snapshots.delete(SNAPSHOT);
         }
+      } else if (volume.isSubvolume()
+          && TEMPORARY.equals(operation.details().get(DATASETS))
+          && storages.find(volume).isPresent()) {
+        mounts.releaseAbandoned(VmId.parse(operation.subject()));
+        storages.streams(volume).orElseThrow().destroyOwn(TEMPORARY::equals);
       }
     }
   }

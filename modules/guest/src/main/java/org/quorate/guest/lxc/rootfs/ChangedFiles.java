@@ -70,7 +70,7 @@ final class ChangedFiles {
     }
   }
 
-  private static long digest(String entry) {
+  static long digest(String entry) {
     return UUID.nameUUIDFromBytes(entry.getBytes(ISO_8859_1)).getLeastSignificantBits();
   }
 }

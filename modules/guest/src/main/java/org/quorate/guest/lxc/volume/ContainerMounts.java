@@ -387,9 +387,18 @@ public final class ContainerMounts {
    * {@link #thaw} afterwards, also after a failure or a crash.
    */
   public void freeze(VmId vmid) throws IOException {
+    freeze(vmid, ContainerMounts::needsFreeze);
+  }
+
+  /** As {@link #freeze}, for a copy: also on LVM, which can then take no snapshot. */
+  public void freezeAll(VmId vmid) throws IOException {
+    freeze(vmid, volume -> volume.device().isPresent());
+  }
+
+  private void freeze(VmId vmid, Predicate<VolumeRecord> which) throws IOException {
     for (var volume : writableVolumes(root(vmid)).entrySet()) {
       VolumeFreeze freeze = new VolumeFreeze(records, volume.getKey());
-      if (!needsFreeze(volume.getValue())
+      if (!which.test(volume.getValue())
           || !Uninterruptible.get(() -> freeze.freeze(VolumeFreeze.Holder.SNAPSHOT))) {
         flush(volume.getValue());
       }
@@ -418,8 +427,8 @@ public final class ContainerMounts {
     IOException first = null;
     for (var volume : writableVolumes(root(vmid)).entrySet()) {
       try {
-        if (needsFreeze(volume.getValue())) {
-          VolumeFreeze freeze = new VolumeFreeze(records, volume.getKey());
+        VolumeFreeze freeze = new VolumeFreeze(records, volume.getKey());
+        if (needsFreeze(volume.getValue()) || freeze.isFrozenFor(VolumeFreeze.Holder.SNAPSHOT)) {
           Uninterruptible.run(() -> freeze.thaw(VolumeFreeze.Holder.SNAPSHOT));
         }
       } catch (IOException failed) {

@@ -97,7 +97,7 @@ public record ContainerVolumes(Storages storages, ContainerMounts mounts) {
       if (id.isSubvolume()) {
         giveDirectory(id, (int) uid, (int) gid, progress);
       } else {
-        withImage(id, device -> format(device, uid, gid));
+        withImage(id, device -> format(device, uid, gid, "mmp"));
       }
     } catch (IOException failed) {
       throw new IOException("cannot format '" + id + "': " + ErrorText.describe(failed), failed);
@@ -107,13 +107,22 @@ public record ContainerVolumes(Storages storages, ContainerMounts mounts) {
   }
 
   /** Small file systems would get blocks of 1 KiB, which limit how far they can grow. */
-  private static void format(Path device, long uid, long gid)
+  static void format(Path device, long uid, long gid, String features)
       throws IOException, InterruptedException {
     String owner = "root_owner=" + uid + ":" + gid;
     String unused =
         Tools.run(
             List.of(
-                "mkfs.ext4", "-q", "-F", "-b", "4096", "-O", "mmp", "-E", owner, device.toString()),
+                "mkfs.ext4",
+                "-q",
+                "-F",
+                "-b",
+                "4096",
+                "-O",
+                features,
+                "-E",
+                owner,
+                device.toString()),
             Program.NO_LIMIT);
   }
 
@@ -135,7 +144,7 @@ public record ContainerVolumes(Storages storages, ContainerMounts mounts) {
   }
 
   /** An image file needs no loop device for this. */
-  private void withImage(VolumeId id, ContainerMounts.DeviceWork work)
+  void withImage(VolumeId id, ContainerMounts.DeviceWork work)
       throws IOException, InterruptedException {
     if (storages.definition(id.storage()).isDirectory()) {
       mounts.requireUnmounted(id, true);

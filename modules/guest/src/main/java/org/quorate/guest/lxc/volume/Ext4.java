@@ -15,13 +15,15 @@ import java.util.OptionalInt;
  * Source: "ext4 Data Structures and Algorithms" in the kernel's documentation.
  *
  * @param dirty whether the journal has to be replayed; also true while it is mounted
+ * @param errors whether the kernel has found one, or resize2fs has not finished
  * @param mark empty without MMP, or if its block is damaged
  */
-record Ext4(long bytes, boolean dirty, Optional<Mark> mark) {
+record Ext4(long bytes, boolean dirty, boolean errors, Optional<Mark> mark) {
   private static final int BLOCK = 1024;
   private static final int MAGIC = 0xef53;
   private static final int MAX_BLOCK_SHIFT = 6;
   private static final int NEEDS_RECOVERY = 0x4;
+  private static final int HAS_ERRORS = 0x2;
   private static final int WIDE = 0x80;
   private static final int HAS_MMP = 0x100;
   private static final int HAS_CHECKSUM_SEED = 0x2000;
@@ -87,6 +89,10 @@ record Ext4(long bytes, boolean dirty, Optional<Mark> mark) {
     }
   }
 
+  boolean needsCheck() {
+    return errors || mark.filter(Mark::isOfCheck).isPresent();
+  }
+
   /** Empty if the device or image has no ext2, ext3 or ext4 file system. */
   static Optional<Ext4> read(Path device) throws IOException {
     try (FileChannel file = FileChannel.open(device)) {
@@ -105,6 +111,7 @@ record Ext4(long bytes, boolean dirty, Optional<Mark> mark) {
           new Ext4(
               blocks * blockBytes,
               (features & NEEDS_RECOVERY) != 0,
+              (head.getShort(0x3a) & HAS_ERRORS) != 0,
               (features & HAS_MMP) == 0 || marked <= 0 || marked >= blocks
                   ? Optional.empty()
                   : mark(file, marked * blockBytes, seed(head))));

@@ -121,7 +121,7 @@ public final class RemoteJobs {
     wake.run();
   }
 
-  /** Returns whether the cluster has no job. */
+  /** Returns whether the cluster has no job, and this node no staging volume. */
   private boolean startDue() throws IOException {
     if (!quorum.isPresent()) {
       source.distrust(_ -> true); // its guests may fail over meanwhile
@@ -145,7 +145,21 @@ public final class RemoteJobs {
       }
     }
     removeObsoleteRecords(here.stream().map(RemoteCoverage.Covered::guest).toList());
-    return coverage.file().read().sections().isEmpty() && running.isEmpty();
+    List<VmId> staged = source.staging().guests();
+    for (VmId guest : staged) {
+      if (!running.isRunning(guest) && !source.staging().obsolete(guest).isEmpty()) {
+        var orLater = running.start(guest, "staging-" + guest, AT_ONCE, () -> freeStaging(guest));
+      }
+    }
+    return coverage.file().read().sections().isEmpty() && running.isEmpty() && staged.isEmpty();
+  }
+
+  private void freeStaging(VmId guest) {
+    try {
+      source.staging().freeObsolete(guest);
+    } catch (IOException | RuntimeException failed) {
+      LOG.warn("cannot free a staging volume of CT {}: {}", guest, ErrorText.describe(failed));
+    }
   }
 
   private void start(RemoteCoverage.Covered due, boolean isFirst) {

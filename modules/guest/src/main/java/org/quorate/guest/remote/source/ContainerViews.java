@@ -10,20 +10,30 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.quorate.guest.blocks.StorageDaemon;
 import org.quorate.guest.lxc.replication.SyncViews;
+import org.quorate.guest.lxc.volume.Access;
+import org.quorate.guest.lxc.volume.MountedTree;
+import org.quorate.guest.lxc.volume.TreeImage;
 import org.quorate.guest.stream.BlockReader;
 import org.quorate.guest.stream.Connection;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
+import org.quorate.model.process.Uninterruptible;
 import org.quorate.storage.DiskFormat;
+import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.image.Image;
+import org.quorate.storage.node.Storages;
 
-/** A container's disk images. The host's kernel writes them, so they have no dirty bitmaps. */
+/**
+ * A container's disk images, and staging images of its datasets and directories. The host's kernel
+ * writes them, so they have no dirty bitmaps.
+ */
 final class ContainerViews implements DiskViews {
   private final RemoteSyncSource.Node node;
   private final VmId vmid;
-  private final List<VolumeId> volumes;
+  private final List<SentGuest.Disk> disks;
   private final boolean mounted;
+  private final Uninterruptible.Action goOn;
   private final Progress progress;
 
   /** The volumes that were activated only for this sync. */
@@ -31,6 +41,9 @@ final class ContainerViews implements DiskViews {
 
   /** Set by {@link #take} for a container that runs. */
   private SyncViews.@Nullable Open taken;
+
+  /** Set by {@link #take}. */
+  private boolean grown;
 
   /** Started for the first view that is no file or device of the host. */
   private @Nullable StorageDaemon daemon;
@@ -40,24 +53,72 @@ final class ContainerViews implements DiskViews {
       VmId vmid,
       List<SentGuest.Disk> disks,
       boolean mounted,
+      Uninterruptible.Action goOn,
       Progress progress) {
     this.node = node;
     this.vmid = vmid;
-    this.volumes = disks.stream().map(disk -> disk.volume().id()).toList();
+    this.disks = disks;
+    this.goOn = goOn;
     this.mounted = mounted;
     this.progress = progress;
   }
 
   @Override
   public void take() throws IOException, InterruptedException {
+    for (SentGuest.Disk disk : disks) {
+      if (!disk.isTree()) {
+        activate(mounted ? stagingDevice(disk.volume()) : Optional.of(disk.volume().id()));
+      }
+    }
     if (mounted) {
-      taken = node.containers().take(vmid, volumes, /* snapshot= */ "", progress);
-      return;
+      List<VolumeId> volumes = disks.stream().map(disk -> disk.volume().id()).toList();
+      taken = node.containers().take(vmid, volumes, SyncViews.TEMPORARY, progress);
     }
-    for (VolumeId volume : volumes) {
-      activated.add(volume);
-      node.storages().activate(volume);
+    for (SentGuest.Disk disk : disks) {
+      if (disk.isTree()) {
+        progress.line(disk.key() + ": updating the staging image");
+        grown |= stage(disk.volume()) != disk.bytes();
+      }
     }
+  }
+
+  private void activate(Optional<VolumeId> volume) throws IOException {
+    if (volume.isPresent()) {
+      activated.add(volume.get());
+      node.storages().activate(volume.get());
+    }
+  }
+
+  /** Provides the volume that takes the copy of a device without snapshots. */
+  private Optional<VolumeId> stagingDevice(Volume device) throws IOException, InterruptedException {
+    Storages storages = node.storages();
+    Optional<VolumeId> staging = storages.remoteStaging(vmid, device.id());
+    if (staging.isPresent()) {
+      var provided =
+          storages.find(staging.get()).isPresent()
+              ? storages.grow(staging.get(), device.size(), false)
+              : storages.createForContainer(staging.get(), device.size());
+    }
+    return staging;
+  }
+
+  /** Returns the size of the image. */
+  private long stage(Volume tree) throws IOException, InterruptedException {
+    TreeImage image = node.image(vmid, tree);
+    Optional<Path> copy = taken == null ? Optional.empty() : taken.of(tree.id());
+    if (copy.isPresent()) {
+      return image.update(copy.get(), goOn, progress);
+    }
+    Access access = mounted ? Access.snapshot(SyncViews.TEMPORARY) : Access.READ;
+    try (MountedTree files =
+        node.containers().mounts().mount(vmid, "remote-sync", tree.id(), access, progress)) {
+      return image.update(files.root(), goOn, progress);
+    }
+  }
+
+  @Override
+  public boolean hasGrown() {
+    return grown;
   }
 
   @Override
@@ -68,9 +129,9 @@ final class ContainerViews implements DiskViews {
   @Override
   public BlockReader read(SentGuest.Disk disk, BitSet selected, Connection connection)
       throws IOException, InterruptedException {
-    VolumeId volume = disk.volume().id();
+    VolumeId volume = disk.isTree() ? node.image(vmid, disk.volume()).id() : disk.volume().id();
     Image image =
-        taken == null
+        taken == null || disk.isTree()
             ? node.storages().image(volume)
             : new Image(taken.of(volume).orElseThrow().toString(), DiskFormat.RAW);
     if (image.isLocal()) {

@@ -12,6 +12,11 @@ interface DiskViews extends Closeable {
   /** Fixes the point in time. Close this object also if that fails. */
   void take() throws IOException, InterruptedException;
 
+  /** Whether {@link #take} has made a disk larger than it was proposed. */
+  default boolean hasGrown() {
+    return false;
+  }
+
   /** The blocks that may differ from an earlier point; empty if no dirty bitmap tells. */
   Optional<BitSet> changesSince(SentGuest.Disk disk, String point)
       throws IOException, InterruptedException;

@@ -72,6 +72,9 @@ final class OutgoingSync implements SyncStages, Closeable {
   /** Set when the other cluster was not reached. */
   private boolean unreachable;
 
+  /** Set by {@link #take} if the proposed sizes no longer hold. */
+  private boolean grown;
+
   /** Set by the first attempt to commit. */
   private boolean committing;
 
@@ -93,9 +96,15 @@ final class OutgoingSync implements SyncStages, Closeable {
     this.progress = progress;
   }
 
-  /** Whether it has failed because the guest was busy, or its job was stopped. */
+  /**
+   * Whether it has failed because the guest was busy, its job was stopped, or it {@link #hasGrown}.
+   */
   boolean hasPassed() {
-    return passed;
+    return passed || grown;
+  }
+
+  boolean hasGrown() {
+    return grown;
   }
 
   boolean hasLostLink() {
@@ -190,10 +199,19 @@ final class OutgoingSync implements SyncStages, Closeable {
     views =
         switch (guest.type()) {
           case VM -> new VmViews(node, vmid, needed, guest.generation(), series, progress);
-          case CONTAINER -> new ContainerViews(node, vmid, needed, guest.inUse(), progress);
+          case CONTAINER ->
+              new ContainerViews(node, vmid, needed, guest.inUse(), this::requireTurn, progress);
         };
     views.take();
-    return Answer.DONE;
+    grown = views.hasGrown();
+    return grown ? Answer.NOT_DONE : Answer.DONE;
+  }
+
+  private void requireTurn() throws IOException {
+    connection().requireOpen();
+    if (!goesOn(true)) {
+      throw new IOException("the sync has made way for another operation");
+    }
   }
 
   /** Whether the new point needs a bitmap in the image or a mark on the storage. */
@@ -208,9 +226,18 @@ final class OutgoingSync implements SyncStages, Closeable {
   private void noteIdle(SentGuest.Disk disk, Set<String> earlier) throws IOException {
     if (DiskChanges.isExclusive(node.storages(), vmid, disk.key(), disk.volume(), progress)) {
       String identity = DiskChanges.identity(guest.generation(), disk.key());
-      unchanged.put(
-          disk.key(),
-          idleDisks.note(vmid, disk.volume().id(), identity, earlier, proposal.point()));
+      Set<String> same =
+          new HashSet<>(
+              idleDisks.note(vmid, disk.volume().id(), identity, earlier, proposal.point()));
+      if (disk.isTree()) { // two images of the same files differ, so a part of one is of no use
+        BitSet all = BlockTransfer.allBlocks(disk.bytes());
+        same.retainAll(
+            known(disk).stream()
+                .filter(one -> one.blocks().equals(all))
+                .map(KnownBlocks::point)
+                .toList());
+      }
+      unchanged.put(disk.key(), same);
     }
   }
 

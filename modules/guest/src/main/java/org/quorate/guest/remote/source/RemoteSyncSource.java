@@ -12,6 +12,8 @@ import org.quorate.guest.GuestLocks;
 import org.quorate.guest.LockWaiters;
 import org.quorate.guest.files.ReplicaCatalogs;
 import org.quorate.guest.lxc.replication.SyncViews;
+import org.quorate.guest.lxc.volume.ContainerVolumes;
+import org.quorate.guest.lxc.volume.TreeImage;
 import org.quorate.guest.remote.sync.SyncProposal;
 import org.quorate.guest.replication.SyncRound;
 import org.quorate.guest.replication.files.ReplicatedGuests;
@@ -19,6 +21,7 @@ import org.quorate.guest.replication.source.Replication;
 import org.quorate.guest.replication.source.SyncStages;
 import org.quorate.guest.runtime.GuestFreeze;
 import org.quorate.guest.volume.PointInTimeDisks;
+import org.quorate.model.GuestType;
 import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
@@ -32,6 +35,8 @@ import org.quorate.model.remote.RemoteName;
 import org.quorate.model.remote.Remotes;
 import org.quorate.model.replication.ReplicaCatalog;
 import org.quorate.model.tree.Tree;
+import org.quorate.storage.Volume;
+import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
 
 /** Sends recovery points of this node's guests to other clusters. */
@@ -55,7 +60,15 @@ public final class RemoteSyncSource {
     /** Call with the guest's lock held. */
     SentGuest describe(VmId vmid) throws IOException, InterruptedException {
       return SentGuest.read(
-          storages, vmid, replication.guests().require(vmid), replication.isInUse(vmid));
+          this, vmid, replication.guests().require(vmid), replication.isInUse(vmid));
+    }
+
+    /** The staging image of a dataset or directory. */
+    TreeImage image(VmId vmid, Volume tree) throws IOException {
+      return new TreeImage(
+          new ContainerVolumes(storages, containers.mounts()),
+          tree,
+          storages.remoteStaging(vmid, tree.id()).orElseThrow());
     }
   }
 
@@ -84,9 +97,11 @@ public final class RemoteSyncSource {
   private final GuestOwnership ownership;
   private final HaResources ha;
   private final IdleDisks idleDisks;
+  private final StagingVolumes staging;
 
   /**
-   * @param state a directory for what it records about the disks of stopped guests
+   * @param state a directory for what it records about staging volumes and the disks of stopped
+   *     guests
    */
   public RemoteSyncSource(
       Node node, Tree tree, Remotes remotes, GuestOwnership ownership, HaResources ha, Path state) {
@@ -96,6 +111,11 @@ public final class RemoteSyncSource {
     this.ownership = ownership;
     this.ha = ha;
     this.idleDisks = new IdleDisks(node.storages(), node.waiters(), state);
+    this.staging = new StagingVolumes(node, ownership, state.resolve("staging"));
+  }
+
+  public StagingVolumes staging() {
+    return staging;
   }
 
   public ReplicatedGuests guests() {
@@ -104,7 +124,7 @@ public final class RemoteSyncSource {
 
   /** Refuses a guest of any node whose disks cannot be replicated. */
   public void requireSupported(VmId vmid, GuestConfig config) throws IOException {
-    SentGuest.requireSupported(node.storages(), vmid, config);
+    SentGuest.requireSupported(vmid, config);
   }
 
   /** Has the next sync of these guests compare the devices that it would take for unchanged. */
@@ -136,6 +156,12 @@ public final class RemoteSyncSource {
       }
       guest = node.describe(vmid);
       claim = ownership.own(vmid, identity(vmid), remote);
+      for (SentGuest.Disk disk : guest.disks()) {
+        Optional<VolumeId> staged = node.storages().remoteStaging(vmid, disk.volume().id());
+        if (guest.type() == GuestType.CONTAINER && staged.isPresent()) {
+          staging.record(vmid, staged.get());
+        }
+      }
     }
     var definition =
         new GuestDefinition(
@@ -160,7 +186,10 @@ public final class RemoteSyncSource {
       if (end.stage() == SyncRound.Stage.WHOLE) {
         return Optional.of(new Sent(proposal.point(), sync.sentBytes()));
       } else if (sync.hasPassed()) {
-        progress.line(node.replication().passed(vmid));
+        progress.line(
+            sync.hasGrown()
+                ? "a staging image has grown: the sync starts again"
+                : node.replication().passed(vmid));
         return Optional.empty();
       }
       Message why =

@@ -25,12 +25,9 @@ import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.config.DriveKeys;
 import org.quorate.model.config.PropertyString;
-import org.quorate.model.config.StorageTrait;
 import org.quorate.model.replication.LocalDisks;
-import org.quorate.storage.StorageDefinition;
+import org.quorate.storage.DiskSize;
 import org.quorate.storage.Volume;
-import org.quorate.storage.VolumeId;
-import org.quorate.storage.node.Storages;
 
 /**
  * A guest as its recovery points have it. The configuration starts without what stays behind:
@@ -41,34 +38,45 @@ import org.quorate.storage.node.Storages;
  */
 record SentGuest(
     GuestType type, String config, String generation, List<Disk> disks, boolean inUse) {
-  /** A replicated disk, with the option that names it. */
-  record Disk(String key, Volume volume) {
-    long bytes() {
-      return volume.size().bytes();
+  /**
+   * A replicated disk, with the option that names it.
+   *
+   * @param bytes the size of what is sent
+   */
+  record Disk(String key, Volume volume, long bytes) {
+    /** Whether an image of its files is sent. */
+    boolean isTree() {
+      return volume.id().isSubvolume();
     }
   }
 
   /** Call with the guest's lock held. */
-  static SentGuest read(Storages storages, VmId vmid, GuestConfig config, boolean inUse)
+  static SentGuest read(RemoteSyncSource.Node node, VmId vmid, GuestConfig config, boolean inUse)
       throws IOException {
-    requireSupported(storages, vmid, config);
+    requireSupported(vmid, config);
     LocalDisks all = LocalDisks.of(config.text(), _ -> false);
     List<Disk> disks = new ArrayList<>();
     for (LocalDisks.Disk disk : replicated(config)) {
-      disks.add(new Disk(disk.key(), ReplicatedDisks.find(storages, disk).orElseThrow()));
+      Volume volume = ReplicatedDisks.find(node.storages(), disk).orElseThrow();
+      long bytes =
+          volume.id().isSubvolume()
+              ? node.image(vmid, volume).bytes()
+              : DiskSize.inSectors(volume.size().bytes()).bytes();
+      // A TPM state file is only as long as the data stored so far, but a device cannot grow.
+      boolean tpm = Drive.of(disk.key(), disk.volume()).filter(Drive::isRawOnly).isPresent();
+      disks.add(new Disk(disk.key(), volume, Math.max(bytes, tpm ? Drive.TPM_SIZE.bytes() : 0)));
     }
     return new SentGuest(config.type(), text(config), all.generation(), disks, inUse);
   }
 
-  private static List<LocalDisks.Disk> replicated(GuestConfig config) {
+  static List<LocalDisks.Disk> replicated(GuestConfig config) {
     return LocalDisks.of(config.text(), _ -> false).disks().stream()
         .filter(disk -> disk.use() == LocalDisks.Use.DRIVE)
         .toList();
   }
 
   /** Decides from the configurations alone, so also for another node's guest. */
-  static void requireSupported(Storages storages, VmId vmid, GuestConfig config)
-      throws IOException {
+  static void requireSupported(VmId vmid, GuestConfig config) {
     String guest = config.type().label(vmid);
     if (config.isTemplate()) {
       throw new Refused(
@@ -95,35 +103,6 @@ record SentGuest(
                 guest,
                 key));
       }
-    }
-    if (config.type() == GuestType.CONTAINER) {
-      for (LocalDisks.Disk disk : replicated(config)) {
-        requireImage(storages, guest, disk.key(), VolumeId.parse(disk.volume()));
-      }
-    }
-  }
-
-  private static void requireImage(Storages storages, String guest, String key, VolumeId volume)
-      throws IOException {
-    StorageDefinition storage = storages.definition(volume.storage());
-    if (volume.isSubvolume()) {
-      throw new Refused(
-          Message.of(
-              "remote.sync.no-image",
-              "cannot replicate {guest} to a remote: {key} ('{volume}') is a dataset or directory, not a disk image. Move it to thin LVM, Ceph or an image file with 'pct move-volume'",
-              guest,
-              key,
-              volume));
-    } else if (!storage.isDirectory()
-        && !StorageTrait.DEVICE_SNAPSHOTS.appliesTo(storage.type())
-        && !StorageTrait.CEPH_IMAGES.appliesTo(storage.type())) {
-      throw new Refused(
-          Message.of(
-              "remote.sync.no-snapshots",
-              "cannot replicate {guest} to a remote: {key} is on storage '{storage}', which has no snapshots. Move it to thin LVM, Ceph or an image file with 'pct move-volume'",
-              guest,
-              key,
-              volume.storage()));
     }
   }
 

@@ -302,16 +302,20 @@ final class Intake implements ReplicaIntake {
                 claim.vmid().value(),
                 ReplicaConfig.of(point.guest()).name(),
                 context.node().name().value(),
-                historyStorage(claim.remote(), disks).value(),
+                historyStorage(claim, disks).value(),
                 0,
                 false,
                 List.of(),
                 null));
   }
 
-  /** The chosen one, or else the first storage of a disk that has files. */
-  private StorageId historyStorage(RemoteName from, List<StoredPoint.Disk> disks)
+  /**
+   * The chosen one, or else the first storage of a disk that has files. A cluster that has only
+   * sent guests has chosen none, so a returning guest may also use a local directory.
+   */
+  private StorageId historyStorage(GuestOwnership.Claim claim, List<StoredPoint.Disk> disks)
       throws IOException {
+    RemoteName from = claim.remote();
     Storages storages = context.storages();
     Optional<StorageId> chosen = context.policy(from).historyStorage();
     if (chosen.isPresent()) {
@@ -323,6 +327,13 @@ final class Intake implements ReplicaIntake {
       if (storages.hasFiles(storage)) {
         return storage.id();
       }
+    }
+    Optional<StorageId> own =
+        context.node().home(claim.vmid()).isPresent()
+            ? context.emptiestDirectory()
+            : Optional.empty();
+    if (own.isPresent()) {
+      return own.get();
     }
     throw new Refused(
         Message.of(

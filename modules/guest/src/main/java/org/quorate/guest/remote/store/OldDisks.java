@@ -127,13 +127,15 @@ record OldDisks(KeptReplica replica, History history, GuestOwnership.Claim claim
       List<String> logs = new ArrayList<>();
       for (StoredPoint.Disk disk : appender.disks()) {
         VolumeId id = volumes.get(disk.key());
-        Volume volume =
-            id == null || id.isSubvolume() ? null : node().storages().find(id).orElse(null);
+        if (id != null && id.isSubvolume()) { // the other cluster runs it from this image
+          id = node().storages().remoteStaging(replica.vmid, id).orElseThrow();
+        }
+        Volume volume = id == null ? null : node().storages().find(id).orElse(null);
         if (id != null && volume != null) {
           progress.line(disk.key() + ": reading '" + id + "' as the starting state");
           long bytes = read(id, disk, appender.disk(disk.key()));
           long sequence = history.manifest().sequence();
-          if (bytes <= disk.bytes() && isOwn(id)) {
+          if (bytes <= disk.bytes() && !id.isRemoteStaging() && isOwn(id)) {
             heads.add(
                 new Head(id.toString(), node().name().value(), true, bytes, sequence, sequence));
             logs.add(disk.log());

@@ -5,11 +5,14 @@ import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
+import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
+import org.quorate.model.config.StorageTrait;
 import org.quorate.model.remote.GuestOwnership;
 import org.quorate.model.remote.RemoteName;
+import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.node.Storages;
 
 /**
@@ -59,6 +62,32 @@ public record StoreContext(
                 node.name(),
                 policy.reservePercent(),
                 remote));
+  }
+
+  /** This node's local directory storage with the most free space. */
+  Optional<StorageId> emptiestDirectory() throws IOException {
+    Optional<StorageId> emptiest = Optional.empty();
+    long most = 0;
+    for (StorageDefinition one : storages().config().storages()) {
+      if (one.has(StorageTrait.HOST_DIRECTORY)
+          && !one.has(StorageTrait.DEDUPLICATED)
+          && !one.shared()) {
+        long free = freeBytes(one);
+        if (free > most) {
+          most = free;
+          emptiest = Optional.of(one.id());
+        }
+      }
+    }
+    return emptiest;
+  }
+
+  private long freeBytes(StorageDefinition storage) {
+    try {
+      return storages().space(storage).available();
+    } catch (IOException | InvalidInput unavailable) {
+      return 0;
+    }
   }
 
   /** Whether the storage is shared, and that node can use it. */
