@@ -136,6 +136,7 @@ class ConfigRestoreTest {
             "ha/quorate-held.cfg",
             "replicas/100",
             "remote-guests/confirmations",
+            "recovery/activations.json",
             "nodes/node1/replicas",
             "nodes/node1/lrm_status",
             "nodes/node1/local-data",

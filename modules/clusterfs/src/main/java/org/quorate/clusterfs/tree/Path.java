@@ -68,6 +68,7 @@ public final class Path {
         || isAtOrBelow("priv/backup-runs", path)
         || isAtOrBelow(ReplicaIndex.DIRECTORY, path)
         || isAtOrBelow("remote-replication", path)
+        || (isAtOrBelow("recovery", path) && path.endsWith(".json"))
         || ofNode(path).equals(LRM_STATUS);
   }
 
