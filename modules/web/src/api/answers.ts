@@ -2035,6 +2035,7 @@ export type PlanStatus = {
   guests: PlanGuestStatus[];
   unprotected: number[];
   missing: string[];
+  withdrawn: number[];
   running?: 'test' | 'switchover' | 'failover' | 'failback';
   'test-overdue'?: number;
   'kept-until'?: number;

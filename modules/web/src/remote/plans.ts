@@ -47,7 +47,7 @@ const edit = ({ plan, options }: PlanStatus) =>
 const remove = ({ plan }: PlanStatus) =>
   confirm({
     title: t('Remove the recovery plan {plan}', { plan }),
-    text: t('It is removed from both clusters, with its results. Its guests and replicas stay.'),
+    text: t('Its guests and replicas stay. The remote keeps its copy while it has replicas.'),
     action: t('Remove'),
     run: () => call('DELETE', `/cluster/recovery-plans/${plan}`).then(refresh),
   });

@@ -5,7 +5,7 @@ import { now } from './cluster';
 
 const plan = (name: string, vmid: number, guest: string, here: 0 | 1): PlanStatus => ({
   plan: name, remote: 'lyon', 'defined-here': here, options: here ? { guests: String(vmid) } : {}, location: here ? 'here' : 'remote', delivered: 1, 'network-checks': 1, 'bridge-map': '1',
-  guests: [{ vmid, type: 'qemu', name: guest, here, after: [], ready: ['agent'], timeout: 300 }], unprotected: [], missing: [], copies: [], 'left-over': 0,
+  guests: [{ vmid, type: 'qemu', name: guest, here, after: [], ready: ['agent'], timeout: 300 }], unprotected: [], missing: [], withdrawn: [], copies: [], 'left-over': 0,
   results: [{ id: name, kind: 'test', outcome: 'ok', here: 1, started: now() - 7200, 'duration-ms': 60_000, guests: [{ identity: name, vmid, name: guest, state: 'ready', 'elapsed-ms': 42_000, 'point-age': 31 }] }],
 });
 

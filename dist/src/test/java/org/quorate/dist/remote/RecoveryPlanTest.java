@@ -149,4 +149,58 @@ class RecoveryPlanTest {
     assertThat(firstByte(east, 300)).isEqualTo(3);
     assertThat(east.run("qm status 300")).contains("running");
   }
+
+  @Test
+  void aGuestReturnsFromItsReleasedDisksIfNoPointHasArrived() throws IOException {
+    replicated(400, "--name wiki");
+    plan("wiki", "--guests 400");
+    write(east, 400, 2);
+    east.link().cut();
+
+    east.run("quorate recovery switchover wiki" + FORCE);
+    assertThat(east.refusal("qm set 400 --scsi1 local:0.001")).contains("locked (switchover)");
+    west.run("qm stop 400");
+    east.run("quorate recovery failover wiki --yes");
+
+    assertThat(firstByte(east, 400)).isEqualTo(2);
+    assertThat(east.run("qm status 400")).contains("running");
+    east.run("qm stop 400");
+  }
+
+  @Test
+  void allKindsOfDisksKeepTheirFormatsAndSnapshotsAwaitTheFailback() throws IOException {
+    east.run(
+        "qm create 500 --scsi0 local:0.008,format=qcow2 --scsi1 local:0.001,format=qcow2 --bios ovmf --efidisk0 local:1,format=qcow2 --ide2 local:cloudinit,format=qcow2");
+    east.run("qm snapshot 500 before");
+    east.run("qm set 500 --tpmstate0 local:1");
+    east.run("quorate remote sync 500 west");
+    plan("disks", "--guests 500");
+
+    east.run("quorate recovery switchover disks");
+    assertThat(west.run("qm config 500")).containsPattern("tpmstate0: .*raw");
+    west.run("qm set 500 --delete tpmstate0,scsi1 --scsi2 local:0.001,format=qcow2");
+    west.run("qm resize 500 scsi0 16M");
+    west.run("qm snapshot 500 there");
+    west.run("quorate recovery failback disks");
+
+    assertThat(east.run("qm config 500"))
+        .containsPattern("scsi0: .*qcow2,size=16M")
+        .containsPattern("scsi2: .*qcow2")
+        .contains("unused0", "unused1")
+        .doesNotContain("scsi1", "lock");
+    east.run("qm snapshot 500 after");
+    east.run("qm rollback 500 before");
+  }
+
+  @Test
+  void scheduledSyncsLeaveAGuestToItsSwitchover() throws IOException {
+    east.run("qm create 600 --scsi0 local:0.001");
+    east.run("qm create 601 --scsi0 local:0.001");
+    east.run("qm set 600 --lock switchover");
+
+    east.run("quorate remote replicate west --guests 600,601 --schedule yearly");
+
+    await().atMost(LIMIT).until(() -> west.attempt("quorate remote points 601").exit() == 0);
+    assertThat(east.etcPve().resolve("remote-replication/600")).doesNotExist();
+  }
 }

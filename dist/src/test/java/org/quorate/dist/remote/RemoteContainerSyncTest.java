@@ -46,6 +46,12 @@ class RemoteContainerSyncTest {
         west.run("pct stop " + copy);
       }
       assertThat(directory.resolve("pulled")).hasSameTextualContentAs(note);
+
+      east.run("quorate recovery create db --remote west --guests 210");
+      east.run("quorate recovery switchover db");
+      assertThat(east.refusal("pct mount 210")).contains("is locked");
+      west.run("quorate recovery failback db");
+      assertThat(east.run("pct config 210")).contains("mp0").doesNotContain("lock");
     }
   }
 }

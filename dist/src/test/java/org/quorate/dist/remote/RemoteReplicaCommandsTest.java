@@ -104,7 +104,7 @@ class RemoteReplicaCommandsTest {
     assertThat(points(100)).containsExactly(points.getFirst());
 
     assertThat(west.run("quorate remote replica remove 100")).contains("freed 'local:100/");
-    assertThat(west.refusal("quorate remote points 100")).contains("no replica");
+    assertThat(west.refusal("quorate remote points 100")).contains("does not exist");
     west.run("qm create 100");
   }
 
@@ -121,7 +121,8 @@ class RemoteReplicaCommandsTest {
     String older = points.getFirst();
     assertThat(replicas.bridges(guest, older)).isEmpty();
     replicas.requireUsable(guest, older, NameMapping.SAME);
-    assertThatThrownBy(() -> replicas.activate(guest, older, NameMapping.SAME, Progress.SILENT))
+    assertThatThrownBy(
+            () -> replicas.activate(guest, older, NameMapping.SAME, "first", Progress.SILENT))
         .isInstanceOf(Refused.class)
         .hasMessageContaining("does not own");
 
@@ -132,7 +133,9 @@ class RemoteReplicaCommandsTest {
     Path claim = west.etcPve().resolve(ClaimFiles.of(new VmId(200)));
     Files.writeString(claim, Files.readString(claim).replace("standby", "owner"));
     assertThat(
-            replicas.activate(guest, points.getLast(), NameMapping.SAME, Progress.SILENT).config())
+            replicas
+                .activate(guest, points.getLast(), NameMapping.SAME, "first", Progress.SILENT)
+                .config())
         .contains("scsi0: local:200/vm-200-disk-0.raw");
     assertThat(Files.readAllBytes(disk(west, 200, 0))[0]).isEqualTo((byte) 2);
 
@@ -173,7 +176,7 @@ class RemoteReplicaCommandsTest {
             cluster);
     RemoteReplicaStore store =
         new RemoteReplicaStore(
-            new StoreContext(guests.replicaNode(), null, null, null, null, null, 0));
+            new StoreContext(guests.replicaNode(), null, null, null, null, null, null, 0));
     return new ClusterReplicas(
         second, new LocalActivation(store, null, null), RemoteReplicaCommandsTest::forward);
   }

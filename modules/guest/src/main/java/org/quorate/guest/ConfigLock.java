@@ -5,6 +5,7 @@ import org.quorate.model.GuestType;
 import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
+import org.quorate.model.remote.RemoteReplicas;
 import org.quorate.storage.usage.UnfinishedVolumes;
 
 /** The {@code lock} option of a configuration, which outlives the operation that set it. */
@@ -20,6 +21,8 @@ public final class ConfigLock {
    * activation.
    */
   public static final String REPLICA = "replica";
+
+  public static final String SWITCHOVER = RemoteReplicas.SWITCHOVER_LOCK;
 
   public static final String SUSPENDED = "suspended";
 
@@ -106,6 +109,11 @@ public final class ConfigLock {
               Message.of(
                   "guest.lock.replica",
                   "its disks receive recovery points from another cluster, and may hold a part of one. Do not unlock it: bring it back with 'quorate recovery failback' there, or 'quorate recovery failover' here");
+          case SWITCHOVER ->
+              Message.of(
+                  "guest.lock.switchover",
+                  "its disks must stay as they were handed over to another cluster, see 'quorate remote guests'. To destroy it, or if this cluster owns it and no recovery plan is running, unlock it with '{command}'",
+                  type.command("unlock", vmid));
           case "mounted" ->
               Message.of(
                   "guest.lock.mounted",
@@ -142,6 +150,11 @@ public final class ConfigLock {
   /** Whether it has the lock {@link #MIGRATED}, which no start skips. */
   public static boolean isKeptSource(GuestConfig config) {
     return config.get("lock").filter(MIGRATED::equals).isPresent();
+  }
+
+  /** Whether a recovery plan hands the stopped guest over, or has done so. */
+  public static boolean isSwitchingOver(GuestConfig config) {
+    return config.get("lock").filter(SWITCHOVER::equals).isPresent();
   }
 
   /** Whether the guest's next start resumes it from saved memory. */

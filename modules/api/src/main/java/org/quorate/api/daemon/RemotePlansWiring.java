@@ -17,6 +17,7 @@ import org.quorate.cluster.status.ClusterMembers;
 import org.quorate.model.remote.GuestOwnership;
 import org.quorate.model.remote.RemoteReplicas;
 import org.quorate.model.remote.RemoteSyncs;
+import org.quorate.remote.PairedJobs;
 import org.quorate.remote.pairing.Pairings;
 import org.quorate.remote.plan.PlanContext;
 import org.quorate.remote.plan.PlanDefinition;
@@ -82,37 +83,35 @@ final class RemotePlansWiring {
     return new PlanStatuses(plans).all();
   }
 
-  void schedule() {
+  void schedule(PairedJobs jobs) {
     ClusterMembers members = node.members();
     wakeExchange =
-        node.scheduler()
-                .after(
-                    "recovery-plans",
-                    INTERVAL,
-                    INTERVAL,
-                    () -> {
-                      if (members.isFirst()) {
-                        exchange.round();
-                      }
-                    })
+        jobs.after(
+                "recovery-plans",
+                INTERVAL,
+                INTERVAL,
+                () -> {
+                  if (members.isFirst()) {
+                    exchange.round();
+                  }
+                })
             ::wake;
     TestSchedule tests = new TestSchedule(plans, runs, node.tasks());
-    node.scheduler()
-        .after(
-            "recovery-tests",
-            INTERVAL,
-            INTERVAL,
-            () -> {
-              if (!members.quorate().isEmpty()) {
-                runs.dropOrphans();
-              }
-              if (members.isFirst()) {
-                try {
-                  runs.removeExpiredTests(LOG::info);
-                } finally {
-                  tests.startDue();
-                }
-              }
-            });
+    jobs.after(
+        "recovery-tests",
+        INTERVAL,
+        INTERVAL,
+        () -> {
+          if (!members.quorate().isEmpty()) {
+            runs.dropOrphans();
+          }
+          if (members.isFirst()) {
+            try {
+              runs.removeExpiredTests(LOG::info);
+            } finally {
+              tests.startDue();
+            }
+          }
+        });
   }
 }

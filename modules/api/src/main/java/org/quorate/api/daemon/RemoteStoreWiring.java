@@ -16,7 +16,11 @@ import org.quorate.guest.remote.store.StoreContext;
 import org.quorate.guest.remote.store.history.History;
 import org.quorate.model.remote.GuestOwnership;
 import org.quorate.model.remote.RemoteReplicas;
+import org.quorate.remote.PairedJobs;
 import org.quorate.remote.pairing.Pairings;
+import org.quorate.remote.plan.PointsInUse;
+import org.quorate.remote.plan.RecoveryFiles;
+import org.quorate.remote.plan.RunningPlans;
 
 /** Builds the store of the replicas that this cluster keeps for others. */
 final class RemoteStoreWiring {
@@ -33,12 +37,16 @@ final class RemoteStoreWiring {
 
   RemoteStoreWiring(RemoteWiring.Context context, Pairings remotes, GuestOwnership ownership) {
     node = context.node();
+    RecoveryFiles files = new RecoveryFiles(node.tree(), node.lock());
+    PointsInUse used =
+        new PointsInUse(files, new RunningPlans(files, node.members()::quorate), node.clock());
     store =
         new RemoteReplicaStore(
             new StoreContext(
                 context.guest().guests().replicaNode(),
                 ownership,
                 remotes::option,
+                used::ids,
                 bridge -> Files.exists(INTERFACES.resolve(bridge)),
                 node.clock(),
                 work -> Thread.ofPlatform().daemon().name("remote-replica").start(work),
@@ -65,7 +73,7 @@ final class RemoteStoreWiring {
     return methods;
   }
 
-  void schedule() {
-    var job = node.scheduler().after("remote-replicas", FIRST_SURVEY, SURVEYS, store::survey);
+  void schedule(PairedJobs jobs) {
+    var job = jobs.after("remote-replicas", FIRST_SURVEY, SURVEYS, store::survey);
   }
 }

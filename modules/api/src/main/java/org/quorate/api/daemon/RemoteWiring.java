@@ -10,6 +10,7 @@ import org.quorate.api.Request;
 import org.quorate.api.remote.link.TunnelOffers;
 import org.quorate.clusterfs.client.ClusterEvent;
 import org.quorate.health.protection.OffsiteCopies;
+import org.quorate.remote.PairedJobs;
 import org.quorate.remote.plan.RecoveryFiles;
 
 /** Builds the capabilities between this cluster and others, each after those that it uses. */
@@ -21,6 +22,7 @@ final class RemoteWiring {
   private final RemoteSyncsWiring syncs;
   private final RemotePlansWiring plans;
   private final RecoveryFiles recoveryFiles;
+  private final PairedJobs jobs;
 
   /**
    * What they are built on.
@@ -37,6 +39,7 @@ final class RemoteWiring {
 
   RemoteWiring(Context context) {
     recoveryFiles = new RecoveryFiles(context.node().tree(), context.node().lock());
+    jobs = new PairedJobs(context.node().scheduler(), context.node().tree());
     pairing = new RemotePairingWiring(context);
     methods.addAll(pairing.methods());
     schedules.add(pairing::schedule);
@@ -46,7 +49,7 @@ final class RemoteWiring {
     RemoteStoreWiring store =
         new RemoteStoreWiring(context, pairing.remotes(), ownership.ownership());
     methods.addAll(store.methods());
-    schedules.add(store::schedule);
+    schedules.add(() -> store.schedule(jobs));
     syncs = new RemoteSyncsWiring(context, pairing, ownership, store);
     methods.addAll(syncs.methods());
     schedules.add(syncs::schedule);
@@ -57,7 +60,7 @@ final class RemoteWiring {
         new RemotePlansWiring(
             context, pairing.remotes(), ownership.ownership(), syncs.syncs(), store.replicas());
     methods.addAll(plans.methods());
-    schedules.add(plans::schedule);
+    schedules.add(() -> plans.schedule(jobs));
   }
 
   OffsiteCopies offsiteCopies() throws IOException {
@@ -78,6 +81,11 @@ final class RemoteWiring {
 
   void see(ClusterEvent event) {
     ownership.see(event);
+    switch (event) {
+      case ClusterEvent.Changed(String path, long _) -> jobs.changed(path);
+      case ClusterEvent.Connected _ -> jobs.changed("");
+      case ClusterEvent.Info _, ClusterEvent.Lost _ -> {}
+    }
   }
 
   void close() {

@@ -98,7 +98,7 @@ class RecoveryContractTest {
     // twice.
     List<OperationKind> elsewhere = new ArrayList<>(kindsOf(NodeRename.class));
     elsewhere.addAll(kindsOf(NodeReaddress.class));
-    // This needs a second cluster: RunFaultsTest crashes both sides.
+    // RunFaultsTest, which has two simulated clusters, applies this contract to each phase.
     elsewhere.addAll(kindsOf(Class.forName("org.quorate.remote.plan.run.RunDriver")));
     assertThat(Stream.concat(SCENARIOS.stream().map(CrashScenario::kind), elsewhere.stream()))
         .containsExactlyInAnyOrderElementsOf(declaredKinds());

@@ -58,7 +58,7 @@ public final class VmOptionTable {
               "lock",
               0,
               choice(
-                  "backup clone create migrate migrated replica rollback snapshot snapshot-delete suspending suspended"),
+                  "backup clone create migrate migrated replica rollback snapshot snapshot-delete suspending suspended switchover"),
               "The operation that has locked the VM against changes. Operations set and clear "
                   + "it; `qm unlock` removes a stale lock.",
               NONE),

@@ -61,6 +61,21 @@ public record RecoveryPlanCheck(Callable<List<PlanStatus>> plans) {
                       plan.plan()))
               .notifiedAfter(SETUP));
     }
+    if (!plan.withdrawn().isEmpty()) {
+      findings.add(
+          Finding.warning(
+              id(plan, "withdrawn"),
+              Message.of(
+                  "finding.recovery-plans.withdrawn",
+                  "remote '{remote}' has withdrawn {guests|guest|guests} {guests} from recovery plan '{plan}'",
+                  plan.remote(),
+                  plan.withdrawn(),
+                  plan.plan()),
+              Message.of(
+                  "remedy.recovery-plans.withdrawn",
+                  "A failover still starts them. If the change is intended, run `quorate recovery set {plan} --delete withdrawn`, or remove their replicas.",
+                  plan.plan())));
+    }
     List<String> guests =
         Stream.concat(plan.unprotected().stream().map(VmId::toString), plan.missing().stream())
             .toList();

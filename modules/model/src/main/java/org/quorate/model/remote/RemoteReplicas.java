@@ -3,13 +3,21 @@ package org.quorate.model.remote;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.quorate.model.GuestType;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 
 /** The replicas that this cluster keeps for other clusters. It can be used on any node. */
 public interface RemoteReplicas {
+  /**
+   * The lock of a guest from before the last sync of its switchover until a newer point arrives. It
+   * shows that the disks have exactly what the other cluster received. Syncs may read them.
+   */
+  String SWITCHOVER_LOCK = "switchover";
+
   /**
    * @param id unique, regardless of clocks
    * @param taken on this cluster's clock, and never later than the moment that it shows
@@ -21,6 +29,7 @@ public interface RemoteReplicas {
    * @param sourceId the guest's ID in the other cluster
    * @param vmid its ID here
    * @param points the complete ones, the newest first
+   * @param behind why its node could not write the newest point into its volumes
    */
   record Replica(
       GuestIdentity identity,
@@ -30,7 +39,8 @@ public interface RemoteReplicas {
       VmId vmid,
       String name,
       NodeName node,
-      List<Point> points) {
+      List<Point> points,
+      Optional<Message> behind) {
     public Replica {
       points = List.copyOf(points);
     }
@@ -45,13 +55,15 @@ public interface RemoteReplicas {
 
   /**
    * Makes a recovery point the stopped guest, under its ID here, with its firewall file. This
-   * cluster must own the guest. All recovery points stay. It can be repeated after a failure.
+   * cluster must own the guest. All recovery points stay.
    *
    * @param bridges applied to the bridges that the replica has here
+   * @param takeover identifies the request: a repetition completes it, and keeps what the guest has
+   *     written since
    * @return the guest as it is now defined
    */
   GuestDefinition activate(
-      GuestIdentity guest, String point, NameMapping bridges, Progress progress)
+      GuestIdentity guest, String point, NameMapping bridges, String takeover, Progress progress)
       throws IOException, InterruptedException;
 
   /**

@@ -158,7 +158,10 @@ public record ReplicaIndex(
         keeper(),
         points.stream()
             .map(one -> new RemoteReplicas.Point(one.id, Instant.ofEpochMilli(one.taken), one.last))
-            .toList());
+            .toList(),
+        Optional.ofNullable(problem)
+            .filter(one -> one.kind() == Kind.BEHIND)
+            .map(Problem::message));
   }
 
   public ReplicaIndex on(NodeName other) {

@@ -1,8 +1,10 @@
 package org.quorate.remote.plan;
 
 import java.io.IOException;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.quorate.model.remote.GuestIdentity;
 import org.quorate.model.tree.JsonFile;
 
@@ -15,9 +17,12 @@ public final class PendingActivations {
 
   private final RecoveryFiles files;
 
-  record Stored(List<GuestIdentity> guests) {
+  /**
+   * @param takeovers for each guest, the ID of the run that has acquired it
+   */
+  record Stored(Map<GuestIdentity, String> takeovers) {
     Stored {
-      guests = guests.stream().distinct().sorted().toList();
+      takeovers = Map.copyOf(takeovers);
     }
   }
 
@@ -26,24 +31,29 @@ public final class PendingActivations {
   }
 
   public List<GuestIdentity> all() throws IOException {
-    return file().read().guests();
+    return List.copyOf(file().read().takeovers().keySet());
   }
 
-  public void set(GuestIdentity guest, boolean pending) throws IOException {
+  /** Stays the same when another run completes the takeover. */
+  public Optional<String> takeover(GuestIdentity guest) throws IOException {
+    return Optional.ofNullable(file().read().takeovers().get(guest));
+  }
+
+  /**
+   * @param takeover empty if the guest is no longer pending
+   */
+  public void set(GuestIdentity guest, Optional<String> takeover) throws IOException {
     file()
         .edit(
             files.lock(),
             before -> {
-              List<GuestIdentity> guests = new ArrayList<>(before.guests());
-              guests.remove(guest);
-              if (pending) {
-                guests.add(guest);
-              }
-              return new Stored(guests);
+              Map<GuestIdentity, String> all = new HashMap<>(before.takeovers());
+              all.compute(guest, (_, _) -> takeover.orElse(null));
+              return new Stored(all);
             });
   }
 
   private JsonFile<Stored> file() {
-    return files.file(FILE, Stored.class, new Stored(List.of()));
+    return files.file(FILE, Stored.class, new Stored(Map.of()));
   }
 }

@@ -78,6 +78,14 @@ public record PlanContext(
     return new RunningPlans(files(), members);
   }
 
+  public PointsInUse pointsInUse() {
+    return new PointsInUse(files(), running(), clock);
+  }
+
+  public ReleasedDisks released() {
+    return new ReleasedDisks(this);
+  }
+
   public TestEnvironments tests() {
     return new TestEnvironments(files());
   }

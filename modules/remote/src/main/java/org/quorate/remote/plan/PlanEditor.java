@@ -15,6 +15,7 @@ import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Section;
+import org.quorate.model.remote.GuestIdentity;
 import org.quorate.model.remote.RemoteName;
 
 /**
@@ -70,6 +71,13 @@ public final class PlanEditor {
     Optional<Section> before = context.definitions().read().section(name.value());
     if (before.isEmpty()) {
       StoredPlan stored = context.plans().get(name);
+      if (!stored.definedHere()
+          && delete.equals(List.of("withdrawn"))
+          && PlanDefinition.OPTIONS.stream().noneMatch(options::containsKey)) {
+        context.running().requireIdle(name);
+        dropWithdrawn(name, Set.of());
+        return;
+      }
       throw stored.definedHere()
           ? StoredPlans.missing(name)
           : new Refused(
@@ -146,7 +154,7 @@ public final class PlanEditor {
         resolver.resolve(definition, context.plans().find(definition.name()).map(StoredPlan::plan));
   }
 
-  /** {@link PlanExchange} removes it from the remote. One that the remote defines returns. */
+  /** {@link PlanExchange} withdraws it from the remote. One that the remote defines returns. */
   public void remove(PlanName name) throws IOException {
     context.running().requireIdle(name);
     if (context.definitions().read().section(name.value()).isPresent()) {
@@ -155,6 +163,21 @@ public final class PlanEditor {
       throw StoredPlans.missing(name);
     } else {
       forget(name);
+    }
+  }
+
+  /** Removes the withdrawn guests except these, and the plan with its last guest. */
+  void dropWithdrawn(PlanName name, Set<GuestIdentity> kept) throws IOException {
+    context
+        .plans()
+        .edit(
+            name,
+            stored ->
+                stored
+                    .map(plan -> plan.trimmed(kept))
+                    .filter(plan -> !plan.plan().guests().isEmpty()));
+    if (context.plans().find(name).isEmpty()) {
+      context.results().remove(name);
     }
   }
 

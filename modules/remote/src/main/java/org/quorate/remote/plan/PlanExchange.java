@@ -17,6 +17,8 @@ import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.config.Section;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.remote.GuestIdentity;
+import org.quorate.model.remote.GuestOwnership;
 import org.quorate.model.remote.NameMapping;
 import org.quorate.model.remote.Peer;
 import org.quorate.model.remote.RemoteName;
@@ -67,6 +69,8 @@ public final class PlanExchange {
           && !remotes.contains(plan.remote())
           && context.guestsOf(plan).isEmpty()) {
         editor.forget(plan.name()); // its remote was removed
+      } else if (!plan.withdrawn().isEmpty()) {
+        editor.dropWithdrawn(plan.name(), context.replicasFrom(plan.remote()).keySet());
       }
     }
     exchanged.keySet().retainAll(names);
@@ -81,6 +85,10 @@ public final class PlanExchange {
         LOG.debug("recovery plan '{}': {}", name, ErrorText.describe(failed)); // the status has it
       }
     }
+    context.pointsInUse().removeExpired();
+    List<GuestIdentity> shared =
+        context.ownership().claims().stream().map(GuestOwnership.Claim::identity).toList();
+    context.released().remove(guest -> !shared.contains(guest));
   }
 
   private void exchangeIfDue(StoredPlan plan) throws IOException, InterruptedException {
@@ -171,6 +179,12 @@ public final class PlanExchange {
               "a remote can send at most {max} recovery plans: remove one",
               PLANS_PER_REMOTE_MAX));
     }
+    replace(from, name, plan);
+    return new PlanLink.Receipt(context.rights().allowsNetworkChecks(from.name()));
+  }
+
+  private void replace(Peer from, PlanName name, ResolvedPlan plan) throws IOException {
+    Set<GuestIdentity> replicas = context.replicasFrom(from.name()).keySet();
     Instant now = context.clock().instant();
     context
         .plans()
@@ -180,16 +194,18 @@ public final class PlanExchange {
               if (before.filter(old -> !isFrom(old, from)).isPresent()) {
                 throw PlanEditor.exists(name);
               }
-              return Optional.of(StoredPlan.of(before, name, from.name(), false, plan, now));
+              StoredPlan sent = StoredPlan.of(before, name, from.name(), false, plan, now);
+              return Optional.of(before.map(old -> sent.keeping(old, replicas)).orElse(sent));
             });
-    return new PlanLink.Receipt(context.rights().allowsNetworkChecks(from.name()));
   }
 
-  /** Removes a plan of that cluster, if this one has it. */
+  /** Withdraws all guests of a plan of that cluster, and ends its scheduled tests. */
   public void receiveRemoval(Peer from, PlanName name) throws IOException {
     if (context.plans().find(name).filter(plan -> isFrom(plan, from)).isPresent()) {
       context.running().requireIdle(name);
-      editor.forget(name);
+      replace(
+          from, name, new ResolvedPlan(List.of(), NameMapping.SAME.toString(), Optional.empty()));
+      editor.dropWithdrawn(name, context.replicasFrom(from.name()).keySet());
     }
   }
 

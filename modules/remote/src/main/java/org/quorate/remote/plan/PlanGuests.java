@@ -10,6 +10,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.model.config.GuestConfig;
+import org.quorate.model.remote.RemoteReplicas;
 
 /** The guests of this cluster, on whichever node they are. Methods return when the work is done. */
 public interface PlanGuests {
@@ -17,6 +18,10 @@ public interface PlanGuests {
   record Guest(VmId vmid, GuestType type, NodeName node, GuestConfig config) {
     public String name() {
       return config.get(type == GuestType.VM ? "name" : "hostname", "");
+    }
+
+    public boolean isSwitchingOver() {
+      return config.get("lock", "").equals(RemoteReplicas.SWITCHOVER_LOCK);
     }
   }
 
@@ -48,6 +53,12 @@ public interface PlanGuests {
       throws IOException, InterruptedException;
 
   void configure(VmId guest, Map<String, String> options) throws IOException;
+
+  /** Sets {@link RemoteReplicas#SWITCHOVER_LOCK}; it fails if the guest has another lock. */
+  void lock(VmId guest) throws IOException;
+
+  /** Removes that lock; it fails if the guest has another one. */
+  void unlock(VmId guest) throws IOException;
 
   /** Stops it by force and destroys it with its disks. */
   void destroy(VmId guest, Progress log) throws IOException, InterruptedException;

@@ -16,6 +16,7 @@ import org.quorate.model.VmId;
  *     tests
  * @param unprotected the guests without a recovery point in the cluster that does not run them
  * @param missing the names of the guests of which this cluster has never received anything
+ * @param withdrawn as in {@link StoredPlan}
  * @param testOverdue epoch seconds when a scheduled test should have run
  * @param keptUntil epoch seconds when the copies of a kept test are removed
  * @param leftOver whether an ended test has left copies or networks
@@ -36,6 +37,7 @@ public record PlanStatus(
     List<PlanGuestStatus> guests,
     List<VmId> unprotected,
     List<String> missing,
+    List<VmId> withdrawn,
     Optional<RunKind> running,
     Optional<Long> testOverdue,
     Optional<Long> keptUntil,

@@ -93,6 +93,7 @@ public final class PlanStatuses {
           List.of(),
           List.of(),
           List.of(),
+          List.of(),
           Optional.empty(),
           Optional.empty(),
           Optional.empty(),
@@ -128,6 +129,10 @@ public final class PlanStatuses {
         members.stream().map(member -> guest(plan, member, members)).toList(),
         Stream.concat(neverSent.stream(), unprotected(plan, members)).sorted().toList(),
         context.missingGuestsOf(plan),
+        members.stream()
+            .filter(member -> plan.withdrawn().contains(member.identity()))
+            .map(PlanContext.Member::vmid)
+            .toList(),
         running.stream().map(RunningPlans.Running::kind).findFirst(),
         nextTest(plan, results, 0)
             .filter(due -> due.plus(grace).isBefore(now))

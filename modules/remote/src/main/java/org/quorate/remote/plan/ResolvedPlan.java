@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.quorate.model.CalendarEvent;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
@@ -62,6 +63,45 @@ public record ResolvedPlan(
         .flatMap(guest -> guest.after().stream())
         .map(position -> guests.get(position).identity())
         .toList();
+  }
+
+  /** With these guests of an earlier version, which keep their checks and dependencies. */
+  ResolvedPlan with(List<GuestIdentity> kept, ResolvedPlan earlier) {
+    List<GuestIdentity> all = new ArrayList<>(identities());
+    all.addAll(kept);
+    return new ResolvedPlan(
+        select(all, guest -> kept.contains(guest) ? earlier : this),
+        guests.isEmpty() && !kept.isEmpty() ? earlier.bridgeMap : bridgeMap,
+        testSchedule);
+  }
+
+  ResolvedPlan without(List<GuestIdentity> removed) {
+    return new ResolvedPlan(
+        select(identities().stream().filter(guest -> !removed.contains(guest)).toList(), _ -> this),
+        bridgeMap,
+        testSchedule);
+  }
+
+  List<GuestIdentity> identities() {
+    return guests.stream().map(PlannedGuest::identity).toList();
+  }
+
+  private static List<PlannedGuest> select(
+      List<GuestIdentity> identities, Function<GuestIdentity, ResolvedPlan> plans) {
+    List<PlannedGuest> selected = new ArrayList<>();
+    for (GuestIdentity identity : identities) {
+      ResolvedPlan plan = plans.apply(identity);
+      PlannedGuest guest = plan.guest(identity).orElseThrow();
+      List<Integer> after =
+          plan.before(identity).stream()
+              .filter(identities::contains)
+              .map(identities::indexOf)
+              .toList();
+      selected.add(
+          new PlannedGuest(
+              identity, guest.type(), guest.name(), after, guest.ready(), guest.timeout()));
+    }
+    return selected;
   }
 
   /** Groups of guests, each of which waits only for earlier groups. */

@@ -21,9 +21,15 @@ public final class RunningPlans {
 
   /**
    * @param node whose journal has its record
+   * @param points the recovery points of this cluster that it uses
    */
   public record Running(
-      String id, PlanName plan, RunKind kind, NodeName node, List<GuestIdentity> guests) {}
+      String id,
+      PlanName plan,
+      RunKind kind,
+      NodeName node,
+      List<GuestIdentity> guests,
+      List<String> points) {}
 
   record Stored(List<Running> runs) {
     Stored {

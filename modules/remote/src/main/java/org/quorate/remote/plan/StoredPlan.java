@@ -2,11 +2,14 @@ package org.quorate.remote.plan;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.quorate.model.Message;
 import org.quorate.model.json.StoredJson;
+import org.quorate.model.remote.GuestIdentity;
 import org.quorate.model.remote.NameMapping;
 import org.quorate.model.remote.RemoteName;
 import org.quorate.model.tree.TextDigest;
@@ -16,6 +19,8 @@ import org.quorate.model.tree.TextDigest;
  *
  * @param definedHere false if the remote has sent it
  * @param since epoch seconds when it was first stored with its present test schedule
+ * @param withdrawn the guests that the remote has removed from its plan. They stay while this
+ *     cluster has their replicas, because the remote may be compromised
  */
 public record StoredPlan(
     PlanName name,
@@ -23,6 +28,7 @@ public record StoredPlan(
     boolean definedHere,
     long since,
     ResolvedPlan plan,
+    List<GuestIdentity> withdrawn,
     Delivery delivery) {
   /**
    * What the remote has of a plan that is defined here.
@@ -36,7 +42,7 @@ public record StoredPlan(
   }
 
   public StoredPlan {
-    Stream.of(name, remote, plan, delivery).forEach(Objects::requireNonNull);
+    Stream.of(name, remote, plan, withdrawn, delivery).forEach(Objects::requireNonNull);
   }
 
   /** The next version of a plan, or its first. */
@@ -56,6 +62,7 @@ public record StoredPlan(
             .map(StoredPlan::since)
             .orElse(now.getEpochSecond()),
         plan,
+        List.of(),
         before.map(StoredPlan::delivery).orElse(Delivery.NONE));
   }
 
@@ -75,6 +82,23 @@ public record StoredPlan(
   }
 
   StoredPlan with(Delivery changed) {
-    return new StoredPlan(name, remote, definedHere, since, plan, changed);
+    return new StoredPlan(name, remote, definedHere, since, plan, withdrawn, changed);
+  }
+
+  /** Keeps the guests of the earlier version that this one lacks, if they have a replica. */
+  StoredPlan keeping(StoredPlan earlier, Set<GuestIdentity> replicas) {
+    List<GuestIdentity> kept =
+        earlier.plan.identities().stream()
+            .filter(guest -> replicas.contains(guest) && plan.guest(guest).isEmpty())
+            .toList();
+    return new StoredPlan(
+        name, remote, definedHere, since, plan.with(kept, earlier.plan), kept, delivery);
+  }
+
+  /** Without the withdrawn guests, except these. */
+  StoredPlan trimmed(Set<GuestIdentity> replicas) {
+    return new StoredPlan(
+            name, remote, definedHere, since, plan.without(withdrawn), List.of(), delivery)
+        .keeping(this, replicas);
   }
 }

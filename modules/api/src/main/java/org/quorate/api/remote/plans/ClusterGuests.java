@@ -13,17 +13,20 @@ import org.quorate.access.users.UserEntry;
 import org.quorate.api.Page;
 import org.quorate.api.Verb;
 import org.quorate.api.bulk.NodeRequests;
+import org.quorate.guest.ConfigLock;
 import org.quorate.ha.manage.config.HaResources;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.model.GuestType;
 import org.quorate.model.Message;
 import org.quorate.model.ObjectKind;
 import org.quorate.model.Progress;
+import org.quorate.model.Refused;
 import org.quorate.model.ServiceId;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Flag;
 import org.quorate.model.io.ExplainedIOException;
 import org.quorate.model.json.JsonData;
+import org.quorate.model.remote.RemoteReplicas;
 import org.quorate.operations.tasks.TaskSummary;
 import org.quorate.remote.plan.PlanGuests;
 
@@ -179,6 +182,29 @@ public record ClusterGuests(NodeRequests nodes, HaResources ha, AccessStore user
     Guest guest = get(vmid);
     var unused = nodes.call(Verb.PUT, guest.node(), path(guest, "/config"), options);
   }
+
+  @Override
+  public void lock(VmId vmid) throws IOException {
+    if (!get(vmid).isSwitchingOver()) {
+      configure(vmid, Map.of("lock", RemoteReplicas.SWITCHOVER_LOCK));
+    }
+  }
+
+  @Override
+  public void unlock(VmId vmid) throws IOException {
+    Guest guest = get(vmid);
+    LockedConfig config =
+        JsonData.read(
+            nodes.call(Verb.GET, guest.node(), path(guest, "/config"), Map.of()),
+            LockedConfig.class);
+    if (config.lock().equals(Optional.of(RemoteReplicas.SWITCHOVER_LOCK))) {
+      configure(vmid, Map.of("delete", "lock", "skiplock", "1", "digest", config.digest()));
+    } else if (config.lock().isPresent()) {
+      throw new Refused(ConfigLock.message(guest.type(), vmid, config.lock().get()));
+    }
+  }
+
+  private record LockedConfig(Optional<String> lock, String digest) {}
 
   @Override
   public void destroy(VmId vmid, Progress log) throws IOException, InterruptedException {

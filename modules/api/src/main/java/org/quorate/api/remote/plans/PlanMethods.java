@@ -121,7 +121,7 @@ public final class PlanMethods implements MethodSet {
         new Method(
                 Verb.DELETE,
                 PLAN,
-                "Remove a recovery plan from both clusters. Its guests and replicas stay.",
+                "Remove a recovery plan. Its guests and replicas stay, and so does the remote's copy while it has replicas.",
                 Parameters.none(),
                 EDIT,
                 call -> {

@@ -44,7 +44,7 @@ public record PlanPeerMethods(Remotes remotes, PlanExchange exchange, PlanRuns r
         new Method(
             Verb.DELETE,
             PLAN,
-            "Remove a recovery plan of the calling cluster.",
+            "Withdraw a recovery plan of the calling cluster.",
             Parameters.none(),
             RemotePeers.INCOMING,
             call -> {

@@ -73,14 +73,16 @@ public record ClusterReplicas(
 
   @Override
   public GuestDefinition activate(
-      GuestIdentity guest, String point, NameMapping bridges, Progress progress)
+      GuestIdentity guest, String point, NameMapping bridges, String takeover, Progress progress)
       throws IOException, InterruptedException {
     ReplicaIndex index = store().indexes().require(guest);
     NodeName node = store().activator(index);
     if (node.equals(here)) {
-      return activation.run(index.id(), point, bridges, progress);
+      return activation.run(index.id(), point, bridges, takeover, progress);
     }
-    ReplicaResult result = instantiate(node, index, parameters(point, bridges), progress);
+    Map<String, String> parameters = parameters(point, bridges);
+    parameters.put(ReplicaNodeMethods.TAKEOVER, takeover);
+    ReplicaResult result = instantiate(node, index, parameters, progress);
     return new GuestDefinition(
         index.type(), index.id(), result.config(), result.firewall(), result.ha());
   }

@@ -15,9 +15,9 @@ import org.quorate.remote.pairing.RemoteOptions;
 
 /** Activates replicas on this node, and adds their guests to their remotes' pools. */
 public record LocalActivation(RemoteReplicaStore store, Remotes remotes, GuestPools pools) {
-  GuestDefinition run(VmId vmid, String point, NameMapping bridges, Progress log)
+  GuestDefinition run(VmId vmid, String point, NameMapping bridges, String takeover, Progress log)
       throws IOException, InterruptedException {
-    GuestDefinition guest = store.activate(vmid, point, bridges, log);
+    GuestDefinition guest = store.activate(vmid, point, bridges, takeover, log);
     RemoteName from = new RemoteName(store.indexes().require(vmid).remote());
     if (pools.poolOf(vmid).isEmpty() && remotes.names().contains(from)) {
       Optional<String> pool = remotes.option(from, RemoteOptions.POOL);

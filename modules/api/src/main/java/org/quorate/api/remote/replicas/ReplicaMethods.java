@@ -19,6 +19,7 @@ import org.quorate.api.Request;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.guests.GuestTasks;
+import org.quorate.guest.files.ReplicaCatalogs;
 import org.quorate.guest.remote.store.RemoteReplicaStore;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
@@ -72,7 +73,13 @@ public record ReplicaMethods(
                     .build(),
                 store()::activator,
                 (call, log) -> {
-                  var guest = activation.run(call.vmid(), call.string(POINT), bridges(call), log);
+                  var guest =
+                      activation.run(
+                          call.vmid(),
+                          call.string(POINT),
+                          bridges(call),
+                          ReplicaCatalogs.random(),
+                          log);
                 }),
             task(
                 "verify",

@@ -28,6 +28,7 @@ import org.quorate.model.remote.GuestDefinition;
 public final class ReplicaNodeMethods implements MethodSet {
   static final String REQUEST = "request";
   static final String MARKER = "marker";
+  static final String TAKEOVER = "takeover";
 
   /** Results that nobody has fetched are dropped beyond this number. */
   private static final int MAX_RESULTS = 256;
@@ -88,6 +89,7 @@ public final class ReplicaNodeMethods implements MethodSet {
             ofPoint()
                 .required(REQUEST, POINT_ID, "Names the result")
                 .optional(MARKER, Type.STRING, "Create a copy with this tag")
+                .optional(TAKEOVER, Type.STRING, "The same for each repetition of an activation")
                 .build(),
             Permission.rootOnly(),
             call -> call.optional(MARKER).isPresent() ? copy(call) : activate(call)),
@@ -112,7 +114,12 @@ public final class ReplicaNodeMethods implements MethodSet {
         "replica-activate",
         log -> {
           GuestDefinition guest =
-              activation.run(call.vmid(), call.string(POINT), ReplicaMethods.bridges(call), log);
+              activation.run(
+                  call.vmid(),
+                  call.string(POINT),
+                  ReplicaMethods.bridges(call),
+                  call.optional(TAKEOVER).orElse(call.string(REQUEST)),
+                  log);
           return new ReplicaResult(
               guest.vmid().value(),
               guest.config(),

@@ -66,6 +66,8 @@ final class RecoveryText {
       return plan.running().get() + " running";
     } else if (!plan.unprotected().isEmpty() || !plan.missing().isEmpty()) {
       return "replicas missing";
+    } else if (!plan.withdrawn().isEmpty()) {
+      return "guests withdrawn";
     }
     return plan.delivered() ? "ok" : "not delivered";
   }
@@ -92,6 +94,9 @@ final class RecoveryText {
           "No replica:     "
               + joined(
                   Stream.concat(plan.unprotected().stream(), plan.missing().stream()).toList()));
+    }
+    if (!plan.withdrawn().isEmpty()) {
+      lines.add("Withdrawn:      " + joined(plan.withdrawn()));
     }
     plan.keptUntil()
         .ifPresent(

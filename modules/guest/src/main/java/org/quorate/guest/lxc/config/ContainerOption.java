@@ -236,7 +236,7 @@ public record ContainerOption(String name, int family, Kind kind) {
     all.add(
         choice(
             "lock",
-            "backup create destroyed disk fstrim migrate migrated mounted rollback snapshot snapshot-delete"));
+            "backup create destroyed disk fstrim migrate migrated mounted replica rollback snapshot snapshot-delete switchover"));
     all.add(
         choice(
             "ostype",

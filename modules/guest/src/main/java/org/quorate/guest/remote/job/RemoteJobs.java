@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import org.quorate.guest.ConfigLock;
 import org.quorate.guest.Ownership;
 import org.quorate.guest.remote.source.LinkFailure;
 import org.quorate.guest.remote.source.RemoteSyncSource;
@@ -140,6 +141,7 @@ public final class RemoteJobs {
       boolean isFirst = one.record().point().isEmpty();
       if (one.next(now).filter(time -> time <= now).isPresent()
           && !running.isRunning(one.guest())
+          && !isSwitchingOver(one.guest())
           && (!isFirst || first.size() < FIRST_AT_ONCE)) {
         start(one, isFirst);
       }
@@ -160,6 +162,11 @@ public final class RemoteJobs {
     } catch (IOException | RuntimeException failed) {
       LOG.warn("cannot free a staging volume of CT {}: {}", guest, ErrorText.describe(failed));
     }
+  }
+
+  /** A further point could make the remote's retention remove the one that is handed over. */
+  private boolean isSwitchingOver(VmId guest) throws IOException {
+    return source.guests().read(guest).filter(ConfigLock::isSwitchingOver).isPresent();
   }
 
   private void start(RemoteCoverage.Covered due, boolean isFirst) {

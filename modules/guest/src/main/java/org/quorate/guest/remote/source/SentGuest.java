@@ -135,7 +135,11 @@ record SentGuest(
     SortedMap<String, String> values = new TreeMap<>(config.values());
     values
         .keySet()
-        .removeIf(key -> key.equals("parent") || DriveKeys.UNUSED.matcher(key).matches());
+        .removeIf(
+            key ->
+                key.equals("parent")
+                    || key.equals("lock")
+                    || DriveKeys.UNUSED.matcher(key).matches());
     Set<String> excluded = new HashSet<>();
     drives(config)
         .forEach(

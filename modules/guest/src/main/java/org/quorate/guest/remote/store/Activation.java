@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.quorate.guest.ConfigLock;
 import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestConfig;
 import org.quorate.guest.config.Drive;
@@ -59,17 +60,22 @@ record Activation(KeptReplica replica, History history) {
     return node().config(replica.type(), replica.vmid);
   }
 
-  /** Whether the guest exists, and is what that point has become. */
-  private boolean isActive(StoredPoint point) throws IOException {
+  /**
+   * Whether this repeats an activation that has written the guest. After any other, the disks may
+   * be newer than the point.
+   */
+  private boolean isRepeated(StoredPoint point, String takeover) throws IOException {
     Manifest.Activation activation = history.manifest().activation();
-    return activation != null && activation.point().equals(point.id()) && present().isPresent();
+    return activation != null
+        && activation.point().equals(point.id())
+        && present()
+            .filter(config -> activation.takeover().equals(takeover) || config.lock().equals(LOCK))
+            .isPresent();
   }
 
   /** Refuses what {@link #run} would refuse; it needs only the replica's lock. */
   void check(StoredPoint point, NameMapping bridges) throws IOException {
-    if (isActive(point)) {
-      return;
-    }
+
     GuestDefinition guest = history.definition(point);
     GuestVolumes<?> guests = node().guests(guest.type());
     if (present().isPresent() && guests.isRunning(replica.vmid)) {
@@ -79,6 +85,10 @@ record Activation(KeptReplica replica, History history) {
               "{guest} is running on node '{node}': stop it before you activate a recovery point",
               guests.label(replica.vmid),
               node().name()));
+    }
+    String lock = present().map(ReplicaConfig::lock).orElse("");
+    if (!Set.of("", LOCK, ConfigLock.REPLICA, ConfigLock.SWITCHOVER).contains(lock)) {
+      throw new Refused(ConfigLock.message(guest.type(), replica.vmid, lock));
     }
     for (String bridge : ReplicaConfig.of(guest).withBridges(bridges).bridges().values()) {
       if (!replica.context.hasBridge().test(bridge)) {
@@ -101,19 +111,18 @@ record Activation(KeptReplica replica, History history) {
     }
   }
 
-  GuestDefinition run(StoredPoint point, NameMapping bridges, Progress progress)
+  GuestDefinition run(StoredPoint point, NameMapping bridges, String takeover, Progress progress)
       throws IOException, InterruptedException {
     finish(progress);
     GuestDefinition guest = history.definition(point);
-    if (!isActive(point)) {
+    if (!isRepeated(point, takeover)) {
       check(point, bridges);
       new Heads(replica, history).update(point, false, progress);
-      decide(point, ReplicaConfig.of(guest).withBridges(bridges), progress);
+      decide(point, takeover, ReplicaConfig.of(guest).withBridges(bridges), progress);
       finish(progress);
     }
     ReplicaConfig config = present().orElseThrow();
-    if (config.file().get(ReplicaConfig.LOCK).equals(Optional.of(LOCK))
-        || OldDisks.areUnchanged(replica, history)) {
+    if (config.lock().equals(LOCK)) {
       config = config.without(ReplicaConfig.LOCK);
       node().write(replica.vmid, config);
     }
@@ -126,7 +135,8 @@ record Activation(KeptReplica replica, History history) {
         guest.highlyAvailable());
   }
 
-  private void decide(StoredPoint point, ReplicaConfig sent, Progress progress) throws IOException {
+  private void decide(StoredPoint point, String takeover, ReplicaConfig sent, Progress progress)
+      throws IOException {
     Manifest manifest = history.manifest();
     Optional<ReplicaConfig> old = present();
     Set<VolumeId> oldVolumes =
@@ -137,7 +147,9 @@ record Activation(KeptReplica replica, History history) {
     for (StoredPoint.Disk disk : point.disks()) {
       Head head = Objects.requireNonNull(manifest.log(disk.log()).head());
       VolumeId volume =
-          head.borrowed() ? head.id() : node().freeName(head.id().storage(), replica.vmid, taken);
+          head.borrowed()
+              ? head.id()
+              : node().freeName(head.id().storage(), replica.vmid, disk.format(), taken);
       taken.add(volume);
       renames.put(head.volume(), volume.toString());
       config = config.withDisk(disk.key(), volume, disk.bytes());
@@ -153,7 +165,8 @@ record Activation(KeptReplica replica, History history) {
         manifest
             .withLogs(manifest.logs().stream().map(disk -> disk.withHead(null)).toList())
             .withOldGuest(null)
-            .withActivation(new Manifest.Activation(point.id(), config.text(), renames, false)));
+            .withActivation(
+                new Manifest.Activation(point.id(), takeover, config.text(), renames, false)));
   }
 
   private static <C extends GuestConfig> Set<VolumeId> named(
@@ -223,7 +236,7 @@ record Activation(KeptReplica replica, History history) {
     boolean whole = true;
     for (VolumeId volume : old.disks().values()) {
       if (!exists(volume)) {
-        whole = false;
+        whole &= !old.replicatedDisks().containsValue(volume);
       } else if (!result.disks().containsValue(volume)) {
         result = result.withUnused(volume);
         progress.line("'" + volume + "' is kept as an unused disk");
@@ -232,7 +245,17 @@ record Activation(KeptReplica replica, History history) {
     if (old.file().snapshots().isEmpty()) {
       return result;
     } else if (!whole) {
-      progress.line("the snapshots stay with the conflict copies of the old disks");
+      progress.warn(
+          "the snapshots "
+              + String.join(", ", old.file().snapshots())
+              + " can no longer be rolled back: their data stays in the conflict copies of the old disks");
+      for (VolumeId volume : named(node().guests(old.type()), old)) {
+        if (!named(node().guests(old.type()), result).contains(volume)
+            && volume.owner().equals(Optional.of(replica.vmid))
+            && exists(volume)) {
+          progress.line("'" + volume + "' is no longer used; 'pvesm free' removes it");
+        }
+      }
       return result;
     }
     return result.withSnapshotsOf(old);
@@ -269,7 +292,9 @@ record Activation(KeptReplica replica, History history) {
     history.commit(
         history
             .manifest()
-            .withActivation(new Manifest.Activation(activation.point(), "", Map.of(), true)));
+            .withActivation(
+                new Manifest.Activation(
+                    activation.point(), activation.takeover(), "", Map.of(), true)));
     progress.line(
         "recovery point " + activation.point() + " is now " + guest.type().label(replica.vmid));
   }

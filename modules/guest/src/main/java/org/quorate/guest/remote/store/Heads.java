@@ -28,7 +28,7 @@ import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.remote.RemoteName;
-import org.quorate.storage.DiskFormat;
+import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.VolumeName;
@@ -78,7 +78,8 @@ record Heads(KeptReplica replica, History history) {
         && head.bytes() <= disk.bytes()
         && (head.borrowed()
             ? !history.manifest().awaitsReturn() && OldDisks.areUnchanged(replica, history)
-            : head.id().storage().value().equals(disk.storage()))
+            : head.id().storage().value().equals(disk.storage())
+                && DirectoryLayout.format(head.id()) == disk.format())
         && storages().find(head.id()).isPresent();
   }
 
@@ -119,11 +120,10 @@ record Heads(KeptReplica replica, History history) {
       throws IOException, InterruptedException {
     StorageId storage = new StorageId(disk.storage());
     if (keepReserve) {
-      requireRoom(
-          storage, storages().allocatesZeroed(storage) ? dataBytes(point, disk) : disk.bytes());
+      requireRoom(storage, neededBytes(point, disk));
     }
     String name = "vm-" + replica.vmid + "-" + VolumeName.REMOTE_REPLICA + ReplicaCatalogs.random();
-    VolumeId volume = storages().idOf(storage, replica.vmid, name, DiskFormat.RAW);
+    VolumeId volume = storages().idOf(storage, replica.vmid, name, disk.format());
     long sequence = point.sequence();
     Head head = new Head(volume.toString(), node().name().value(), false, 0, sequence, sequence);
     commit(disk, head);
@@ -134,7 +134,11 @@ record Heads(KeptReplica replica, History history) {
     commit(disk, head.at(disk.bytes(), sequence, sequence));
   }
 
-  private long dataBytes(StoredPoint point, StoredPoint.Disk disk) {
+  /** The space that a new volume with the disk's content takes, at most. */
+  long neededBytes(StoredPoint point, StoredPoint.Disk disk) throws IOException {
+    if (!storages().allocatesZeroed(new StorageId(disk.storage()))) {
+      return disk.bytes();
+    }
     return Math.min(
         disk.bytes(), history.manifest().log(disk.log()).storedBytes(0, point.sequence()));
   }
@@ -248,7 +252,7 @@ record Heads(KeptReplica replica, History history) {
     }
   }
 
-  private void requireRoom(StorageId storage, long bytes) throws IOException {
+  void requireRoom(StorageId storage, long bytes) throws IOException {
     Optional<Message> why =
         replica.context.lackOfRoom(new RemoteName(replica.index().remote()), storage, bytes);
     if (why.isPresent()) {

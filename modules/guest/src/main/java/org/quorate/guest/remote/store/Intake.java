@@ -33,6 +33,8 @@ import org.quorate.model.remote.GuestIdentity;
 import org.quorate.model.remote.GuestOwnership;
 import org.quorate.model.remote.RemoteName;
 import org.quorate.model.remote.ReplicaIndex;
+import org.quorate.storage.DirectoryLayout;
+import org.quorate.storage.DiskFormat;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
@@ -266,17 +268,25 @@ final class Intake implements ReplicaIntake {
     return old;
   }
 
-  /** A returning guest's disks stay on their storages. */
+  /** A returning guest's disks keep their storages and formats. */
   private List<StoredPoint.Disk> place(
       NewPoint point, ReplicaConfig sent, Optional<ReplicaConfig> old) throws IOException {
     Map<String, VolumeId> volumes = new HashMap<>(sent.disks());
     old.ifPresent(config -> volumes.putAll(config.replicatedDisks()));
     List<StoredPoint.Disk> disks = new ArrayList<>();
     for (Disk disk : point.disks()) {
-      StorageId storage = Objects.requireNonNull(volumes.get(disk.key())).storage();
+      VolumeId volume = Objects.requireNonNull(volumes.get(disk.key()));
+      StorageId storage = volume.storage();
+      boolean qcow2 =
+          DirectoryLayout.format(volume) == DiskFormat.QCOW2
+              && sent.drives().stream()
+                  .anyMatch(drive -> drive.key().equals(disk.key()) && !drive.isRawOnly());
+      DiskFormat format =
+          context.storages().format(storage, qcow2 ? DiskFormat.QCOW2 : DiskFormat.RAW);
       context.node().requireContent(sent.type(), storage);
       disks.add(
-          new StoredPoint.Disk(disk.key(), disk.identity(), disk.bytes(), "", storage.value()));
+          new StoredPoint.Disk(
+              disk.key(), disk.identity(), disk.bytes(), "", storage.value(), format));
     }
     return disks;
   }

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -122,13 +123,26 @@ final class Keepers {
       return requireOnline(index.id(), home);
     }
     if (home == null && mayLeave && !online().contains(keeper)) {
-      for (NodeName other : online()) {
+      for (NodeName other : mostLike(keeper)) {
         if (context.isShared(index.storage(), other)) {
           return other;
         }
       }
     }
     return requireOnline(index.id(), keeper);
+  }
+
+  /** The online nodes; first those that lack the fewest of that node's storages. */
+  private List<NodeName> mostLike(NodeName keeper) throws IOException {
+    var storages =
+        context.storages().config().storages().stream()
+            .filter(one -> one.holdsVolumes() && one.refusal(keeper).isEmpty())
+            .toList();
+    return online().stream()
+        .sorted(
+            Comparator.comparingLong(
+                node -> storages.stream().filter(one -> one.refusal(node).isPresent()).count()))
+        .toList();
   }
 
   /** The node on which a replica's points can be read or removed. */

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -251,11 +252,15 @@ final class KeptReplica {
     history.update(next);
   }
 
-  /** The points that the retention keeps now. */
+  /** The points that the retention keeps now, and those that are in use. */
   List<StoredPoint> retained(History history) throws IOException {
-    return context
-        .policy(new RemoteName(index().remote()))
-        .kept(history.manifest().points(), context.clock().instant(), ZoneId.systemDefault());
+    List<StoredPoint> all = history.manifest().points();
+    List<StoredPoint> kept =
+        context
+            .policy(new RemoteName(index().remote()))
+            .kept(all, context.clock().instant(), ZoneId.systemDefault());
+    Set<String> used = context.usedPoints().ids();
+    return all.stream().filter(point -> kept.contains(point) || used.contains(point.id())).toList();
   }
 
   /** No sync may be open. */

@@ -10,7 +10,7 @@ import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.model.config.FileText;
 import org.quorate.model.remote.GuestDefinition;
-import org.quorate.storage.DiskFormat;
+import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.VolumeId;
 
 /** What a guest from a recovery point needs besides its disks. */
@@ -29,7 +29,11 @@ final class Media {
       if (volume != null && drive.isSeed()) {
         VolumeId seed =
             node.storages()
-                .idOf(volume.storage(), vmid, "vm-" + vmid + "-cloudinit", DiskFormat.RAW);
+                .idOf(
+                    volume.storage(),
+                    vmid,
+                    "vm-" + vmid + "-cloudinit",
+                    DirectoryLayout.format(volume));
         result = result.with(drive.key(), drive.allocated(seed, Drive.SEED_SIZE).toString());
       } else if (volume != null && drive.cdrom() && !exists(node, volume)) {
         result = result.with(drive.key(), "none,media=cdrom");

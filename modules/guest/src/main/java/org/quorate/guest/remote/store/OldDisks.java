@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,29 +30,59 @@ import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.remote.GuestOwnership;
+import org.quorate.model.tree.TextDigest;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.image.Image;
 
 /**
- * Makes the disks that a returning guest left here the starting state of its sync. After a release
- * they become its heads; after a takeover they have writes that the other cluster lacks, and become
- * conflict copies. The old configuration stays locked until an activation replaces it.
+ * Makes the disks that a returning guest left here the starting state of its sync. If the lock of
+ * its switchover shows that the other cluster has received their content, they become its heads.
+ * Otherwise, as after a takeover, they become conflict copies. The old configuration stays locked
+ * until an activation replaces it.
  */
 record OldDisks(KeptReplica replica, History history, GuestOwnership.Claim claim) {
   private static final String LOCK = ConfigLock.REPLICA;
   private static final int DIGEST_WINDOW = 1024;
 
-  /** Whether nothing can have used the old disks since they were read. */
+  /** Whether nothing can have used the old disks since they were read, and they may be written. */
   static boolean areUnchanged(KeptReplica replica, History history) throws IOException {
+    return unchanged(replica, history).filter(config -> config.lock().equals(LOCK)).isPresent();
+  }
+
+  private static Optional<ReplicaConfig> unchanged(KeptReplica replica, History history)
+      throws IOException {
     Manifest.OldGuest read = history.manifest().oldGuest();
-    return read != null
-        && replica
+    return read == null
+        ? Optional.empty()
+        : replica
             .context
             .node()
             .config(replica.type(), replica.vmid)
-            .filter(config -> config.file().digest().equals(read.digest()))
-            .isPresent();
+            .filter(config -> isLocked(config) && digest(config).equals(read.digest()));
+  }
+
+  private static boolean isLocked(ReplicaConfig config) {
+    return config.lock().equals(LOCK) || config.lock().equals(ConfigLock.SWITCHOVER);
+  }
+
+  private static String digest(ReplicaConfig config) {
+    return TextDigest.of(config.with(ReplicaConfig.LOCK, LOCK).text());
+  }
+
+  /**
+   * Before the first point is listed: until now, a failover could start the guest from its released
+   * disks, by removing their lock.
+   */
+  void giveUp() throws IOException, InterruptedException {
+    if (history.manifest().awaitsReturn()) {
+      try (GuestLocks.Held held = node().guests(replica.type()).locker().lock(replica.vmid)) {
+        Optional<ReplicaConfig> old = unchanged(replica, history);
+        if (old.isPresent()) {
+          node().write(replica.vmid, old.get().with(ReplicaConfig.LOCK, LOCK));
+        }
+      }
+    }
   }
 
   private ReplicaNode node() {
@@ -62,8 +93,8 @@ record OldDisks(KeptReplica replica, History history, GuestOwnership.Claim claim
   void takeIn(String point, List<StoredPoint.Disk> disks, Progress progress)
       throws IOException, InterruptedException {
     Manifest.OldGuest read = history.manifest().oldGuest();
-    boolean known =
-        read != null && read.generation() == claim.generation() && areUnchanged(replica, history);
+    boolean unchanged = unchanged(replica, history).isPresent();
+    boolean known = read != null && read.generation() == claim.generation() && unchanged;
     boolean superseded = claim.role() == GuestOwnership.Role.SUPERSEDED;
     if (known && !superseded) {
       return;
@@ -77,28 +108,39 @@ record OldDisks(KeptReplica replica, History history, GuestOwnership.Claim claim
       volumes
           .values()
           .removeIf(one -> one.isBase() || !one.owner().equals(Optional.of(replica.vmid)));
-      if (!known) {
-        history.update(
-            history
-                .manifest()
-                .releasing(disk -> disk.head() != null && disk.head().borrowed())
-                .withOldGuest(null));
+      boolean edited =
+          old.lock().equals(LOCK) && read != null && !digest(old).equals(read.digest());
+      boolean diverged = superseded || edited || !isLocked(old);
+      history.update(
+          history
+              .manifest()
+              .releasing(disk -> disk.head() != null && disk.head().borrowed())
+              .withOldGuest(edited ? read : null));
+      read(point, disks, volumes, !diverged, progress);
+      if (diverged) {
+        // The lock follows the renames: after a crash it would pass for proof that they are not
+        // needed.
+        var standby = Intake.requireStandby(replica.context, claim.remote(), claim.identity());
+        keepAsConflicts(volumes.values(), progress);
         node().write(replica.vmid, old.with(ReplicaConfig.LOCK, LOCK));
-        read(point, disks, volumes, progress);
       }
-      if (superseded) {
-        history.update(
-            history
-                .manifest()
-                .releasing(disk -> disk.head() != null && disk.head().borrowed())
-                .withActivation(null));
-        for (VolumeId volume : volumes.values()) {
-          if (isOwn(volume)) {
-            new Replicas(node().storages(), node().name())
-                .keepAsConflict(volume, "remote '" + claim.remote() + "' has taken its guest over");
-            progress.line("'" + volume + "' is kept as a conflict copy");
-          }
-        }
+      Manifest next = history.manifest();
+      history.commit(
+          (diverged ? next.withActivation(null) : next)
+              .withOldGuest(
+                  new Manifest.OldGuest(
+                      claim.generation(),
+                      digest(node().config(type, replica.vmid).orElseThrow()),
+                      next.sequence())));
+    }
+  }
+
+  private void keepAsConflicts(Collection<VolumeId> volumes, Progress progress) throws IOException {
+    for (VolumeId volume : volumes) {
+      if (isOwn(volume) && node().storages().find(volume).isPresent()) {
+        new Replicas(node().storages(), node().name())
+            .keepAsConflict(volume, "it may have data that remote '" + claim.remote() + "' lacks");
+        progress.line("'" + volume + "' is kept as a conflict copy");
       }
     }
   }
@@ -114,13 +156,17 @@ record OldDisks(KeptReplica replica, History history, GuestOwnership.Claim claim
               node().name(),
               old.type().command("stop", replica.vmid)));
     }
-    if (!old.file().get(ReplicaConfig.LOCK).orElse(LOCK).equals(LOCK)) {
+    if (!isLocked(old)) {
       ConfigLock.requireUnlocked(replica.vmid, guests.store().require(replica.vmid), false);
     }
   }
 
   private void read(
-      String point, List<StoredPoint.Disk> disks, Map<String, VolumeId> volumes, Progress progress)
+      String point,
+      List<StoredPoint.Disk> disks,
+      Map<String, VolumeId> volumes,
+      boolean borrow,
+      Progress progress)
       throws IOException, InterruptedException {
     try (Appender appender = new Appender(history, point, disks)) {
       List<Head> heads = new ArrayList<>();
@@ -135,7 +181,7 @@ record OldDisks(KeptReplica replica, History history, GuestOwnership.Claim claim
           progress.line(disk.key() + ": reading '" + id + "' as the starting state");
           long bytes = read(id, disk, appender.disk(disk.key()));
           long sequence = history.manifest().sequence();
-          if (bytes <= disk.bytes() && !id.isRemoteStaging() && isOwn(id)) {
+          if (borrow && bytes <= disk.bytes() && !id.isRemoteStaging() && isOwn(id)) {
             heads.add(
                 new Head(id.toString(), node().name().value(), true, bytes, sequence, sequence));
             logs.add(disk.log());
@@ -146,9 +192,7 @@ record OldDisks(KeptReplica replica, History history, GuestOwnership.Claim claim
       for (int index = 0; index < heads.size(); index++) {
         next = next.with(next.log(logs.get(index)).withHead(heads.get(index)));
       }
-      String digest = node().config(replica.type(), replica.vmid).orElseThrow().file().digest();
-      history.commit(
-          next.withOldGuest(new Manifest.OldGuest(claim.generation(), digest, next.sequence())));
+      history.commit(next);
     }
   }
 
@@ -185,6 +229,8 @@ record OldDisks(KeptReplica replica, History history, GuestOwnership.Claim claim
       throws IOException {
     int count = ImageBlocks.count(disk.bytes());
     for (int first = 0; first < count; first += DIGEST_WINDOW) {
+      // A failover waits for this reading, which may take hours.
+      var standby = Intake.requireStandby(replica.context, claim.remote(), claim.identity());
       Optional<Message> noRoom =
           replica.context.lackOfRoom(claim.remote(), replica.index().storage(), 0);
       if (noRoom.isPresent()) {

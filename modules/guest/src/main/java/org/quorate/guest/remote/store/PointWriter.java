@@ -195,6 +195,7 @@ final class PointWriter implements ReplicaIntake.IncomingPoint, KeptReplica.Writ
     change(
         () -> {
           var claim = Intake.requireStandby(replica.context, from, replica.index().guest());
+          Uninterruptible.run(() -> new OldDisks(replica, history, claim).giveUp());
           Manifest sealed = appender.seal();
           List<StoredPoint> points = new ArrayList<>(sealed.points());
           points.add(

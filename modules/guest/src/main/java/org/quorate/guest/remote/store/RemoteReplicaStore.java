@@ -17,6 +17,7 @@ import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
+import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.remote.GuestDefinition;
@@ -94,7 +95,8 @@ public final class RemoteReplicaStore {
     return manifest.logs().stream().flatMap(disk -> disk.segments().stream()).toList();
   }
 
-  public GuestDefinition activate(VmId vmid, String point, NameMapping bridges, Progress progress)
+  public GuestDefinition activate(
+      VmId vmid, String point, NameMapping bridges, String takeover, Progress progress)
       throws IOException, InterruptedException {
     KeptReplica replica = keepers.of(vmid);
     try (KeptReplica.Held held = replica.lockUrgently()) {
@@ -115,7 +117,7 @@ public final class RemoteReplicaStore {
       History history = replica.open();
       try (GuestLocks.Held guest = context.node().guests(index.type()).locker().lock(vmid)) {
         return new Activation(replica, history)
-            .run(replica.point(history, point), bridges, progress);
+            .run(replica.point(history, point), bridges, takeover, progress);
       } catch (DamagedHistory damage) {
         replica.record(history, damage);
         throw new Refused(damage.message(), damage);
@@ -137,6 +139,7 @@ public final class RemoteReplicaStore {
     try (KeptReplica.Held held = replica.lock()) {
       History history = openToRead(replica);
       StoredPoint stored = replica.point(history, point);
+      requireRoomForCopy(replica, history, stored);
       Map<String, List<Segment>> disks = new HashMap<>();
       for (StoredPoint.Disk disk : stored.disks()) {
         disks.put(disk.key(), history.manifest().log(disk.log()).between(0, stored.sequence()));
@@ -150,6 +153,17 @@ public final class RemoteReplicaStore {
     } catch (DamagedHistory damage) {
       record(replica, damage);
       throw new Refused(damage.message(), damage);
+    }
+  }
+
+  /** A scheduled test must not fill a storage on which guests run. */
+  private void requireRoomForCopy(KeptReplica replica, History history, StoredPoint point)
+      throws IOException {
+    Heads heads = new Heads(replica, history);
+    Map<StorageId, Long> needed = new HashMap<>();
+    for (StoredPoint.Disk disk : point.disks()) {
+      StorageId storage = new StorageId(disk.storage());
+      heads.requireRoom(storage, needed.merge(storage, heads.neededBytes(point, disk), Long::sum));
     }
   }
 

@@ -58,6 +58,11 @@ record ReplicaConfig(GuestType type, ConfigFile file) {
     return file.get(type == GuestType.VM ? "name" : "hostname").orElse("");
   }
 
+  /** Empty text for none. */
+  String lock() {
+    return file.get(LOCK).orElse("");
+  }
+
   ReplicaConfig with(String key, String value) {
     return new ReplicaConfig(type, file.with(key, value));
   }

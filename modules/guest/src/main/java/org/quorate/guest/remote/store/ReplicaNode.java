@@ -85,7 +85,7 @@ public record ReplicaNode(
     }
   }
 
-  /** Creates an empty raw image, also for a container on ZFS. */
+  /** Creates an empty image in the format of its name, also for a container on ZFS. */
   Volume create(GuestType type, VolumeId volume, long bytes)
       throws IOException, InterruptedException {
     DiskSize size = new DiskSize(bytes);
@@ -94,19 +94,20 @@ public record ReplicaNode(
             .create(
                 volume.storage(),
                 volume.owner().orElseThrow(),
-                volume.name().replaceAll(".*/|\\.raw$", ""),
-                DiskFormat.RAW,
+                volume.name().replaceAll(".*/|\\.(raw|qcow2)$", ""),
+                DirectoryLayout.format(volume),
                 size)
         : storages().createForContainer(volume, size);
   }
 
-  /** The first name of a raw disk that is unused, and not among those given. */
-  VolumeId freeName(StorageId storage, VmId vmid, Collection<VolumeId> taken) throws IOException {
+  /** The first name of a disk that is unused, and not among those given. */
+  VolumeId freeName(StorageId storage, VmId vmid, DiskFormat format, Collection<VolumeId> taken)
+      throws IOException {
     List<String> names = new ArrayList<>(storages().reservedNames(storage));
     Stream.concat(taken.stream(), storages().list(storage).stream().map(Volume::id))
         .forEach(volume -> names.add(volume.name().replaceFirst(".*/", "")));
     String name = "vm-" + vmid + "-disk-" + DirectoryLayout.nextDisk(vmid, names);
-    return storages().idOf(storage, vmid, name, DiskFormat.RAW);
+    return storages().idOf(storage, vmid, name, format);
   }
 
   /** Makes a copy of a disk usable by its guest. */

@@ -3,6 +3,7 @@ package org.quorate.guest.remote.store;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import org.quorate.model.InvalidInput;
@@ -26,6 +27,7 @@ public record StoreContext(
     ReplicaNode node,
     GuestOwnership ownership,
     Options options,
+    UsedPoints usedPoints,
     Predicate<String> hasBridge,
     InstantSource clock,
     Executor background,
@@ -34,6 +36,12 @@ public record StoreContext(
   @FunctionalInterface
   public interface Options {
     Optional<String> get(RemoteName remote, String key) throws IOException;
+  }
+
+  /** The IDs of the points that recovery plans are using. */
+  @FunctionalInterface
+  public interface UsedPoints {
+    Set<String> ids() throws IOException;
   }
 
   Storages storages() {

@@ -26,7 +26,7 @@ import org.quorate.model.remote.GuestDefinition;
 import org.quorate.model.remote.NameMapping;
 import org.quorate.model.remote.ReplicaIndex;
 import org.quorate.model.tree.Mount;
-import org.quorate.storage.DiskFormat;
+import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.VolumeId;
 
@@ -97,11 +97,17 @@ record TestCopy(
       }
       for (Drive drive : config.drives()) {
         if (drive.isSeed()) {
-          StorageId storage = drive.volume().orElseThrow().storage();
+          VolumeId id = drive.volume().orElseThrow();
           var seed =
               volumes.create(
                   claim ->
-                      node.storages().seed(storage, vmid, DiskFormat.RAW, Drive.SEED_SIZE, claim));
+                      node.storages()
+                          .seed(
+                              id.storage(),
+                              vmid,
+                              DirectoryLayout.format(id),
+                              Drive.SEED_SIZE,
+                              claim));
         }
       }
       volumes.copyRules(Media.rules(guest), progress);
@@ -122,7 +128,7 @@ record TestCopy(
       throws IOException, InterruptedException {
     StorageId storage = new StorageId(disk.storage());
     GuestDisks.requireSpace(node.storages(), storage, new DiskSize(disk.bytes()), progress);
-    VolumeId volume = node.freeName(storage, vmid, List.of());
+    VolumeId volume = node.freeName(storage, vmid, disk.format(), List.of());
     var made =
         recorder.create(
             claim -> {

@@ -238,7 +238,9 @@ public final class Replication {
         return null;
       }
       lock = config.get("lock").orElse(ConfigLock.ROLLBACK);
-      begun = config.get("lock").isEmpty() && ConfigLock.unfinishedRollback(config).isEmpty();
+      begun =
+          (config.get("lock").isEmpty() || ConfigLock.isSwitchingOver(config))
+              && ConfigLock.unfinishedRollback(config).isEmpty();
     } finally {
       if (!begun) {
         held.close();

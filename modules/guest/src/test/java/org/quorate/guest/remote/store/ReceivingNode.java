@@ -71,6 +71,7 @@ final class ReceivingNode implements GuestOwnership {
   final StoppedGuests guests;
   final GuestWiring wiring;
   final Map<String, String> options = new HashMap<>(Map.of(ReplicaOptions.RESERVE, "0"));
+  final Set<String> inUse = new HashSet<>();
   final SortedMap<String, SourceDisk> disks = new TreeMap<>();
   final Set<NodeName> online = new HashSet<>(Set.of(StoppedGuests.NODE));
 
@@ -81,6 +82,7 @@ final class ReceivingNode implements GuestOwnership {
   Role role = Role.STANDBY;
   long generation = 1;
   boolean claimed = true;
+  String extension = ".raw";
   GuestType type = GuestType.VM;
   String config = "name: web\nnet0: virtio=BC:24:11:00:00:01,bridge=vmbr0,tag=7\nonboot: 1\n";
 
@@ -147,6 +149,7 @@ final class ReceivingNode implements GuestOwnership {
                 cluster),
             this,
             (_, key) -> Optional.ofNullable(options.get(key)),
+            () -> inUse,
             bridge -> bridge.startsWith("vmbr"),
             () -> now,
             Runnable::run,
@@ -168,7 +171,7 @@ final class ReceivingNode implements GuestOwnership {
     List<Disk> announced = new ArrayList<>();
     disks.forEach(
         (key, disk) -> {
-          text.append(key + ": store:100/vm-100-disk-" + announced.size() + ".raw\n");
+          text.append(key + ": store:100/vm-100-disk-" + announced.size() + extension + "\n");
           announced.add(new Disk(key, disk.identity(), disk.content().length));
         });
     return new ReplicaIntake.NewPoint(
@@ -242,7 +245,7 @@ final class ReceivingNode implements GuestOwnership {
 
   GuestDefinition activate(String point, Progress progress) throws Exception {
     role = Role.OWNER;
-    return store.activate(ID, point, NameMapping.SAME, progress);
+    return store.activate(ID, point, NameMapping.SAME, "takeover" + generation, progress);
   }
 
   /** The file of a disk of a guest of this node. */

@@ -97,13 +97,13 @@ class RemoteReplicaStoreTest {
     node.config += "scsi5: store:100/vm-100-disk-9.raw,replicate=0\n";
     var first = node.sync();
     String newest = syncChange(1, 42);
-    assertThatThrownBy(() -> node.store.activate(ID, newest, NameMapping.SAME, progress))
+    assertThatThrownBy(() -> node.store.activate(ID, newest, NameMapping.SAME, "first", progress))
         .hasMessageContaining("does not own");
     assertThatThrownBy(() -> node.store.requireUsable(ID, newest, NameMapping.parse("lan")))
         .hasMessageContaining("no bridge 'lan'");
 
     node.role = GuestOwnership.Role.OWNER;
-    var guest = node.store.activate(ID, newest, NameMapping.parse("vmbr9"), progress);
+    var guest = node.store.activate(ID, newest, NameMapping.parse("vmbr9"), "first", progress);
 
     assertHas(ID, newest);
     assertThat(log).noneMatch(line -> line.contains("writing"));
@@ -113,7 +113,7 @@ class RemoteReplicaStoreTest {
         .containsEntry("ide2", "none,media=cdrom")
         .doesNotContainKeys("lock", "scsi5");
     assertThat(node.volumes())
-        .containsExactlyInAnyOrder("vm-100-disk-0.raw", "vm-100-cloudinit.raw");
+        .containsExactlyInAnyOrder("vm-100-disk-0.raw", "vm-100-cloudinit.qcow2");
     assertThat(node.dir.resolve("pve/firewall/100.fw")).hasContent("[OPTIONS]");
     assertThat(node.listed()).hasSize(2);
   }
@@ -324,8 +324,15 @@ class RemoteReplicaStoreTest {
     String options =
         "net0: virtio=BC:24:11:00:00:01,bridge=vmbr5\nscsi0: other:100/vm-100-disk-3.qcow2,size=1M\n";
     Files.createDirectories(node.guests.file(ID).getParent());
-    Files.writeString(node.guests.file(ID), options + "parent: before\n\n[before]\n" + options);
+    Files.writeString(
+        node.guests.file(ID),
+        "lock: switchover\n" + options + "parent: before\n\n[before]\n" + options);
     node.generation = 2;
+  }
+
+  private void setLock(String line) throws IOException {
+    Path config = node.guests.file(ID);
+    Files.writeString(config, line + Files.readString(config).replaceFirst("lock: .*\n", ""));
   }
 
   private static void qemuImg(String... arguments) throws Exception {
@@ -368,8 +375,8 @@ class RemoteReplicaStoreTest {
 
     var guest = node.activate(point, progress);
 
-    assertHas(ID, point);
-    assertThat(config(ID).get("scsi0")).startsWith("other:");
+    assertSameImage(node.file(ID, "scsi0"), disk.content());
+    assertThat(config(ID).get("scsi0")).startsWith("other:").contains(".qcow2");
     assertThat(node.wiring.runtime.store.require(ID).snapshots()).isEmpty();
     try (Stream<Path> files = Files.list(node.dir.resolve("other/images/100"))) {
       assertSameImage(
@@ -454,8 +461,7 @@ class RemoteReplicaStoreTest {
     assertThat(syncs.next()).isEmpty();
     assertThat(syncs.next()).hasSize(1);
 
-    Path config = node.guests.file(ID);
-    Files.writeString(config, Files.readString(config).replaceFirst("lock: .*\n", ""));
+    setLock("");
 
     assertThat(syncs.next()).isEmpty();
   }
@@ -481,7 +487,7 @@ class RemoteReplicaStoreTest {
     node.running = true;
     assertThatThrownBy(node::sync).hasMessageContaining("stop it there with 'qm stop 100'");
     assertThat(node.role).isEqualTo(GuestOwnership.Role.SUPERSEDED);
-    assertThat(config(ID)).doesNotContainKey("lock");
+    assertThat(config(ID)).doesNotContainEntry("lock", "replica");
     assertSameImage(node.file(ID, "scsi0"), disk.content());
   }
 
@@ -493,6 +499,7 @@ class RemoteReplicaStoreTest {
     Files.write(node.file(ID, "scsi0"), disk.content());
     node.role = GuestOwnership.Role.STANDBY;
     node.generation = 3;
+    setLock("lock: switchover\n");
 
     String returned = syncChange(4, 43);
 
@@ -500,6 +507,97 @@ class RemoteReplicaStoreTest {
     assertThat(node.index().points().getFirst().bytes()).isLessThan(4L * BLOCK);
     assertThat(node.volumes()).containsExactly("vm-100-disk-0.raw");
     assertHas(ID, returned);
+  }
+
+  @Test
+  void aLaterTakeoverFromTheSamePointGetsThatPoint() throws Exception {
+    String point = node.sync();
+    var guest = node.activate(point, progress);
+    disk.fill(3, 42);
+    Path newer = Files.write(node.file(ID, "scsi0"), disk.content());
+
+    guest = node.activate(point, progress);
+    assertThat(node.file(ID, "scsi0")).as("the same takeover").isEqualTo(newer);
+
+    node.generation += 3;
+    guest = node.activate(point, progress);
+
+    assertHas(ID, point);
+    assertThat(newer).hasBinaryContent(disk.content());
+    assertThat(config(ID)).containsEntry("unused0", "store:100/vm-100-disk-0.raw");
+  }
+
+  @Test
+  void aGuestThatAnOperationHasLockedIsNotReplaced() throws Exception {
+    String older = node.sync();
+    var guest = node.activate(syncChange(1, 42), progress);
+    setLock("lock: backup\n");
+
+    assertThatThrownBy(() -> node.activate(older, progress))
+        .hasMessageContaining("locked (backup)");
+  }
+
+  @Test
+  void theDisksOfAGuestThatWasUnlockedAfterItsReleaseAreNotOverwritten() throws Exception {
+    leaveOldGuest();
+    setLock("");
+    Path attached = leaveDisk("scsi1", 4, "");
+    node.disks.put("scsi1", new SourceDisk("b", 8));
+
+    var point = node.sync();
+
+    try (Stream<Path> files = Files.list(attached.getParent())) {
+      assertThat(files.filter(file -> file.toString().endsWith("-disk-4.raw")))
+          .singleElement()
+          .satisfies(kept -> assertThat(kept).hasBinaryContent(disk.content()));
+    }
+  }
+
+  @Test
+  void releasedDisksStayUsableUntilAPointIsComplete() throws Exception {
+    leaveOldGuest();
+    byte[] released = disk.content().clone();
+    disk.fill(6, 42);
+    disk.fill(7, 42);
+
+    assertThat(node.sync(node.nextPoint(Duration.ZERO), 1, false)).isEmpty();
+    node.store.survey();
+
+    assertThat(config(ID)).containsEntry("lock", "switchover");
+    assertSameImage(node.file(ID, "scsi0"), released);
+  }
+
+  @Test
+  void aDiskKeepsItsFormatAlsoAfterItWasConverted() throws Exception {
+    var raw = node.sync();
+    node.extension = ".qcow2";
+    node.disks.put("tpmstate0", new SourceDisk("b", 1));
+    var converted = node.sync();
+    String point = syncChange(1, 0);
+
+    VmId copy = node.store.copy(ID, point, NameMapping.SAME, "drill", progress);
+    var guest = node.activate(point, progress);
+
+    assertThat(node.volumes())
+        .containsExactlyInAnyOrder(
+            "vm-100-disk-0.qcow2", "vm-100-disk-1.raw", "vm-101-disk-0.qcow2", "vm-101-disk-1.raw");
+    assertSameImage(node.file(ID, "scsi0"), disk.content());
+    assertSameImage(node.file(copy, "scsi0"), disk.content());
+  }
+
+  @Test
+  void retentionKeepsThePointsThatAreInUse() throws Exception {
+    node.options.put(ReplicaOptions.KEEP, "keep-last=1");
+    String used = node.sync();
+    node.inUse.add(used);
+
+    String newer = syncChange(1, 42);
+    node.store.prune(ID, progress);
+    assertThat(node.listed()).containsExactly(newer, used);
+
+    node.inUse.clear();
+    node.store.prune(ID, progress);
+    assertThat(node.listed()).containsExactly(newer);
   }
 
   @Test
@@ -536,6 +634,20 @@ class RemoteReplicaStoreTest {
     node.online.add(StoppedGuests.NODE);
     node.store.survey();
     assertThat(node.volumes()).containsExactly("vm-100-disk-0.raw");
+  }
+
+  @Test
+  void aReplicaLeavesAFailedNodeForOneWithItsStorages() throws Exception {
+    var point = node.sync();
+    NodeName equipped = new NodeName("node3");
+    Path cfg = node.dir.resolve("pve/storage.cfg");
+    Files.writeString(
+        cfg,
+        Files.readString(cfg).replaceFirst("\n", "\n\tshared 1\n")
+            + "\nzfspool: tank\n\tpool tank\n\tnodes node2,node3\n");
+    node.online.add(equipped);
+
+    assertThat(node.store.activator(node.index().on(new NodeName("node2")))).isEqualTo(equipped);
   }
 
   @Test

@@ -175,6 +175,10 @@ class ReplicaModelTest {
               node.file(ID, node.sent.get(point).keySet().iterator().next()).toFile(), "rw")) {
         disk.writeLong(random.nextLong());
       }
+      if (node.listed().size() % 3 > 0) {
+        var store = node.wiring.runtime.store;
+        store.write(ID, store.require(ID).with("lock", "switchover"));
+      }
     }
     node.generation += 2;
     node.role = random.nextBoolean() ? GuestOwnership.Role.STANDBY : GuestOwnership.Role.SUPERSEDED;

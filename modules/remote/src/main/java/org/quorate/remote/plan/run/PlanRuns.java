@@ -14,6 +14,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
@@ -142,7 +143,7 @@ public final class PlanRuns {
             });
   }
 
-  /** What a failover would use; it changes nothing. */
+  /** What a failover would use; the retention keeps these points for a while. */
   public RecoveryPoints points(PlanName name, PointChoice choice)
       throws IOException, InterruptedException {
     StoredPlan plan = current(name);
@@ -154,7 +155,9 @@ public final class PlanRuns {
     for (PlanContext.Member member : members) {
       boolean here = !inactive.contains(member);
       Optional<RemoteReplicas.Point> point =
-          here ? Optional.empty() : choice.of(member.vmid(), points(replicas, member));
+          here
+              ? Optional.empty()
+              : choice.of(member.vmid(), usable(RunKind.FAILOVER, replicas, member));
       chosen.add(
           new RecoveryPoints.ChosenPoint(
               member.vmid(),
@@ -164,6 +167,9 @@ public final class PlanRuns {
               point.map(this::age),
               here));
     }
+    context
+        .pointsInUse()
+        .offer(name, chosen.stream().flatMap(guest -> guest.point().stream()).toList());
     String confirmation =
         chosen.stream()
             .flatMap(guest -> guest.point().map(id -> guest.vmid() + "=" + id).stream())
@@ -250,10 +256,11 @@ public final class PlanRuns {
       guest.generation = member.claim().generation();
       if (inactive.contains(member)) {
         choice
-            .of(member.vmid(), points(replicas, member))
+            .of(member.vmid(), usable(kind, replicas, member))
             .ifPresentOrElse(
                 point -> {
                   guest.point = point.id();
+                  guest.inPlace = !points(replicas, member).contains(point);
                   guest.pointAge = age(point);
                 },
                 () ->
@@ -272,6 +279,17 @@ public final class PlanRuns {
               "recovery.guests-missing", "this cluster has no replica of {guests}", missing));
     }
     return state;
+  }
+
+  /** The newest first. A test cannot copy the disks that a switchover has left. */
+  private List<RemoteReplicas.Point> usable(
+      RunKind kind, Map<GuestIdentity, RemoteReplicas.Replica> replicas, PlanContext.Member member)
+      throws IOException {
+    List<RemoteReplicas.Point> received = points(replicas, member);
+    return kind == RunKind.TEST
+        ? received
+        : Stream.concat(context.released().of(member, received).stream(), received.stream())
+            .toList();
   }
 
   private static List<RemoteReplicas.Point> points(
@@ -353,9 +371,16 @@ public final class PlanRuns {
     StoredPlan plan = context.plans().get(name, from);
     RunState state = arriving(plan, handover);
     context.running().requireFree(driver.reservation(state));
+    Map<GuestIdentity, RemoteReplicas.Replica> replicas = context.replicasFrom(plan.remote());
     for (RunGuest guest : state.guests) {
-      if (!guest.point.isEmpty()) {
-        context.replicas().requireUsable(guest.identity, guest.point, plan.bridges());
+      RemoteReplicas.Replica replica = replicas.get(guest.identity);
+      if (replica != null && !guest.point.isEmpty()) {
+        if (replica.behind().isPresent()) { // the activation would fail too, but after the release
+          throw new Refused(replica.behind().get().about(replica.type().label(guest.vmid)));
+        }
+        // While the guest runs, scheduled syncs replace its point.
+        String point = handover.stopped() ? guest.point : replica.points().getFirst().id();
+        context.replicas().requireUsable(guest.identity, point, plan.bridges());
       }
     }
     return new PlanLink.Verified(context.canSendTo(from.name()));
@@ -405,7 +430,7 @@ public final class PlanRuns {
                               released.identity(),
                               plan.name())));
       if (handover.stopped()) {
-        // A scheduled sync may have added further points of the stopped guest.
+        // A manual sync may have added further points of the stopped guest.
         boolean last =
             points(replicas, member).stream()
                 .takeWhile(RemoteReplicas.Point::last)

@@ -68,7 +68,8 @@ final class RunDriver {
         state.plan,
         state.kind,
         node,
-        state.guests.stream().map(guest -> guest.identity).toList());
+        state.guests.stream().map(guest -> guest.identity).toList(),
+        state.guests.stream().map(guest -> guest.point).filter(id -> !id.isEmpty()).toList());
   }
 
   /**

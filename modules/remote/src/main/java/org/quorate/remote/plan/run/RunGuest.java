@@ -23,6 +23,9 @@ final class RunGuest {
   /** The recovery point; empty text if it needs none. The syncs of a switchover set it. */
   volatile String point = "";
 
+  /** Whether that point is the disks that a switchover has left here. */
+  volatile boolean inPlace;
+
   /** In seconds, when the run began. */
   volatile @Nullable Long pointAge;
 
@@ -38,7 +41,7 @@ final class RunGuest {
   /** {@link PlanGuests#lastStart} after the shutdown of a switchover. */
   volatile String lastStart = "";
 
-  /** The digest of its configuration; the syncs of a switchover set it. */
+  /** The digest of its configuration and firewall file when a switchover has locked it. */
   volatile String config = "";
 
   /** Set by a test. */

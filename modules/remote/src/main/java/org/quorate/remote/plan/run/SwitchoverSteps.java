@@ -1,8 +1,8 @@
 package org.quorate.remote.plan.run;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -12,16 +12,19 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.Plural;
 import org.quorate.model.Refused;
-import org.quorate.model.config.FileDigest;
+import org.quorate.model.config.FirewallPaths;
 import org.quorate.model.remote.GuestIdentity;
 import org.quorate.model.remote.GuestOwnership;
 import org.quorate.model.remote.RemoteName;
 import org.quorate.model.remote.RemoteSyncs;
+import org.quorate.model.tree.TextDigest;
 import org.quorate.remote.plan.GuestResult;
 import org.quorate.remote.plan.PlanContext;
 import org.quorate.remote.plan.PlanExchange;
+import org.quorate.remote.plan.PlanGuests;
 import org.quorate.remote.plan.PlanLink;
 import org.quorate.remote.plan.PlannedGuest;
+import org.quorate.remote.plan.ReleasedDisks;
 import org.quorate.remote.plan.ResolvedPlan;
 import org.quorate.remote.plan.RunResult;
 
@@ -80,7 +83,7 @@ final class SwitchoverSteps {
         guest -> {
           RemoteSyncs.Synced synced = context.syncs().sync(guest.vmid, remote, run.log(guest));
           guest.point = synced.point();
-          guest.config = configDigest(guest);
+
           state.sent(synced.bytes());
         });
     run.log().line("sent " + state.bytes + " bytes" + (stopped ? " in total" : ""));
@@ -123,6 +126,8 @@ final class SwitchoverSteps {
                       state.forceStop,
                       run.log(guest));
             }
+            context.guests().lock(guest.vmid);
+            guest.config = configDigest(guest);
             guest.lastStart = context.guests().lastStart(guest.vmid);
             requireStopped(guest);
           });
@@ -139,22 +144,29 @@ final class SwitchoverSteps {
     }
   }
 
-  /** A new disk, a resize, a restore and a mount all show in the configuration. */
+  /** The lock does not cover the firewall file, and root can skip or remove it. */
   private void requireUnchanged(RunGuest guest) throws IOException {
     requireStopped(guest);
     if (!configDigest(guest).equals(guest.config)) {
       throw new Refused(
           Message.of(
               "recovery.changed-meanwhile",
-              "its configuration was changed or locked after the last sync, so the remote may lack that change: repeat the run"));
+              "its configuration was changed or unlocked during the switchover, so the remote may lack that change: repeat the run"));
     }
   }
 
   private String configDigest(RunGuest guest) throws IOException {
-    return Optional.ofNullable(context.guests().all().get(guest.vmid))
-        .map(found -> new TreeMap<>(found.config().settings()).toString())
-        .map(text -> FileDigest.of(text.getBytes(StandardCharsets.UTF_8)))
-        .orElse("");
+    return TextDigest.of(
+        settings(guest) + context.files().tree().read(FirewallPaths.guest(guest.vmid)).orElse(""));
+  }
+
+  private Optional<PlanGuests.Guest> configured(RunGuest guest) throws IOException {
+    return Optional.ofNullable(context.guests().all().get(guest.vmid));
+  }
+
+  private Map<String, String> settings(RunGuest guest) throws IOException {
+    return new TreeMap<>(
+        configured(guest).map(found -> found.config().settings()).orElse(Map.of()));
   }
 
   void finalSync() throws IOException, InterruptedException {
@@ -163,6 +175,16 @@ final class SwitchoverSteps {
   }
 
   void release() throws IOException, InterruptedException {
+    List<ReleasedDisks.Release> releases = new ArrayList<>();
+    for (RunGuest guest : state.guests) {
+      configured(guest)
+          .ifPresent(
+              found ->
+                  releases.add(
+                      new ReleasedDisks.Release(
+                          guest.identity, guest.point, run.nowMs(), found.node())));
+    }
+    context.released().add(releases);
     run.requireAll(
         state.guests,
         Run.PARALLEL,
@@ -194,6 +216,8 @@ final class SwitchoverSteps {
               }
               if (!run.has(guest, GuestOwnership.Role.OWNER)) {
                 guest.state = GuestResult.State.UNKNOWN;
+              } else if (configured(guest).filter(PlanGuests.Guest::isSwitchingOver).isPresent()) {
+                context.guests().unlock(guest.vmid);
               }
             });
     restart(state.pending().stream().filter(guest -> !unsettled.containsKey(guest)).toList());

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.remote.GuestIdentity;
@@ -32,7 +33,7 @@ final class TakeoverSteps {
     for (var error : errors.entrySet()) {
       // A write that has failed may have taken effect.
       if (!run.has(error.getKey(), GuestOwnership.Role.OWNER)) {
-        context.activations().set(error.getKey().identity, false);
+        context.activations().set(error.getKey().identity, Optional.empty());
         error.getKey().fail(error.getValue());
       }
     }
@@ -49,6 +50,8 @@ final class TakeoverSteps {
                 "recovery.owner-changed",
                 "its owner has changed since the failover was confirmed: repeat the failover"));
       }
+    }
+    if (!guest.inPlace) {
       context.replicas().requireUsable(guest.identity, guest.point, run.plan().bridges());
     }
     // HA may be waiting for a guest that was here before, and would start it out of order.
@@ -56,7 +59,7 @@ final class TakeoverSteps {
       guest.managed = true;
       context.guests().manage(guest.vmid, false);
     }
-    context.activations().set(guest.identity, true);
+    context.activations().set(guest.identity, Optional.of(state.id));
     GuestOwnership.Claim claim =
         state.kind == RunKind.FAILOVER
             ? context.ownership().takeOver(guest.identity)
@@ -68,21 +71,26 @@ final class TakeoverSteps {
     List<GuestIdentity> pending = context.activations().all();
     List<RunGuest> guests =
         state.pending().stream().filter(guest -> pending.contains(guest.identity)).toList();
-    fail(
-        run.attempt(
-            guests,
-            Run.PARALLEL,
-            guest -> {
-              run.log().line("activating recovery point " + guest.point + " of " + guest);
-              if (context
-                  .replicas()
-                  .activate(guest.identity, guest.point, run.plan().bridges(), run.log(guest))
-                  .highlyAvailable()) {
-                guest.managed = true;
-              }
-              run.save();
-              context.activations().set(guest.identity, false);
-            }));
+    fail(run.attempt(guests, Run.PARALLEL, this::activate));
+  }
+
+  private void activate(RunGuest guest) throws IOException, InterruptedException {
+    if (guest.inPlace) {
+      run.log().line(guest + " continues with the disks that its switchover has left here");
+      context.guests().unlock(guest.vmid);
+    } else {
+      run.log().line("activating recovery point " + guest.point + " of " + guest);
+      context.released().remove(guest.identity::equals);
+      String takeover = context.activations().takeover(guest.identity).orElseThrow(Run::displaced);
+      if (context
+          .replicas()
+          .activate(guest.identity, guest.point, run.plan().bridges(), takeover, run.log(guest))
+          .highlyAvailable()) {
+        guest.managed = true;
+      }
+    }
+    run.save();
+    context.activations().set(guest.identity, Optional.empty());
   }
 
   void start() throws IOException, InterruptedException {

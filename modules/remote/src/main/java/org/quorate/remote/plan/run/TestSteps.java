@@ -19,9 +19,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.config.PropertyString;
-import org.quorate.model.remote.GuestIdentity;
 import org.quorate.model.remote.NameMapping;
-import org.quorate.model.remote.RemoteReplicas;
 import org.quorate.model.remote.TestCopies;
 import org.quorate.remote.plan.PlanContext;
 import org.quorate.remote.plan.PlanGuests;
@@ -47,14 +45,7 @@ final class TestSteps {
   }
 
   void copy() throws IOException, InterruptedException {
-    Map<GuestIdentity, RemoteReplicas.Replica> replicas = context.replicasFrom(run.plan().remote());
-    List<NodeName> nodes =
-        run.state().pending().stream()
-            .flatMap(guest -> Stream.ofNullable(replicas.get(guest.identity)))
-            .map(RemoteReplicas.Replica::node)
-            .distinct()
-            .filter(context.members().get()::contains)
-            .toList();
+
     Set<String> bridges = ConcurrentHashMap.newKeySet();
     run.attempt(
             run.state().pending(),
@@ -72,8 +63,7 @@ final class TestSteps {
       pairs.put(bridge, network(names, run.plan().bridges().of(bridge)));
     }
     NameMapping isolated = new NameMapping(pairs, Optional.of(networks.bridge(id, 0)));
-    record(nodes, true);
-    networks.create(id, names.size(), nodes);
+    record(List.of(), true);
     run.attempt(
             run.state().pending(),
             Run.PARALLEL,
@@ -99,12 +89,20 @@ final class TestSteps {
                           + " s old");
             })
         .forEach(RunGuest::fail);
+    // The replica of a failed node is copied on the one that takes it over.
+    Map<VmId, PlanGuests.Guest> made = context.guests().all();
+    List<NodeName> used =
+        run.state().pending().stream()
+            .flatMap(guest -> Stream.ofNullable(made.get(copyOf(guest))))
+            .map(PlanGuests.Guest::node)
+            .distinct()
+            .toList();
     // A copy that has failed may have left its guest.
     record(
-        nodes,
+        used,
         run.state().guests.stream()
             .anyMatch(guest -> guest.copy == null && !guest.point.isEmpty()));
-    separateVlans(names, nodes);
+    separateVlans(names, used);
   }
 
   private String network(List<String> names, String name) {
@@ -154,9 +152,7 @@ final class TestSteps {
         changes.put(guest, options);
       }
     }
-    if (names.size() > isolated.size()) {
-      networks.create(id, names.size(), nodes);
-    }
+    networks.create(id, names.size(), nodes);
     run.attempt(
             List.copyOf(changes.keySet()),
             Run.PARALLEL,

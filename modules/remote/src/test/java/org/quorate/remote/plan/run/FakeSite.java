@@ -97,6 +97,8 @@ final class FakeSite {
   FakeSite other = this;
   Faults faults = (_, _, _) -> {};
   boolean allowsNetworkChecks = true;
+  NodeName keeper = NODE;
+  Optional<Message> behind = Optional.empty();
   volatile boolean crashed;
   PlanRuns runs;
 
@@ -106,7 +108,7 @@ final class FakeSite {
   private final AtomicLong nowMs;
   private final int idOffset;
   private final Path directory;
-  private Journal journal;
+  Journal journal;
 
   /**
    * @param nowMs shared by both sites, and the lock of their simulated state
@@ -405,7 +407,9 @@ final class FakeSite {
           other.points.computeIfAbsent(identity(vmid.value() - idOffset), _ -> new ArrayList<>());
       RemoteReplicas.Point point =
           new RemoteReplicas.Point(
-              "p" + there.size(), other.context.clock().instant(), !machine.running);
+              (idOffset == 0 ? "p" : "q") + there.size(),
+              other.context.clock().instant(),
+              !machine.running);
       there.addFirst(
           new Copy(point, machine.writes, Map.copyOf(machine.options), machine.ha.isPresent()));
       return new RemoteSyncs.Synced(point.id(), 1000);
@@ -428,8 +432,9 @@ final class FakeSite {
                       other.claims.get(one.getKey()).vmid(),
                       claims.get(one.getKey()).vmid(),
                       "replica",
-                      NODE,
-                      one.getValue().stream().map(Copy::point).toList()))
+                      keeper,
+                      one.getValue().stream().map(Copy::point).toList(),
+                      behind))
           .toList();
     }
 
@@ -454,6 +459,7 @@ final class FakeSite {
     private void restore(Machine machine, Copy copy, NameMapping bridges) {
       machine.writes = copy.writes();
       machine.options.putAll(copy.options());
+      machine.options.remove("lock");
       PropertyString net = PropertyString.parse(copy.options().get("net0"), "model");
       net.get("bridge")
           .ifPresent(
@@ -462,7 +468,11 @@ final class FakeSite {
     }
 
     GuestDefinition activate(
-        GuestIdentity guest, String point, NameMapping bridges, Progress progress) {
+        GuestIdentity guest,
+        String point,
+        NameMapping bridges,
+        String takeover,
+        Progress progress) {
       GuestOwnership.Claim claim = claims.get(guest);
       Machine machine = machines.computeIfAbsent(claim.vmid(), _ -> new Machine());
       if (claim.role() != GuestOwnership.Role.OWNER || machine.running) {
@@ -523,6 +533,9 @@ final class FakeSite {
               claim -> claim.vmid().equals(vmid) && claim.role() != GuestOwnership.Role.OWNER)) {
         throw new Refused("not the owner");
       }
+      if (machine.options.containsKey("lock")) {
+        throw new Refused("locked");
+      }
       if (!machine.running) {
         machine.running = true;
         machine.writes++;
@@ -542,6 +555,14 @@ final class FakeSite {
 
     void configure(VmId vmid, Map<String, String> options) {
       machines.get(vmid).options.putAll(options);
+    }
+
+    void lock(VmId vmid) {
+      machines.get(vmid).options.put("lock", RemoteReplicas.SWITCHOVER_LOCK);
+    }
+
+    void unlock(VmId vmid) {
+      machines.get(vmid).options.remove("lock");
     }
 
     void destroy(VmId vmid, Progress progress) {

@@ -9,14 +9,17 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.model.Message;
+import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.model.remote.Peer;
@@ -249,7 +252,8 @@ class PlanRunsTest {
                 new PlanName("other"),
                 RunKind.TEST,
                 FakeSite.NODE,
-                List.of(FakeSite.identity(101))));
+                List.of(FakeSite.identity(101)),
+                List.of()));
 
     assertThatThrownBy(() -> sites.test(0)).hasMessageContaining("plan 'other' is running");
     Sites.handOver(east, RunKind.SWITCHOVER);
@@ -280,8 +284,107 @@ class PlanRunsTest {
     assertThat(west.context.plans().all()).hasSize(1);
     failAt(east, "nothing");
     sites.exchange();
-    assertThat(west.context.plans().all()).isEmpty();
     assertThat(east.context.plans().all()).isEmpty();
+
+    west.points.clear();
+    new PlanExchange(west.context).round();
+    assertThat(west.context.plans().all()).isEmpty();
+  }
+
+  @Test
+  void theSourceCannotTakeAwayWhatAFailoverNeeds() throws Exception {
+    PlanExchange exchange = new PlanExchange(west.context);
+    var emptied =
+        exchange.receive(west.peer(), SHOP, new ResolvedPlan(List.of(), "1", Optional.empty()));
+    exchange.receiveRemoval(west.peer(), SHOP);
+    exchange.round();
+
+    sites.failover(PointChoice.NEWEST);
+
+    assertThat(west.events)
+        .containsSubsequence("start 5100", "ready 5100", "start 5101")
+        .contains("start 5102");
+    assertThat(west.machine(100).options).containsEntry("net0", "virtio,bridge=vmbr1");
+  }
+
+  @Test
+  void guestsAreLockedFromBeforeTheirLastSyncUnlessTheyStay() throws Exception {
+    failAt(east, "release");
+    Sites.handOver(east, RunKind.SWITCHOVER);
+
+    assertThat(west.points.values()).allMatch(all -> all.getFirst().options().containsKey("lock"));
+    assertThat(east.machines.values()).noneMatch(guest -> guest.options.containsKey("lock"));
+
+    failAt(east, "nothing");
+    Sites.handOver(east, RunKind.SWITCHOVER);
+
+    assertThat(east.machines.values()).allMatch(guest -> guest.options.containsKey("lock"));
+  }
+
+  @Test
+  void aChangeOfTheFirewallDuringTheLastSyncFailsTheSwitchover() throws Exception {
+    Tree tree = east.context.definitions().tree();
+    tree.directories("firewall");
+    east.faults =
+        (_, call, done) -> {
+          if (call.equals("sync") && done && !east.events.isEmpty()) {
+            tree.write("firewall/102.fw", "[RULES]\n");
+          }
+        };
+
+    Sites.handOver(east, RunKind.SWITCHOVER);
+
+    assertThat(east.taskError).contains("guest 102: its configuration was changed");
+  }
+
+  @Test
+  void aGuestWhoseReplicaIsLostAfterItsReleaseStartsAgainHere() throws Exception {
+    east.faults =
+        (_, call, _) -> {
+          if (call.equals("release")) {
+            failAt(west, "requireUsable");
+          }
+        };
+
+    Sites.handOver(east, RunKind.SWITCHOVER);
+
+    assertThat(west.machines).isEmpty();
+    assertThat(east.machine(100).running).isTrue();
+  }
+
+  @Test
+  void aFailoverBeforeTheFirstReverseSyncUsesTheReleasedDisks() throws Exception {
+    Sites.handOver(east, RunKind.SWITCHOVER);
+    sites.pass(Duration.ofDays(7));
+    Sites.handOver(west, RunKind.FAILBACK);
+    int released = west.machine(100).writes;
+    sites.pass(Duration.ofSeconds(30));
+    east.crashed = true;
+
+    sites.failover(PointChoice.NEWEST);
+
+    assertThat(west.machine(100).writes).isEqualTo(released + 1);
+    assertThat(last(west, RunKind.FAILOVER).guests())
+        .allMatch(guest -> guest.pointAge().equals(Optional.of(30L)));
+  }
+
+  @Test
+  void aTestCreatesItsNetworksOnTheNodeThatTakesAReplicaOver() throws Exception {
+    west.keeper = new NodeName("failed");
+
+    sites.test(10);
+
+    assertThat(west.context.tests().all().getFirst().nodes()).containsExactly(FakeSite.NODE);
+  }
+
+  @Test
+  void aSwitchoverIsRefusedWhileTheTargetCannotWriteItsVolumes() throws Exception {
+    west.behind = Optional.of(Message.verbatim("no room"));
+
+    Sites.handOver(east, RunKind.SWITCHOVER);
+
+    assertThat(east.taskError).contains("no room");
+    assertThat(east.events).isEmpty();
   }
 
   @Test
@@ -324,5 +427,42 @@ class PlanRunsTest {
         .extracting(plan -> plan.error().map(Message::code).orElse(""))
         .containsExactly("recovery.cycle", "");
     assertThat(west.context.plans().all()).hasSize(1);
+  }
+
+  @Test
+  void aWithdrawnGuestStaysUntilTheTargetAgrees() throws Exception {
+    new PlanEditor(east.context)
+        .change(SHOP, Map.of("guests", "100,102"), List.of("pool", "order"));
+    sites.exchange();
+    sites.exchange();
+
+    assertThat(status(west).withdrawn()).containsExactly(west.id(101));
+    assertThat(status(west).guests().getLast().after()).containsExactly(west.id(100));
+
+    new PlanEditor(west.context).change(SHOP, Map.of(), List.of("withdrawn"));
+    sites.exchange();
+
+    assertThat(status(west).guests()).hasSize(2);
+  }
+
+  @Test
+  void pointsAreInUseWhileTheyAwaitAConfirmationAndDuringRuns() throws Exception {
+    var shown = west.runs.points(SHOP, PointChoice.NEWEST);
+    assertThat(west.context.pointsInUse().ids()).containsExactly("p0");
+    sites.pass(Duration.ofHours(1));
+    assertThat(west.context.pointsInUse().ids()).isEmpty();
+
+    Set<String> used = new HashSet<>();
+    west.faults =
+        (_, call, _) -> {
+          if (call.equals("copy") || call.equals("accept")) {
+            used.addAll(west.context.pointsInUse().ids());
+          }
+        };
+    sites.test(0);
+    Sites.handOver(east, RunKind.SWITCHOVER);
+
+    assertThat(used).containsExactlyInAnyOrder("p0", "p2");
+    assertThat(west.context.pointsInUse().ids()).isEmpty();
   }
 }

@@ -1,22 +1,28 @@
 package org.quorate.remote.plan.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.quorate.model.Refused;
 import org.quorate.model.remote.GuestOwnership;
+import org.quorate.operations.journal.Operation;
 import org.quorate.remote.plan.RunKind;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Property;
@@ -36,7 +42,59 @@ class RunFaultsTest {
   @Property(tries = 10, soakTries = 1000)
   void aSwitchoverLeavesEachGuestInOneClusterWithAllItsWrites(@ForAll long seed) throws Exception {
     Sites sites = Sites.in(Files.createTempDirectory(directory, "sites"));
-    live(sites, seed, 330, () -> Sites.handOver(sites.east(), RunKind.SWITCHOVER));
+    live(sites, seed, 400, () -> Sites.handOver(sites.east(), RunKind.SWITCHOVER));
+
+    assertInOneCluster(sites);
+  }
+
+  static List<String> phases() {
+    return RunDriver.KIND.phases();
+  }
+
+  /** The contract of the journal, which the other kinds meet in RecoveryContractTest. */
+  @ParameterizedTest
+  @MethodSource("phases")
+  void anInterruptedRunIsRecoveredAndRecoveringItAgainIsHarmless(String phase) throws Exception {
+    Sites sites = Sites.in(directory);
+    FakeSite site =
+        Set.of("copy", "boot", "clean-up", "acquire", "activate", "start", "protect")
+                .contains(phase)
+            ? sites.west()
+            : sites.east();
+    List<Operation> interrupted = new ArrayList<>();
+    site.faults =
+        (_, _, done) -> {
+          for (Operation found : site.journal.list(RunDriver.KIND)) {
+            // The last phase calls no port: its record follows the end of the reservation.
+            boolean ended =
+                found.phase().equals("report") && site.context.running().all().isEmpty();
+            if (done && (ended ? "end" : found.phase()).equals(phase)) {
+              interrupted.add(found.inPhase(phase));
+              throw new FakeSite.Crash();
+            }
+          }
+        };
+    var crash =
+        catchThrowable(
+            () -> {
+              sites.test(0);
+              Sites.handOver(sites.east(), RunKind.SWITCHOVER);
+            });
+    assertThat(interrupted).as("ended with %s", crash).hasSize(1);
+    site.faults = (_, _, _) -> {};
+
+    for (int recovery = 0; recovery < 2; recovery++) {
+      site.restart();
+      site.journal.write(interrupted.getFirst());
+      assertRecovered(sites);
+      assertInOneCluster(sites);
+      assertThat(sites.west().networks).isEmpty();
+      assertThat(sites.west().machines.values())
+          .noneMatch(copy -> copy.options.containsKey("tags"));
+    }
+  }
+
+  private static void assertInOneCluster(Sites sites) throws IOException {
 
     for (int guest : GUESTS) {
       List<FakeSite> owners =
@@ -44,6 +102,7 @@ class RunFaultsTest {
       assertThat(owners).as("owners of %d", guest).hasSize(1);
       FakeSite.Machine machine = owners.getFirst().machine(guest);
       assertThat(machine.running).as("%d runs", guest).isEqualTo(guest != 102);
+      assertThat(machine.options).doesNotContainKey("lock");
       assertThat(machine.ha).isEqualTo(Optional.of(true).filter(_ -> guest == 101));
       assertThat(owners.getFirst().other.machine(guest).running).isFalse();
       assertThat(machine.writes)
@@ -120,7 +179,11 @@ class RunFaultsTest {
       }
     }
     both.forEach(site -> site.faults = (_, _, _) -> {});
-    for (FakeSite site : both.reversed()) {
+    assertRecovered(sites);
+  }
+
+  private static void assertRecovered(Sites sites) throws Exception {
+    for (FakeSite site : List.of(sites.west(), sites.east())) {
       assertThat(site.recover()).as("%s", site.log).isTrue();
       assertThat(site.context.running().all()).isEmpty();
       assertThat(site.violations).isEmpty();

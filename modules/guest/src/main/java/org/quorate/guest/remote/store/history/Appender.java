@@ -143,7 +143,7 @@ public final class Appender implements Closeable {
       next = next.with(log.named(disk.key(), disk.identity(), disk.bytes()));
       matched.add(
           new StoredPoint.Disk(
-              disk.key(), disk.identity(), disk.bytes(), log.id(), disk.storage()));
+              disk.key(), disk.identity(), disk.bytes(), log.id(), disk.storage(), disk.format()));
     }
     history.commit(Compaction.trimmed(next));
     disks = List.copyOf(matched);

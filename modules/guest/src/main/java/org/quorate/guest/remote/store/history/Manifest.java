@@ -42,7 +42,7 @@ public record Manifest(
 
   /**
    * @param generation of the guest's claim
-   * @param digest of its locked configuration
+   * @param digest of its configuration with the lock {@code replica}
    * @param sequence at which the logs have the content of its disks
    */
   public record OldGuest(long generation, String digest, long sequence) {}
@@ -53,12 +53,13 @@ public record Manifest(
   }
 
   /**
+   * @param takeover identifies the request
    * @param config the guest's complete configuration
    * @param renames the final name of each head
    * @param done whether the configuration has been written
    */
   public record Activation(
-      String point, String config, Map<String, String> renames, boolean done) {}
+      String point, String takeover, String config, Map<String, String> renames, boolean done) {}
 
   public Optional<StoredPoint> newest() {
     return points.isEmpty() ? Optional.empty() : Optional.of(points.getLast());

@@ -2,6 +2,7 @@ package org.quorate.guest.remote.store.history;
 
 import java.util.List;
 import java.util.Optional;
+import org.quorate.storage.DiskFormat;
 
 /**
  * A complete recovery point.
@@ -28,8 +29,10 @@ public record StoredPoint(
   /**
    * @param log the ID of its {@link DiskLog}
    * @param storage where its volume belongs
+   * @param format of a new volume
    */
-  public record Disk(String key, String identity, long bytes, String log, String storage) {}
+  public record Disk(
+      String key, String identity, long bytes, String log, String storage, DiskFormat format) {}
 
   public Optional<Disk> disk(DiskLog log) {
     return disks.stream().filter(disk -> disk.log().equals(log.id())).findAny();
