@@ -96,7 +96,6 @@
               <includeScope>runtime</includeScope>
               <stripVersion>true</stripVersion>
               <outputDirectory>${project.build.directory}/quorate/lib</outputDirectory>
-              <excludeArtifactIds>jspecify</excludeArtifactIds>
               <overWriteSnapshots>true</overWriteSnapshots>
             </configuration>
           </execution>

@@ -75,7 +75,7 @@ final class LocalConnection {
       return commands.run(session.argv(), session);
     } catch (InterruptedException gone) {
       return FAILED;
-    } catch (Exception defect) {
+    } catch (Exception | LinkageError defect) {
       LOG.warn("{}: {}", session.argv().getFirst(), defect.toString(), defect);
       session.err().println(ErrorText.describe(defect));
       return FAILED;
