@@ -2,6 +2,7 @@ package org.quorate.guest.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,6 +30,7 @@ import org.quorate.guest.StoppedGuests;
 import org.quorate.guest.TestedQemu;
 import org.quorate.guest.blocks.BlockLayer;
 import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.lifecycle.GuestStart;
 import org.quorate.guest.snapshot.Snapshots;
 import org.quorate.guest.vm.GuestWiring;
 import org.quorate.guest.vmfiles.VmConfigStore;
@@ -172,7 +174,13 @@ class InterruptedHibernationTest {
   private void recover() throws Exception {
     GuestWiring next = node.wiring();
     NextDaemon.recoverOnce(next.recovery, (vmid, what) -> {});
-    assertThat(next.runtime.journal.pending()).isEmpty();
+    Journal journal = next.runtime.journal;
+    await()
+        .untilAsserted(
+            () -> {
+              journal.recoverNow(GuestStart.KIND); // it yields to the cleanup after a killed QEMU
+              assertThat(journal.pending()).isEmpty();
+            });
   }
 
   private void assertRunsWithoutSavedMemory() throws Exception {
