@@ -204,4 +204,16 @@ public record HostProcess(Path directory) {
         && stat(directory).filter(stat -> stat.length > FLAGS && !isKernelThread(stat)).isPresent()
         && !ended();
   }
+
+  /** Whether one of its threads waits for a page that another must supply: see userfaultfd(2). */
+  public boolean waitsForPage() throws IOException {
+    try (DirectoryStream<Path> threads = Files.newDirectoryStream(directory.resolve("task"))) {
+      for (Path thread : threads) {
+        if (ReadLimit.DEFAULT.readString(thread.resolve("wchan")).equals("handle_userfault")) {
+          return true;
+        }
+      }
+      return false;
+    }
+  }
 }

@@ -324,7 +324,19 @@ public final class IncomingQemu {
     }
     migrationRecords.removeIncoming(vmid);
     arrived.accept(vmid, process.get());
+    watchPostCopy(vmid);
     unlockLater(vmid, mark);
+  }
+
+  /** For a guest that was found running: its memory may still be on its way, or never come. */
+  void watchPostCopy(VmId vmid) throws IOException {
+    processes
+        .find(vmid)
+        .ifPresent(
+            process ->
+                Thread.ofVirtual()
+                    .name("post-copy-" + vmid)
+                    .start(() -> new PostCopy(processes, vmid).awaitArrival(process)));
   }
 
   /** This node owns the guest, but it is not running and has to be restarted. */

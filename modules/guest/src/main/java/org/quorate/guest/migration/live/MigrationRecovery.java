@@ -77,6 +77,7 @@ public record MigrationRecovery(
     try (GuestLocks.Held held = locker.lock(vmid)) {
       if (!records.isLockedByRemote(vmid)) {
         incomingQemu.unlockNow(vmid);
+        incomingQemu.watchPostCopy(vmid);
       }
       return Outcome.DONE;
     }

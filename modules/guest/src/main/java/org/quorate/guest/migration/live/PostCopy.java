@@ -5,12 +5,15 @@ import java.time.Duration;
 import java.util.Optional;
 import org.quorate.guest.migration.StageOutcome;
 import org.quorate.guest.migration.TransferStats;
+import org.quorate.guest.migration.nodes.StreamAddress;
 import org.quorate.guest.migration.qmp.ReceivingQemu;
 import org.quorate.guest.process.QemuProcess;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.process.HostProcess;
+import org.quorate.model.writes.AcceptedConnections;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,7 +55,7 @@ record PostCopy(QemuProcesses processes, VmId vmid) {
     try {
       while (!process.awaitEnd(POLL)) {
         try {
-          String status = status();
+          String status = incomingStatus(process);
           if (status.equals(TransferStats.TORN)) {
             log.warn("VM {}: {}", vmid, LOST);
             processes.sendKill(vmid, process);
@@ -65,6 +68,20 @@ record PostCopy(QemuProcesses processes, VmId vmid) {
       }
     } catch (InterruptedException ending) {
       Thread.currentThread().interrupt();
+    }
+  }
+
+  /** A monitor that waits for a page cannot report that no page will come. */
+  private String incomingStatus(QemuProcess process) throws IOException, InterruptedException {
+    try {
+      return status();
+    } catch (IOException silent) {
+      HostProcess host = HostProcess.of(process.pid());
+      if (!AcceptedConnections.exist(host, StreamAddress.FIRST_PORT, StreamAddress.LAST_PORT)
+          && host.waitsForPage()) {
+        return TransferStats.TORN;
+      }
+      throw silent;
     }
   }
 

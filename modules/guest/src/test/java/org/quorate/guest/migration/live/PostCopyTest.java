@@ -3,13 +3,16 @@ package org.quorate.guest.migration.live;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,6 +23,9 @@ import org.quorate.guest.blocks.BlockLayer;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.MigrationOptions;
 import org.quorate.guest.migration.nodes.TargetNode.Resumption;
+import org.quorate.guest.process.QemuProcess;
+import org.quorate.guest.qemu.RunFiles;
+import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.vm.Guests;
 import org.quorate.model.Progress;
 import org.quorate.model.process.Uninterruptible;
@@ -105,26 +111,8 @@ class PostCopyTest extends TwoNodes {
             return super.resume(migration);
           }
         });
-    Progress creeping =
-        new Progress() {
-          @Override
-          public void line(String text) {
-            if (text.startsWith("migration speed limit")) {
-              assertThatCode(
-                      () ->
-                          leaving.execute(
-                              "migrate-set-parameters", Map.of("max-postcopy-bandwidth", 4096)))
-                  .doesNotThrowAnyException();
-            }
-          }
-
-          @Override
-          public void warn(String text) {
-            log.add(text);
-          }
-        };
-
-    assertThatThrownBy(() -> source.liveMigration().migrate(VM, NODE2, SLOW, false, creeping))
+    assertThatThrownBy(
+            () -> source.liveMigration().migrate(VM, NODE2, SLOW, false, creeping(leaving)))
         .isInstanceOf(IOException.class);
 
     assertThat(log)
@@ -135,5 +123,63 @@ class PostCopyTest extends TwoNodes {
     Guests owner = NODE1.equals(source.configs().everywhere().get(VM)) ? source : destination;
     await().atMost(LIMIT).until(() -> owner.config(VM).get("lock").isEmpty());
     owner.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
+  }
+
+  @Test
+  void aTargetWhoseMonitorWaitsForAPageIsStoppedWhenItsSourceDies() throws Exception {
+    QemuProcess leaving =
+        QemuProcess.find(new RunFiles(dir + "/run1/qemu-server"), VM).orElseThrow();
+    AtomicBoolean blocked = new AtomicBoolean();
+    way.set(
+        new Disturbed(way.get(), () -> {}, () -> {}) {
+          @Override
+          public Resumption resume(Migration migration) throws IOException {
+            Resumption resumed = super.resume(migration);
+            Uninterruptible.run(
+                () -> new ProcessBuilder("kill", "-STOP", "" + leaving.pid()).start().waitFor());
+            blocked.set(catchThrowable(() -> readAllMemoryOnTheTarget()) instanceof IOException);
+            leaving.kill();
+            return resumed;
+          }
+        });
+    Progress creeping = creeping(new BlockLayer(dir.resolve("run1/qemu-server/100.qmp")));
+    var outcome =
+        catchThrowable(() -> source.liveMigration().migrate(VM, NODE2, SLOW, false, creeping));
+
+    assertThat(blocked)
+        .as("the monitor was blocked; the migration's outcome: %s", outcome)
+        .isTrue();
+    await().atMost(LIMIT).until(() -> !destination.driver().running(VM));
+    await().atMost(LIMIT).until(() -> destination.config(VM).get("lock").isEmpty());
+  }
+
+  private void readAllMemoryOnTheTarget() throws Exception {
+    try (QmpClient qmp = QmpClient.connect(dir.resolve("run2/qemu-server/100.qmp"), LIMIT)) {
+      qmp.execute(
+          "pmemsave",
+          Map.of("val", 0, "size", 32 << 20, "filename", "/dev/null"),
+          Duration.ofSeconds(2));
+    }
+  }
+
+  /** Slows the post-copy phase down, so that pages are still missing when the fault hits. */
+  private Progress creeping(BlockLayer leaving) {
+    return new Progress() {
+      @Override
+      public void line(String text) {
+        if (text.startsWith("migration speed limit")) {
+          assertThatCode(
+                  () ->
+                      leaving.execute(
+                          "migrate-set-parameters", Map.of("max-postcopy-bandwidth", 4096)))
+              .doesNotThrowAnyException();
+        }
+      }
+
+      @Override
+      public void warn(String text) {
+        log.add(text);
+      }
+    };
   }
 }
