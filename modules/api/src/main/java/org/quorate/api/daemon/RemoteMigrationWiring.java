@@ -11,11 +11,11 @@ import org.quorate.api.remote.migration.RemoteMigrateMethods;
 import org.quorate.cluster.status.GuestConfigs;
 import org.quorate.guest.migration.files.RemoteMigrationRecords;
 import org.quorate.guest.remote.migration.Arrivals;
-import org.quorate.guest.remote.migration.ClusterLink;
 import org.quorate.guest.remote.migration.GuestReceiver;
 import org.quorate.guest.remote.migration.GuestSender;
 import org.quorate.guest.remote.migration.MigratingGuests;
 import org.quorate.guest.remote.migration.RemoteDepartures;
+import org.quorate.guest.remote.migration.RemoteServices;
 import org.quorate.guest.vm.Guests;
 import org.quorate.model.remote.Remotes;
 import org.quorate.operations.journal.Journal;
@@ -34,8 +34,8 @@ final class RemoteMigrationWiring {
     Guests guests = context.guest().guests();
     Remotes remotes = pairing.remotes();
     journal = node.journal();
-    ClusterLink link =
-        new ClusterLink(
+    RemoteServices services =
+        new RemoteServices(
             remotes,
             pairing.tunnels(),
             ownership.ownership(),
@@ -49,9 +49,9 @@ final class RemoteMigrationWiring {
     MigratingGuests<?> lxc = guests.containers().remoteMigration();
     Optional<GuestSender> liveSender = Optional.of(guests.liveSender());
     Optional<GuestReceiver> liveReceiver = Optional.of(guests.liveReceiver());
-    vms = new RemoteDepartures<>(qemu, link, liveSender);
-    containers = new RemoteDepartures<>(lxc, link, Optional.empty());
-    arrivals = new Arrivals(journal, link, List.of(qemu, lxc), liveReceiver);
+    vms = new RemoteDepartures<>(qemu, services, liveSender);
+    containers = new RemoteDepartures<>(lxc, services, Optional.empty());
+    arrivals = new Arrivals(journal, services, List.of(qemu, lxc), liveReceiver);
     BandwidthLimit bandwidth =
         new BandwidthLimit(guests, new GuestConfigs(node.tree())::datacenterCfg);
     methods =

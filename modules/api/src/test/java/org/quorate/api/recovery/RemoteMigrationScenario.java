@@ -15,10 +15,10 @@ import org.quorate.guest.lifecycle.GuestRemoval;
 import org.quorate.guest.migration.files.RemoteMigrationRecords;
 import org.quorate.guest.recovery.Reattach;
 import org.quorate.guest.remote.migration.Arrivals;
-import org.quorate.guest.remote.migration.ClusterLink;
 import org.quorate.guest.remote.migration.GuestRegistry;
 import org.quorate.guest.remote.migration.MigratingGuests;
 import org.quorate.guest.remote.migration.RemoteDepartures;
+import org.quorate.guest.remote.migration.RemoteServices;
 import org.quorate.model.VmId;
 import org.quorate.model.remote.Admission;
 import org.quorate.model.remote.GuestIdentity;
@@ -128,7 +128,7 @@ record RemoteMigrationScenario(OperationKind kind) implements CrashScenario {
   }
 
   private static Journal daemon(GuestNode node, String phase) throws Exception {
-    ClusterLink services = services(node, phase);
+    RemoteServices services = services(node, phase);
     MigratingGuests<?> vms = node.guests.remoteMigration();
     Arrivals arrivals = new Arrivals(node.journal, services, List.of(vms), Optional.empty());
     node.journal.register(
@@ -150,7 +150,7 @@ record RemoteMigrationScenario(OperationKind kind) implements CrashScenario {
   }
 
   /** The other cluster has accepted every guest that does not stay here. */
-  private static ClusterLink services(GuestNode node, String phase) {
+  private static RemoteServices services(GuestNode node, String phase) {
     Map<String, Object> answer =
         STAYS.contains(phase)
             ? Map.of("accepted", 0)
@@ -167,7 +167,7 @@ record RemoteMigrationScenario(OperationKind kind) implements CrashScenario {
     InstantSource clock = InstantSource.system();
     var exchange = new ClaimExchange(store, boot, remotes, clock);
     var deregistration = stub(GuestRemoval.BeforeRemoval.class, Map.of());
-    return new ClusterLink(
+    return new RemoteServices(
         remotes,
         stub(Tunnels.class, Map.of()),
         new StoredOwnership(store, boot, exchange, cluster, clock),

@@ -4,9 +4,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.quorate.model.InvalidInput;
-import org.quorate.model.Message;
-import org.quorate.model.Quoted;
 import org.quorate.model.StorageId;
+import org.quorate.model.remote.NameMapping;
 
 /**
  * The target storages of disks that are copied to another node.
@@ -17,8 +16,6 @@ import org.quorate.model.StorageId;
 public record TargetStorages(Map<StorageId, StorageId> pairs, Optional<StorageId> others) {
   /** Maps each storage to the one of the same name. */
   public static final TargetStorages SAME = new TargetStorages(Map.of(), Optional.empty());
-
-  private static final String SAME_WORD = "1";
 
   public TargetStorages {
     pairs = Map.copyOf(pairs);
@@ -31,26 +28,9 @@ public record TargetStorages(Map<StorageId, StorageId> pairs, Optional<StorageId
    */
   public static TargetStorages parse(String text) {
     Map<StorageId, StorageId> pairs = new TreeMap<>();
-    Optional<StorageId> others = Optional.empty();
-    for (String part : text.strip().split("[,;\\s]+", -1)) {
-      int colon = part.indexOf(':');
-      boolean twice;
-      if (colon < 0) {
-        twice = others.isPresent() || part.equals(SAME_WORD) && text.strip().length() > 1;
-        others = part.equals(SAME_WORD) ? others : Optional.of(new StorageId(part));
-      } else {
-        StorageId from = new StorageId(part.substring(0, colon));
-        twice = pairs.put(from, new StorageId(part.substring(colon + 1))) != null;
-      }
-      if (twice) {
-        throw new InvalidInput(
-            Message.of(
-                "migration.invalid-storage-mapping",
-                "'{value}' is not a valid storage mapping: use 1 to keep the storage IDs, a list SOURCE:TARGET,SOURCE:TARGET, or one target storage for all disks",
-                Quoted.of(text)));
-      }
-    }
-    return new TargetStorages(pairs, others);
+    NameMapping names = NameMapping.parse(text);
+    names.pairs().forEach((from, to) -> pairs.put(new StorageId(from), new StorageId(to)));
+    return new TargetStorages(pairs, names.others().map(StorageId::new));
   }
 
   /**

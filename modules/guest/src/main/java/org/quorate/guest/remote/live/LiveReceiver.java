@@ -61,7 +61,7 @@ public record LiveReceiver(
   public Reception open(IncomingGuest guest, Progress progress)
       throws IOException, InterruptedException {
     VmId vmid = guest.vmid();
-    SentVm vm = SentVm.parse(guest.details());
+    LiveVm vm = LiveVm.parse(guest.details());
     VmConfig config = store.require(vmid);
     vm.requireWithin(config);
     requireNoObstacle(vmid, vm);
@@ -89,7 +89,7 @@ public record LiveReceiver(
         Map.of(NODE, self.value(), ZEROED, String.join(",", zeroed)));
   }
 
-  private void requireNoObstacle(VmId vmid, SentVm vm) throws IOException, InterruptedException {
+  private void requireNoObstacle(VmId vmid, LiveVm vm) throws IOException, InterruptedException {
     List<Message> found =
         new ArrayList<>(launches.arrivalObstacles(vmid, vm.hardware(), Set.of(), true));
     Set<String> missing = CpuFlags.missing(vm.cpuFlags(), ArrivalCheck.cpuFlags());

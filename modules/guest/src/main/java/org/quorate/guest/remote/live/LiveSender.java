@@ -61,7 +61,7 @@ public record LiveSender(
     ArrivalCheck.RunningVm vm = conditions.arrivals().running(vmid);
     openVolumes.requireConfigured(vmid, config);
     Set<String> flags = vm.hostCpu() ? ArrivalCheck.cpuFlags() : Set.of();
-    return new SentVm(self, vm.hardware(), vm.paused(), flags).details();
+    return new LiveVm(self, vm.hardware(), vm.paused(), flags).details();
   }
 
   @Override

@@ -47,7 +47,7 @@ public final class Arrivals {
   }
 
   private final Journal journal;
-  private final ClusterLink link;
+  private final RemoteServices services;
   private final List<MigratingGuests<?>> types;
   private final Optional<GuestReceiver> live;
 
@@ -59,11 +59,11 @@ public final class Arrivals {
    */
   public Arrivals(
       Journal journal,
-      ClusterLink link,
+      RemoteServices services,
       List<MigratingGuests<?>> types,
       Optional<GuestReceiver> live) {
     this.journal = journal;
-    this.link = link;
+    this.services = services;
     this.types = List.copyOf(types);
     this.live = live;
   }
@@ -111,7 +111,7 @@ public final class Arrivals {
             .orElseThrow(MigrationOffer::invalid);
     MigratingGuests<?> guests =
         types.stream().filter(one -> one.type() == arrival.type()).findFirst().orElseThrow();
-    IncomingMigration<?> migration = new IncomingMigration<>(guests, link, receiver, arrival);
+    IncomingMigration<?> migration = new IncomingMigration<>(guests, services, receiver, arrival);
     migrations.put(arrival.identity(), migration);
     return migration;
   }

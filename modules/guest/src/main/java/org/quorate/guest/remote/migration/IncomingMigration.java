@@ -51,7 +51,7 @@ final class IncomingMigration<C extends EditableConfig<C>> {
   final ReentrantLock turn = new ReentrantLock();
 
   private final MigratingGuests<C> guests;
-  private final ClusterLink link;
+  private final RemoteServices services;
   private final GuestReceiver receiver;
   private final VmId vmid;
   private final RemoteName from;
@@ -68,9 +68,9 @@ final class IncomingMigration<C extends EditableConfig<C>> {
   private @Nullable IncomingSession<C> session;
 
   IncomingMigration(
-      MigratingGuests<C> guests, ClusterLink link, GuestReceiver receiver, Arrival arrival) {
+      MigratingGuests<C> guests, RemoteServices services, GuestReceiver receiver, Arrival arrival) {
     this.guests = guests;
-    this.link = link;
+    this.services = services;
     this.receiver = receiver;
     this.arrival = arrival;
     vmid = arrival.vmid();
@@ -109,11 +109,11 @@ final class IncomingMigration<C extends EditableConfig<C>> {
     recorded = false;
     guests.requireQuorum(vmid);
     GuestDefinition admitted =
-        link.admission().admit(peer, offer.guest(), vmid, guests.node(), offer.mappings());
+        services.admission().admit(peer, offer.guest(), vmid, guests.node(), offer.mappings());
     C config = guests.store().parse(admitted.config());
     if (config.isTemplate()
         || !guests.transport.copied(config).keySet().equals(offer.volumes().keySet())
-        || link.claims().of(identity).isPresent()) {
+        || services.claims().of(identity).isPresent()) {
       throw MigrationOffer.invalid();
     }
     Optional<FileText> rules =
@@ -139,7 +139,7 @@ final class IncomingMigration<C extends EditableConfig<C>> {
       GuestReceiver.Reception reception = receiver.open(guest, report);
       IncomingSession<C> opened =
           new IncomingSession<>(
-              guests, locked, guest, reception, server -> link.tunnels().offer(peer, server));
+              guests, locked, guest, reception, server -> services.tunnels().offer(peer, server));
       session = opened;
       prepared = true;
       return new Arrivals.Prepared(
@@ -152,7 +152,7 @@ final class IncomingMigration<C extends EditableConfig<C>> {
   }
 
   private void requireFreeId(Optional<FileText> rules) throws IOException {
-    if (guests.store().everywhere().containsKey(vmid) || link.claims().of(vmid).isPresent()) {
+    if (guests.store().everywhere().containsKey(vmid) || services.claims().of(vmid).isPresent()) {
       throw taken();
     }
     RulesFile file = guests.store().rules(vmid);
@@ -185,7 +185,7 @@ final class IncomingMigration<C extends EditableConfig<C>> {
     }
     boolean named = false;
     try {
-      var claim = link.claims().expect(identity, vmid, from, offer.generation());
+      var claim = services.claims().expect(identity, vmid, from, offer.generation());
       C config =
           guests
               .transport
@@ -234,7 +234,7 @@ final class IncomingMigration<C extends EditableConfig<C>> {
       }
       open.requireComplete();
       advance(RemoteMigrationRecords.ACCEPTING);
-      var claim = link.claims().accept(identity, from, generation);
+      var claim = services.claims().accept(identity, from, generation);
     }
   }
 
@@ -264,13 +264,14 @@ final class IncomingMigration<C extends EditableConfig<C>> {
     if (config.isPresent()) {
       guests.store().write(vmid, config.get());
     }
-    var refusedIfUnreadable = link.claims().of(vmid);
+    var refusedIfUnreadable = services.claims().of(vmid);
     return hasOwned();
   }
 
   /** The guest may have run here, whatever has become of its claim since. */
   private boolean hasOwned() throws IOException {
-    return link.claims()
+    return services
+        .claims()
         .last(identity)
         .filter(claim -> claim.role() != GuestOwnership.Role.STANDBY)
         .isPresent();
@@ -285,7 +286,7 @@ final class IncomingMigration<C extends EditableConfig<C>> {
         receiver.activate(vmid, log);
       }
       closeSession();
-      link.registry().register(guests.type(), vmid, from, log);
+      services.registry().register(guests.type(), vmid, from, log);
       guests.store().write(vmid, guests.store().require(vmid).without("lock"));
     }
     if (!(receiver instanceof OfflineTransfer) && !guests.driver.running(vmid)) {
@@ -313,7 +314,7 @@ final class IncomingMigration<C extends EditableConfig<C>> {
 
   Arrivals.Ended end(boolean acknowledged) throws IOException, InterruptedException {
     // A source that has taken the guest back has exchanged its claim before this request.
-    link.stopWaiting(identity);
+    services.stopWaiting(identity);
     if (recorded && complete()) {
       if (acknowledged) {
         forget();
@@ -333,7 +334,7 @@ final class IncomingMigration<C extends EditableConfig<C>> {
     }
     if (!complete()) {
       discard();
-    } else if (guests.ownership.isPresent() && link.claims().of(identity).isEmpty()) {
+    } else if (guests.ownership.isPresent() && services.claims().of(identity).isEmpty()) {
       forget(); // an administrator has ended the claim
     }
   }
@@ -362,7 +363,7 @@ final class IncomingMigration<C extends EditableConfig<C>> {
     }
     guests.requireQuorum(vmid);
     if (present) {
-      guests.remove(vmid, this::isIncompleteCopy, link.registry(), log);
+      guests.remove(vmid, this::isIncompleteCopy, services.registry(), log);
       log.line("removed the copy of the aborted migration from remote '" + from + "'");
     }
     forget();
@@ -391,7 +392,7 @@ final class IncomingMigration<C extends EditableConfig<C>> {
 
   private void forget() throws IOException, InterruptedException {
     closeSession();
-    link.claims().forget(identity);
+    services.claims().forget(identity);
     guests.journal().remove(RemoteMigrationRecords.INCOMING, arrival.record().subject());
     recorded = false;
   }

@@ -45,7 +45,7 @@ import org.quorate.storage.VolumeId;
  */
 final class OutgoingMigration<C extends EditableConfig<C>> {
   private final MigratingGuests<C> guests;
-  private final ClusterLink link;
+  private final RemoteServices services;
   private final RemoteDepartures<C> departures;
   private final RemoteMigrationRequest request;
   private final Progress progress;
@@ -63,12 +63,12 @@ final class OutgoingMigration<C extends EditableConfig<C>> {
 
   OutgoingMigration(
       MigratingGuests<C> guests,
-      ClusterLink link,
+      RemoteServices services,
       RemoteDepartures<C> departures,
       RemoteMigrationRequest request,
       Progress progress) {
     this.guests = guests;
-    this.link = link;
+    this.services = services;
     this.departures = departures;
     this.request = request;
     this.progress = progress;
@@ -97,7 +97,7 @@ final class OutgoingMigration<C extends EditableConfig<C>> {
 
   private Optional<Message> obstacle(C config) throws IOException {
     GuestType type = guests.type();
-    Optional<GuestOwnership.Claim> claim = link.claims().of(vmid);
+    Optional<GuestOwnership.Claim> claim = services.claims().of(vmid);
     Message reason = null;
     if (config.isTemplate()) {
       reason =
@@ -204,18 +204,18 @@ final class OutgoingMigration<C extends EditableConfig<C>> {
     }
     GuestDefinition definition = definition(config);
 
-    RemoteName remote = link.remotes().endpoint(request.endpoint());
+    RemoteName remote = services.remotes().endpoint(request.endpoint());
     RemoteApi api;
     MigrationOffer offer;
     try {
-      api = link.remotes().api(remote);
-      Mappings stored = link.remotes().mappings(remote);
+      api = services.remotes().api(remote);
+      Mappings stored = services.remotes().mappings(remote);
       offer =
           new MigrationOffer(
               new GuestIdentity(ReplicaCatalogs.random()),
               0,
               definition,
-              request.targetId().orElse(link.remotes().targetId(remote, vmid)),
+              request.targetId().orElse(services.remotes().targetId(remote, vmid)),
               new Mappings(
                   request.storages().orElse(stored.storages()),
                   request.bridges().orElse(stored.bridges())),
@@ -227,13 +227,13 @@ final class OutgoingMigration<C extends EditableConfig<C>> {
           guests.journal().begin(Departure.of(offer, remote, copied.values(), request.delete()));
     } finally {
       if (operation == null) {
-        link.remotes().forget(remote);
+        services.remotes().forget(remote);
       }
     }
     RunningOperation recorded = operation;
     guests.store().write(vmid, config.with("lock", ConfigLock.MIGRATE));
     GuestIdentity identity = offer.identity();
-    long generation = link.claims().own(vmid, identity, remote).generation();
+    long generation = services.claims().own(vmid, identity, remote).generation();
 
     TargetCluster target = new TargetCluster(api, identity);
     TargetCluster.Prepared prepared = target.prepare(offer.inGeneration(generation), progress);
@@ -241,7 +241,7 @@ final class OutgoingMigration<C extends EditableConfig<C>> {
     progress.line(
         "migrating %s to %s on node '%s' of the other cluster"
             .formatted(label, guests.volumes.label(offer.vmid()), prepared.node()));
-    if (link.registry().isResource(guests.type(), vmid)) {
+    if (services.registry().isResource(guests.type(), vmid)) {
       // Now, because the migration may end after its task.
       progress.warn(
           "the HA resource and rules of %s are not migrated: once it has arrived, run 'ha-manager add %s --state %s' in the other cluster, unless HA by default covers it"
@@ -264,7 +264,7 @@ final class OutgoingMigration<C extends EditableConfig<C>> {
             "the firewall rules were changed during the migration: change them there too");
       }
       recorded.advance(RemoteMigrationRecords.RELEASING);
-      target.commit(prepared.node(), link.claims().release(identity).generation());
+      target.commit(prepared.node(), services.claims().release(identity).generation());
     }
   }
 
@@ -274,7 +274,7 @@ final class OutgoingMigration<C extends EditableConfig<C>> {
         vmid,
         config.file().mainPart().text(),
         firewall(),
-        link.registry().isManaged(guests.type(), vmid));
+        services.registry().isManaged(guests.type(), vmid));
   }
 
   private Optional<String> firewall() throws IOException {
@@ -317,7 +317,7 @@ final class OutgoingMigration<C extends EditableConfig<C>> {
       if (restart == null || restart.isCancelled() || guests.driver.running(vmid)) {
         return;
       }
-      if (link.registry().isManaged(guests.type(), vmid)) {
+      if (services.registry().isManaged(guests.type(), vmid)) {
         progress.line(label + " is managed by HA, which starts it again");
       } else {
         progress.line("starting " + label + " again on this node");

@@ -52,27 +52,28 @@ public final class RemoteDepartures<C extends EditableConfig<C>> {
   record Result(Stage stage, Optional<String> problem) {}
 
   private final MigratingGuests<C> guests;
-  private final ClusterLink link;
+  private final RemoteServices services;
   private final Optional<GuestSender> live;
 
   /**
    * @param live sends running guests; empty for containers
    */
-  public RemoteDepartures(MigratingGuests<C> guests, ClusterLink link, Optional<GuestSender> live) {
+  public RemoteDepartures(
+      MigratingGuests<C> guests, RemoteServices services, Optional<GuestSender> live) {
     this.guests = guests;
-    this.link = link;
+    this.services = services;
     this.live = live;
   }
 
   /** Makes the refusals of {@link #migrate} that take no time. */
   public void check(RemoteMigrationRequest request) throws IOException {
-    var unused = new OutgoingMigration<>(guests, link, this, request, Progress.SILENT).check();
+    var unused = new OutgoingMigration<>(guests, services, this, request, Progress.SILENT).check();
   }
 
   /** After a failure the guest is on this node as before, unless the error says otherwise. */
   public void migrate(RemoteMigrationRequest request, Progress progress)
       throws IOException, InterruptedException {
-    new OutgoingMigration<>(guests, link, this, request, progress).run();
+    new OutgoingMigration<>(guests, services, this, request, progress).run();
   }
 
   /** The storages whose bandwidth limits apply. */
@@ -168,15 +169,15 @@ public final class RemoteDepartures<C extends EditableConfig<C>> {
         }
         withdraw();
       } else if (departure.isIn(RemoteMigrationRecords.MOVED)) {
-        if (link.isOwner(departure.identity())) {
+        if (services.isOwner(departure.identity())) {
           withdraw();
         } else {
           complete();
         }
       }
       // The claim of a source that has failed over stays, and keeps it from starting.
-      link.claims().forget(departure.identity());
-      link.remotes().forget(departure.remote());
+      services.claims().forget(departure.identity());
+      services.remotes().forget(departure.remote());
       guests.journal().remove(RemoteMigrationRecords.OUTGOING, departure.record().subject());
     }
 
@@ -196,7 +197,7 @@ public final class RemoteDepartures<C extends EditableConfig<C>> {
     }
 
     private Optional<Role> role() throws IOException {
-      return link.claims().of(departure.identity()).map(GuestOwnership.Claim::role);
+      return services.claims().of(departure.identity()).map(GuestOwnership.Claim::role);
     }
 
     private Stage decide() throws IOException, InterruptedException {
@@ -214,7 +215,7 @@ public final class RemoteDepartures<C extends EditableConfig<C>> {
           }
         }
       }
-      return switch (link.claims().settle(departure.identity())) {
+      return switch (services.claims().settle(departure.identity())) {
         case HERE -> Stage.STAYED;
         case THERE -> Stage.MOVED;
         case UNKNOWN -> {
@@ -241,8 +242,8 @@ public final class RemoteDepartures<C extends EditableConfig<C>> {
         guests.requireQuorum(vmid);
         boolean released = departure.isIn(RemoteMigrationRecords.RELEASING);
         if (!released) {
-          link.stopWaiting(departure.identity());
-          link.claims().forget(departure.identity());
+          services.stopWaiting(departure.identity());
+          services.claims().forget(departure.identity());
         }
         Optional<C> locked = guests.store().read(vmid).filter(ConfigLock::isMigrating);
         if (locked.isPresent()) {
@@ -259,9 +260,9 @@ public final class RemoteDepartures<C extends EditableConfig<C>> {
      * after it was accepted there, so the claim ends only when that cluster has heard of it.
      */
     private void withdraw() throws IOException, InterruptedException {
-      Optional<GuestOwnership.Claim> claim = link.claims().of(departure.identity());
+      Optional<GuestOwnership.Claim> claim = services.claims().of(departure.identity());
       if (claim.isPresent() && !departure.isIn(RemoteMigrationRecords.ENDED)) {
-        link.claims().exchange(claim.get());
+        services.claims().exchange(claim.get());
       }
       try {
         if (tellTarget(true).accepted() && guests.driver.exists(vmid)) {
@@ -285,7 +286,7 @@ public final class RemoteDepartures<C extends EditableConfig<C>> {
       Optional<NodeName> node = departure.node();
       return node.isEmpty()
           ? Arrivals.Ended.NOT_ACCEPTED
-          : new TargetCluster(link.remotes().api(departure.remote()), departure.identity())
+          : new TargetCluster(services.remotes().api(departure.remote()), departure.identity())
               .end(node.get(), acknowledged);
     }
 
@@ -305,7 +306,7 @@ public final class RemoteDepartures<C extends EditableConfig<C>> {
     private void lockPermanently() throws IOException {
       guests.bootQueue.settle(vmid);
 
-      link.registry().leaveHa(guests.type(), vmid, progress);
+      services.registry().leaveHa(guests.type(), vmid, progress);
       Optional<C> config = guests.store().read(vmid);
       if (config.isPresent()) {
         C kept = config.get().without("onboot").with("lock", ConfigLock.MIGRATED);
@@ -345,7 +346,7 @@ public final class RemoteDepartures<C extends EditableConfig<C>> {
                   "the other cluster has not confirmed that it has " + there + ": check it there");
       guests.requireQuorum(vmid);
       if (isKept()) {
-        if (departure.deletes() && problem.isEmpty() && !link.isOwner(departure.identity())) {
+        if (departure.deletes() && problem.isEmpty() && !services.isOwner(departure.identity())) {
           remove();
         } else {
           progress.line(
@@ -370,7 +371,7 @@ public final class RemoteDepartures<C extends EditableConfig<C>> {
     }
 
     private void remove() throws IOException, InterruptedException {
-      guests.remove(vmid, this::isKept, link.registry(), progress);
+      guests.remove(vmid, this::isKept, services.registry(), progress);
       progress.line("removed " + departure.label() + " from this cluster");
     }
   }

@@ -20,7 +20,7 @@ import org.quorate.model.config.Flag;
  *
  * @param cpuFlags of the source's CPU if the VM sees that; otherwise empty
  */
-record SentVm(NodeName source, RunningHardware hardware, boolean paused, Set<String> cpuFlags) {
+record LiveVm(NodeName source, RunningHardware hardware, boolean paused, Set<String> cpuFlags) {
   /** More than the network devices, drives or CPU flags of any VM. */
   private static final int LIST_MAX = 512;
 
@@ -41,14 +41,14 @@ record SentVm(NodeName source, RunningHardware hardware, boolean paused, Set<Str
    *
    * @throws InvalidInput if one has not
    */
-  static SentVm parse(Map<String, String> details) {
+  static LiveVm parse(Map<String, String> details) {
     Map<String, Integer> mtus = new HashMap<>();
     for (String card : list(details, "mtus", "net[0-9]{1,2}=[0-9]{1,5}")) {
       int equals = card.indexOf('=');
       mtus.put(card.substring(0, equals), Integer.valueOf(card.substring(equals + 1)));
     }
     String arrangement = value(details, "arrangement", "[!-~]{0," + ARRANGEMENT_MAX + "}");
-    return new SentVm(
+    return new LiveVm(
         new NodeName(value(details, "node", ".{1,64}")),
         new RunningHardware(
             value(details, "machine", ".{1,40}"),

@@ -19,9 +19,9 @@ import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Property;
 
 /** The description of a running VM is input from another cluster. */
-class SentVmTest {
-  private static final SentVm VM =
-      new SentVm(
+class LiveVmTest {
+  private static final LiveVm VM =
+      new LiveVm(
           new NodeName("node1"),
           new RunningHardware(
               "pc-q35-7.2",
@@ -33,10 +33,10 @@ class SentVmTest {
           true,
           Set.of("avx2", "sse4_2"));
 
-  private static SentVm with(String key, String value) {
+  private static LiveVm with(String key, String value) {
     Map<String, String> details = new HashMap<>(VM.details());
     details.put(key, value);
-    return SentVm.parse(details);
+    return LiveVm.parse(details);
   }
 
   private static VmConfig config(String text) {
@@ -45,7 +45,7 @@ class SentVmTest {
 
   @Test
   void itArrivesUnchanged() {
-    assertThat(SentVm.parse(VM.details())).isEqualTo(VM);
+    assertThat(LiveVm.parse(VM.details())).isEqualTo(VM);
   }
 
   @Test
@@ -87,8 +87,8 @@ class SentVmTest {
             (key, value) -> {
               for (String damaged : List.of(text, value + text, value + "," + text)) {
                 try {
-                  SentVm read = with(key, damaged);
-                  assertThat(SentVm.parse(read.details())).isEqualTo(read);
+                  LiveVm read = with(key, damaged);
+                  assertThat(LiveVm.parse(read.details())).isEqualTo(read);
                 } catch (InvalidInput refused) {
                   assertThat(refused).message().isNotBlank();
                 }

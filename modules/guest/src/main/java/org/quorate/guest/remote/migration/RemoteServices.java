@@ -8,7 +8,7 @@ import org.quorate.model.remote.Remotes;
 import org.quorate.model.remote.Tunnels;
 
 /** What both sides of a remote migration use of the capabilities between clusters. */
-public record ClusterLink(
+public record RemoteServices(
     Remotes remotes,
     Tunnels tunnels,
     GuestOwnership claims,
