@@ -21,6 +21,9 @@ public record Endpoint(List<Address> addresses, Pin pin, Secret token) {
   /** Begins the encoded form, which needs no quoting in a shell. */
   private static final String PREFIX = "quorate1.";
 
+  /** What editors and mail programs add: line breaks, non-breaking spaces, a byte-order mark. */
+  private static final Pattern INVISIBLE = Pattern.compile("[\\s\\p{Z}\\p{Cf}]+");
+
   private static final String SCHEME = "PVEAPIToken=";
   private static final Pattern TOKEN = Pattern.compile("[!-~]{1,100}![!-~]{1,128}=[!-~]{1,128}");
   private static final Set<String> KEYS =
@@ -35,10 +38,11 @@ public record Endpoint(List<Address> addresses, Pin pin, Secret token) {
 
   /** Parses what {@link #encoded} wrote, or Proxmox VE's syntax. */
   public static Endpoint parse(Secret given) {
-    String text = given.reveal().strip();
+    String text = INVISIBLE.matcher(given.reveal()).replaceAll(" ").strip();
     try {
       if (text.startsWith(PREFIX)) {
-        byte[] plain = Base64.getUrlDecoder().decode(text.substring(PREFIX.length()));
+        byte[] plain =
+            Base64.getUrlDecoder().decode(text.substring(PREFIX.length()).replace(" ", ""));
         text = new String(plain, StandardCharsets.UTF_8);
       }
       Map<String, String> properties = PropertyString.parse(text, "host").asMap();

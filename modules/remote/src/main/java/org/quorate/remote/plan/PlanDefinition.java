@@ -127,7 +127,7 @@ public record PlanDefinition(
   }
 
   private static Set<VmId> guests(String list) {
-    return Stream.of(list.strip().split("[,\\s]+", -1))
+    return Stream.of(list.strip().split("[,;\\h]+", -1))
         .map(PlanDefinition::guest)
         .collect(Collectors.toCollection(TreeSet::new));
   }
@@ -139,7 +139,7 @@ public record PlanDefinition(
   private static Map<VmId, Set<VmId>> order(String rules) {
     Map<VmId, Set<VmId>> after = new TreeMap<>();
     for (String rule : rules.split(";", -1)) {
-      String[] sides = rule.split(" after ", -1);
+      String[] sides = rule.replaceAll("\\h+", " ").split(" after ", -1);
       if (sides.length != 2) {
         throw new InvalidInput(
             Message.of(
@@ -158,7 +158,7 @@ public record PlanDefinition(
 
   private static Map<VmId, String> checks(String list, HaOrder ha) {
     Map<VmId, String> checks = new TreeMap<>();
-    for (String entry : list.split("\\s+", -1)) {
+    for (String entry : list.split("\\h+", -1)) {
       String[] sides = entry.split("=", 2);
       if (sides.length != 2
           || !sides[0].matches("(vm:|ct:)?[0-9]+")

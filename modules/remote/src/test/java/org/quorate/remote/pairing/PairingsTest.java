@@ -61,6 +61,17 @@ class PairingsTest {
   }
 
   @Test
+  void aTokenSurvivesEditorsAndMail() {
+    Endpoint endpoint = Endpoint.parse(Secret.of(ENDPOINT));
+    String word = endpoint.encoded().reveal();
+    for (String pasted :
+        List.of(
+            "\ufeff" + word, "\ufeff" + ENDPOINT + "\u00a0", word.replaceAll(".{40}", "$0\r\n "))) {
+      assertThat(Endpoint.parse(Secret.of(pasted))).isEqualTo(endpoint);
+    }
+  }
+
+  @Test
   void aBadSectionDisablesOnlyItself() throws IOException {
     String text =
         """

@@ -70,6 +70,16 @@ class PlanDefinitionTest {
   }
 
   @Test
+  void anyBlankSeparatesWords() {
+    Section plain = SectionConfig.parse(SECTION).sections().getFirst();
+    for (String blank : List.of("\t", "\u00a0")) {
+      String text = SECTION.replaceAll(" (?!03:00)", blank).replace(",", "," + blank);
+      assertThat(PlanDefinition.read(SectionConfig.parse(text).sections().getFirst(), ANY_CHECK))
+          .isEqualTo(PlanDefinition.read(plain, ANY_CHECK));
+    }
+  }
+
+  @Test
   void aSectionHasItsOrderAndChecks() {
     PlanDefinition plan =
         PlanDefinition.read(SectionConfig.parse(SECTION).sections().getFirst(), ANY_CHECK);
