@@ -47,6 +47,16 @@ class RemoteGuestsTest {
       east.run("qm destroy 100");
       assertThat(east.json("quorate remote guests")).isEmpty();
       assertThat(west.run("quorate remote abandon east")).contains("100");
+
+      east.run("qm create 100 --memory 16");
+      east.run("qm create 101 --memory 16");
+      claim(east, "damaged");
+      Files.writeString(
+          east.etcPve().resolve("remote-replication.cfg"),
+          "job: both\n\tremote west\n\tguests 100,101\n\tdisable 1\n");
+      assertThat(east.json("quorate remote jobs").findValuesAsString("guest"))
+          .as("an unreadable claim affects only its guest")
+          .containsExactly("101");
     }
   }
 

@@ -88,7 +88,12 @@ public record RemoteCoverage(
         continue;
       }
       GuestConfig config = guests.read(node, guest).orElse(null);
-      Optional<GuestOwnership.Claim> claim = ownership.of(guest);
+      Optional<GuestOwnership.Claim> claim;
+      try {
+        claim = ownership.of(guest);
+      } catch (Refused unreadable) {
+        continue; // it may be the remote's; the health check of claims reports it
+      }
       if (config != null
           && !(config.isTemplate() && job.pool().isPresent())
           && claim.stream().allMatch(one -> one.role() == GuestOwnership.Role.OWNER)) {
