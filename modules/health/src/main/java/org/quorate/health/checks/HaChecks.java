@@ -78,7 +78,7 @@ public record HaChecks(
     Set<String> members =
         cluster.members().stream().map(NodeName::value).collect(Collectors.toSet());
     ManagerStatus manager = cluster.ha().managerStatus();
-    Set<String> away = new OwnershipCheck(cluster.ha().tree()).away();
+    Set<String> away = new OwnershipCheck(cluster).away();
     for (HaStatusRow row : rows) {
       if (row instanceof HaDownRow down && away.contains(down.sid().name())) {
         continue;

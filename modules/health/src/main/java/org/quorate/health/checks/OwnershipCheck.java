@@ -7,20 +7,21 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.quorate.clusterfs.client.status.PublishedStatus;
 import org.quorate.health.CheckOutcome;
 import org.quorate.health.Finding;
 import org.quorate.model.Message;
-import org.quorate.model.tree.Tree;
+import org.quorate.model.NodeName;
 import org.quorate.remote.ownership.ClaimStatus;
 import org.quorate.remote.ownership.ClaimStore;
 
 /** The check {@code ownership}: which of two clusters may run each guest that they share. */
-public record OwnershipCheck(Tree tree) {
+public record OwnershipCheck(ClusterFacts cluster) {
   /** Longer than a handover, and than the exchange after a boot. */
   private static final Duration SETTLES = Duration.ofMinutes(3);
 
   public CheckOutcome run() throws IOException {
-    List<ClaimStatus> claims = ClaimStore.statuses(tree);
+    List<ClaimStatus> claims = ClaimStore.statuses(cluster.ha().tree());
     if (claims.isEmpty()) {
       return CheckOutcome.unused(
           Message.of("health.ownership.unused", "no guest is shared with another cluster"));
@@ -29,6 +30,10 @@ public record OwnershipCheck(Tree tree) {
     for (ClaimStatus claim : claims) {
       (claim.bothRan() ? Optional.of(bothRan(claim)) : ofState(claim))
           .ifPresent(finding -> findings.add(finding.about(Finding.VMID, claim.vmid())));
+    }
+    List<NodeName> old = PublishedStatus.ignoringClaims(cluster.view());
+    if (!old.isEmpty()) {
+      findings.add(ignoredBy(old));
     }
     return CheckOutcome.of(
         Message.of(
@@ -40,13 +45,26 @@ public record OwnershipCheck(Tree tree) {
 
   /** The guests that are down here because another cluster has them. */
   Set<String> away() throws IOException {
-    return ClaimStore.statuses(tree).stream()
+    return ClaimStore.statuses(cluster.ha().tree()).stream()
         .filter(
             claim ->
                 claim.state() == ClaimStatus.State.STANDBY
                     || claim.state() == ClaimStatus.State.SUPERSEDED)
         .map(claim -> Integer.toString(claim.vmid()))
         .collect(Collectors.toSet());
+  }
+
+  private static Finding ignoredBy(List<NodeName> nodes) {
+    return Finding.warning(
+            "ownership/old-nodes",
+            Message.of(
+                "finding.ownership.old-nodes",
+                "{nodes} would start guests that another cluster owns",
+                nodes),
+            Message.of(
+                "remedy.ownership.old-nodes",
+                "Quorate 0.3.0 and Proxmox VE ignore claims. Update these nodes, or remove them from the cluster."))
+        .notifiedAfter(SETTLES);
   }
 
   private static Finding bothRan(ClaimStatus claim) {

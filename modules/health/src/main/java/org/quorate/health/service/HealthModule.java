@@ -282,8 +282,7 @@ public final class HealthModule {
             REGULARLY,
             nodes,
             new RemoteReplicationCheck(sources.remoteSyncs())::run),
-        new HealthCheck(
-            "ownership", REGULARLY, nodes, LASTING, new OwnershipCheck(cluster.ha().tree())::run),
+        new HealthCheck("ownership", REGULARLY, nodes, LASTING, new OwnershipCheck(cluster)::run),
         new HealthCheck(
             "remote-replicas",
             REGULARLY,

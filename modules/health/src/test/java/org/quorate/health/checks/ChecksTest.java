@@ -1585,4 +1585,16 @@ class ChecksTest {
     cluster.write(ReplicaTimes.path(new NodeName("node2")), "190-0 " + node + " 7\n");
     return cluster.check("storages").findings().getFirst().remedy().text();
   }
+
+  @Test
+  void aNodeThatIgnoresClaimsIsReported() throws Exception {
+    cluster.tree.directories("remote-guests");
+    cluster.write(
+        "remote-guests/100", "0123456789abcdef,vmid=100,role=standby,generation=2,remote=lyon\n");
+    cluster.publish(2, PublishedStatus.HAS_FIREWALL, "true");
+    assertThat(causes()).contains("ownership/old-nodes");
+
+    cluster.publish(3, PublishedStatus.HAS_FIREWALL, "true");
+    is("ownership", OK);
+  }
 }

@@ -13,7 +13,6 @@ import org.quorate.api.Request;
 import org.quorate.api.Verb;
 import org.quorate.cluster.status.ClusterMembers;
 import org.quorate.clusterfs.client.ClusterInfo;
-import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.clusterfs.client.status.GuestState;
 import org.quorate.clusterfs.client.status.PublishedStatus;
@@ -66,19 +65,9 @@ public record LocalCluster(
     }
   }
 
-  /** The firewall came with the same release. A node of Proxmox VE publishes neither value. */
   @Override
   public List<NodeName> withoutGate() {
-    ClusterInfo info = view.info();
-    return info.nodes().stream()
-        .filter(node -> !node.name().equals(info.node()))
-        .filter(
-            node ->
-                view.published(node.name(), PublishedStatus.NODE).isPresent()
-                    || (info.foreign() && node.online()))
-        .map(ClusterNode::name)
-        .filter(node -> view.published(node, PublishedStatus.HAS_FIREWALL).isEmpty())
-        .toList();
+    return PublishedStatus.ignoringClaims(view);
   }
 
   @Override

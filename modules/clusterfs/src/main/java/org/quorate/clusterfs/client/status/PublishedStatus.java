@@ -11,6 +11,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
@@ -89,6 +91,22 @@ public final class PublishedStatus {
   /** Only what is {@linkplain ClusterView#current current}. */
   public static PublishedStatus current(ClusterView cluster) {
     return new PublishedStatus((node, key) -> cluster.current(node, key));
+  }
+
+  /**
+   * The other nodes that would start a guest which another cluster owns. Claims came with the same
+   * release as the firewall; a node of Proxmox VE publishes nothing.
+   */
+  public static List<NodeName> ignoringClaims(ClusterView view) {
+    ClusterInfo info = view.info();
+    return info.nodes().stream()
+        .filter(node -> !node.name().equals(info.node()))
+        .filter(
+            node ->
+                view.published(node.name(), NODE).isPresent() || (info.foreign() && node.online()))
+        .map(ClusterNode::name)
+        .filter(node -> view.published(node, HAS_FIREWALL).isEmpty())
+        .toList();
   }
 
   /** Whether a guest of this type that the node does not list is known to be stopped. */
