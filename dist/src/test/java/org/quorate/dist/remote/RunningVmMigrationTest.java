@@ -157,4 +157,22 @@ class RunningVmMigrationTest {
     awaitAbsent(owner.equals(east) ? west : east, vmid);
     owner.run("qm stop " + vmid);
   }
+
+  @Test
+  void aVmThatIsKeptHereAlthoughItRunsThereIsReported() throws Exception {
+    run(120);
+    east.link().cut();
+    west.link().cutWhen(() -> phases(west).contains("arrived"));
+    east.refusal("qm remote-migrate 120 west --online --delete");
+
+    east.run("quorate remote resolve 120 --keep here");
+    assertRuns(east, 120);
+    west.link().heal();
+
+    await().until(() -> west.json("quorate remote guests").at("/0/both-ran").asInt(0) == 1);
+    assertRuns(west, 120);
+    east.run("qm stop 120");
+    west.run("qm stop 120");
+    west.run("qm destroy 120");
+  }
 }

@@ -402,10 +402,11 @@ public final class PauseTracker {
 
   /**
    * Not while another operation may rely on the pause; a backup does so only while it fixes its
-   * point in time. Not without quorum either: the guest may run on another node by now.
+   * point in time. Not without quorum or against its claim either: the guest may run elsewhere by
+   * now.
    */
   private void resume(VmId vmid) throws IOException, InterruptedException {
-    if (!ownership.isPresent()) {
+    if (!ownership.isPresent() || ownership.claims().obstacle(vmid, true).isPresent()) {
       return;
     }
     try (GuestLocks.@Nullable Held held = locks.take(vmid, Duration.ZERO)) {

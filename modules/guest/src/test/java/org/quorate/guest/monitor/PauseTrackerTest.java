@@ -27,9 +27,11 @@ import org.quorate.guest.StartOptions;
 import org.quorate.guest.StoppedGuests;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.vm.Guests;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.model.process.Program;
+import org.quorate.model.remote.StartGate;
 import org.quorate.model.tree.Quorum;
 import org.quorate.testing.Suite;
 
@@ -185,6 +187,18 @@ class PauseTrackerTest implements PauseTracker.Listener {
     pausedByAFailedWrite();
     var unused = new Guests(node.wiring(Quorum.of(() -> false))).pauses().poll(this);
     assertThat(asked()).isEqualTo("io-error");
+    awaitState("");
+  }
+
+  @Test
+  @Tag(Suite.GUESTS)
+  void aGuestThatAnotherClusterHasTakenOverStaysPaused() throws Exception {
+    pausedByAFailedWrite();
+    node.guests.gateWith(_ -> Optional.of(new StartGate.Closed(true, Message.verbatim("away"))));
+    var unused = node.guests.pauses().poll(this);
+    assertThat(asked()).isEqualTo("io-error");
+
+    node.guests.gateWith(StartGate.OPEN);
     awaitState("");
   }
 

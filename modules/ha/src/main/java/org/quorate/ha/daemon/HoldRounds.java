@@ -174,11 +174,10 @@ final class HoldRounds implements Rounds.Round {
     for (ServiceId sid : guests) {
       Optional<ServiceState> state =
           Optional.ofNullable(status.services().get(sid)).map(ServiceRecord::state);
-      // Another cluster may have taken it over meanwhile. Such a guest stays held.
-      boolean permitted = permit.isGranted(VmId.parse(sid.name()));
+      StartPermit.Status claim = permit.status(VmId.parse(sid.name()));
       var facts =
           new ResumeRule.Facts(
-              leased && permitted, tree.majority(), holds.stampOf(sid), stampOf(sid, tree), state);
+              leased, tree.majority(), holds.stampOf(sid), stampOf(sid, tree), state, claim);
       try {
         holds.decide(sid, facts, lease.orElse(0), fresh);
         once.over(sid.toString());

@@ -27,6 +27,9 @@ public final class DiscardReasons {
                   "incident.hold.unknown",
                   "without a majority of the nodes, it is unknown whether it ran elsewhere"));
 
+  static final TextFormats.Format TAKEN_OVER =
+      ALL.add(_ -> Message.of("incident.hold.taken-over", "another cluster has taken it over"));
+
   private DiscardReasons() {}
 
   public static Message parse(String text) {

@@ -3,6 +3,7 @@ package org.quorate.ha.hold;
 import java.util.Optional;
 import org.quorate.ha.status.ServiceState;
 import org.quorate.model.hold.DiskEvidence;
+import org.quorate.model.remote.StartPermit;
 
 /**
  * Decides whether a held guest may resume. Its memory matches its disks only if no other node has
@@ -20,13 +21,25 @@ public final class ResumeRule {
    * @param before the last stamp that was read under the previous lease
    * @param now empty if the configuration is not this node's
    * @param state in the master's status; empty if it has no record
+   * @param claim whether another cluster has taken the guest over
    */
   public record Facts(
       boolean leased,
       boolean complete,
       Optional<OwnerStamp> before,
       Optional<OwnerStamp> now,
-      Optional<ServiceState> state) {}
+      Optional<ServiceState> state,
+      StartPermit.Status claim) {
+    /** Of a guest that is not shared with another cluster. */
+    public Facts(
+        boolean leased,
+        boolean complete,
+        Optional<OwnerStamp> before,
+        Optional<OwnerStamp> now,
+        Optional<ServiceState> state) {
+      this(leased, complete, before, now, state, StartPermit.Status.GRANTED);
+    }
+  }
 
   /** The decision. */
   public sealed interface Verdict {}
@@ -36,6 +49,12 @@ public final class ResumeRule {
 
   /** The guest is killed, and none of its queued writes may be sent. */
   public record Discard(String reason) implements Verdict {}
+
+  /**
+   * As {@link Resume} for its queued writes, since no other node has used its disks; the guest
+   * itself is killed.
+   */
+  public record Stop(String reason) implements Verdict {}
 
   /** The decision needs the evidence of the disks. */
   public record CheckDisks() implements Verdict {}
@@ -56,7 +75,7 @@ public final class ResumeRule {
             .state()
             .filter(state -> state == ServiceState.FENCE || state == ServiceState.RECOVERY)
             .isPresent();
-    if (!facts.leased() || recovering) {
+    if (!facts.leased() || recovering || facts.claim() == StartPermit.Status.UNDECIDED) {
       return new Wait();
     }
     if (facts.before().filter(facts.now().get()::continues).isEmpty()) {
@@ -65,10 +84,14 @@ public final class ResumeRule {
     if (disks.isEmpty()) {
       return new CheckDisks();
     }
+    Verdict undisturbed =
+        facts.claim() == StartPermit.Status.AWAY
+            ? new Stop(DiscardReasons.TAKEN_OVER.text())
+            : new Resume();
     return switch (disks.get()) {
       case CHANGED -> new Discard(DiscardReasons.DISKS_USED.text());
-      case UNCHANGED -> new Resume();
-      case NONE -> facts.complete() ? new Resume() : new Discard(DiscardReasons.UNKNOWN.text());
+      case UNCHANGED -> undisturbed;
+      case NONE -> facts.complete() ? undisturbed : new Discard(DiscardReasons.UNKNOWN.text());
     };
   }
 }

@@ -28,7 +28,28 @@ public record StartPermit(Tree tree, Path run, LongSupplier uptimeMs) {
   private static final Pattern OWNED =
       Pattern.compile("[0-9a-f]{16},vmid=[0-9]+,role=owner,generation=[0-9]+,");
 
+  private static final Pattern PASSIVE =
+      Pattern.compile("[0-9a-f]{16},vmid=[0-9]+,role=(standby|superseded),");
+
   private static final Pattern WITNESSED = Pattern.compile("([0-9]{1,18}) ([0-9]{1,18})\n");
+
+  /** What a claim means for its guest. */
+  public enum Status {
+    GRANTED,
+    /** It is not known which cluster may run the guest. */
+    UNDECIDED,
+    /** The guest is the other cluster's, so waiting does not help. */
+    AWAY
+  }
+
+  public Status status(VmId guest) throws IOException {
+    if (isGranted(guest)) {
+      return Status.GRANTED;
+    }
+    return PASSIVE.matcher(tree.read(ClaimFiles.of(guest)).orElse("")).lookingAt()
+        ? Status.AWAY
+        : Status.UNDECIDED;
+  }
 
   /** True for a guest without a claim. */
   public boolean isGranted(VmId guest) throws IOException {

@@ -1,5 +1,7 @@
 package org.quorate.remote.ownership;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
@@ -21,6 +23,7 @@ import org.quorate.model.VmId;
 import org.quorate.model.remote.RemoteApi;
 import org.quorate.model.remote.RemoteName;
 import org.quorate.model.remote.Remotes;
+import org.quorate.model.remote.StartGate;
 import org.quorate.model.remote.StartPermit;
 import org.quorate.model.remote.Tunnel;
 import org.quorate.model.tree.Tree;
@@ -48,6 +51,7 @@ final class Site implements ThisCluster, RemoteApi {
   final ClaimStore store;
   final ClaimExchange exchange;
   final ClaimGate gate;
+  final StartPermit permit;
   final StoredOwnership ownership;
   final ClaimControl control;
   final Reconciler reconciler;
@@ -58,7 +62,7 @@ final class Site implements ThisCluster, RemoteApi {
     run = directory.resolve("run");
     InstantSource clock = () -> Instant.ofEpochMilli(nowMs.get());
     store = new ClaimStore(tree, (_, edit) -> edit.call());
-    StartPermit permit = new StartPermit(tree, run, nowMs::get);
+    permit = new StartPermit(tree, run, nowMs::get);
     ClusterBoot boot = new ClusterBoot(store, this, permit);
     exchange = new ClaimExchange(store, boot, remotes(), clock);
     gate = new ClaimGate(store, permit, clock, () -> {});
@@ -91,7 +95,14 @@ final class Site implements ThisCluster, RemoteApi {
 
   /** Why the guest may not start; empty if it may. */
   String obstacle(VmId guest) throws IOException {
-    return gate.check(guest).map(closed -> closed.why().text()).orElse("");
+    Optional<StartGate.Closed> closed = gate.check(guest);
+    assertThat(permit.status(guest))
+        .as("what quorate-ha reads")
+        .isEqualTo(
+            closed
+                .map(one -> one.away() ? StartPermit.Status.AWAY : StartPermit.Status.UNDECIDED)
+                .orElse(StartPermit.Status.GRANTED));
+    return closed.map(one -> one.why().text()).orElse("");
   }
 
   ClaimStatus status() throws IOException {

@@ -239,14 +239,20 @@ public final class GuestHolds {
     switch (verdict) {
       case ResumeRule.Wait _, ResumeRule.CheckDisks _ -> {}
       case ResumeRule.Discard(String reason) -> discard(sid, guest, reason);
-      case ResumeRule.Resume _ -> {
-        if (fresh.getAsBoolean()) {
-          guest.release();
-          verifyAtMs = Long.MIN_VALUE; // which opens its barrier
-
-          releasedMs.put(sid, bootMs.getAsLong());
-        }
+      case ResumeRule.Stop(String reason) -> {
+        guest.stop(reason);
+        release(sid, guest, fresh);
       }
+      case ResumeRule.Resume _ -> release(sid, guest, fresh);
+    }
+  }
+
+  private void release(ServiceId sid, HeldGuest guest, BooleanSupplier fresh)
+      throws IOException, InterruptedException {
+    if (fresh.getAsBoolean()) {
+      guest.release();
+      verifyAtMs = Long.MIN_VALUE; // which opens its barrier
+      releasedMs.put(sid, bootMs.getAsLong());
     }
   }
 

@@ -29,6 +29,7 @@ import org.quorate.model.hold.GuestHold;
 import org.quorate.model.hold.HoldRecords;
 import org.quorate.model.hold.StorageBarrier;
 import org.quorate.model.hold.WriteRoute;
+import org.quorate.model.remote.StartPermit;
 
 /** The order of a hold's steps, with a guest and a barrier that exist only in memory. */
 class GuestHoldsTest {
@@ -42,6 +43,7 @@ class GuestHoldsTest {
   private final Host host = new Host();
   private HoldRecords records;
   private GuestHolds holds;
+  private StartPermit.Status claim = StartPermit.Status.GRANTED;
 
   private static final class Host implements GuestHold, StorageBarrier {
     volatile boolean runs = true;
@@ -163,7 +165,8 @@ class GuestHoldsTest {
   private void round(OwnerStamp now, boolean fresh) throws Exception {
     holds.decide(
         VM,
-        new ResumeRule.Facts(true, true, holds.stampOf(VM), Optional.of(now), Optional.empty()),
+        new ResumeRule.Facts(
+            true, true, holds.stampOf(VM), Optional.of(now), Optional.empty(), claim),
         1,
         () -> fresh);
     var unused = holds.maintain(() -> fresh);
@@ -221,6 +224,29 @@ class GuestHoldsTest {
         });
     host.storage.countDown();
     assertThat(end(STAMP).resumed()).isTrue();
+  }
+
+  @Test
+  void aGuestThatAnotherClusterHasTakenOverEndsWithoutAResetOfItsHost() throws Exception {
+    holdBlocked();
+    claim = StartPermit.Status.UNDECIDED;
+    round(STAMP, true);
+    assertThat(host.runs && host.blocked).isTrue();
+
+    claim = StartPermit.Status.AWAY;
+    round(STAMP, true);
+    assertThat(host.runs).isFalse();
+
+    until(
+        () -> {
+          round(STAMP, true);
+          return !host.blocked;
+        });
+    nowMs.addAndGet(GuestHolds.DISCARD_MAX_MS);
+    assertThat(holds.verify()).isEmpty();
+    host.storage.countDown();
+    assertThat(end(STAMP).reason()).contains("another cluster");
+    assertThat(host.suspended).as("it was never continued").isTrue();
   }
 
   @Test

@@ -250,6 +250,7 @@ final class HoldLoop {
     switch (ResumeRule.decide(facts, Optional.of(DiskEvidence.NONE))) {
       case ResumeRule.Wait _, ResumeRule.CheckDisks _ -> {}
       case ResumeRule.Discard(String reason) -> discard(guest, reason);
+      case ResumeRule.Stop _ -> throw new IllegalStateException("no second cluster is simulated");
       case ResumeRule.Resume _ -> {
         if (fresh.getAsBoolean()) {
           held.release(guest);
