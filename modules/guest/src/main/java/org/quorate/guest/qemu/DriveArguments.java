@@ -123,7 +123,8 @@ final class DriveArguments {
         .filter(aio -> image.isLocal() && (ioUring || !aio.equals("io_uring")))
         .filter(aio -> !drive.cdrom() || !aio.equals("native"))
         .ifPresent(aio -> options.put("file.aio", aio));
-    options.putAll(image.options(drive.cdrom()));
+    // In a volume that is a device, the driver for a host's CD drive would find no medium.
+    options.putAll(image.options(drive.cdrom() && drive.volume().isEmpty()));
     return options;
   }
 
