@@ -9,5 +9,7 @@ else
   ln -sfn /proc/self/fd /dev/fd
   mount -t devpts -o gid=5,mode=620,ptmxmode=666 devpts /dev/pts
   mount -t cgroup2 cgroup2 /sys/fs/cgroup
+  apparmor=/sys/module/apparmor/parameters/enabled # whose parser only bin/test-container-kernel has
+  [ ! -e $apparmor ] || { echo N >/run/apparmor && mount --bind /run/apparmor $apparmor; }
   printf 'root:%s\n' 100000:65536 1000:1 | tee /etc/subuid >/etc/subgid # the IDs that LXC may map, with the package uidmap
 fi

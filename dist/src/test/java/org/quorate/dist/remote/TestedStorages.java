@@ -1,11 +1,13 @@
 package org.quorate.dist.remote;
 
+import static org.awaitility.Awaitility.await;
 import static org.quorate.dist.remote.Migrations.program;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.List;
 import org.quorate.testing.ZfsCases;
 
@@ -61,6 +63,15 @@ final class TestedStorages {
       case "zfspool" -> List.of("pool rpool/node1", "sparse 1");
       case "rbd" -> {
         program("ceph", "osd", "pool", "create", "remote", "1");
+        // Only a manager reports the free space, of which replicas leave a reserve.
+        program(
+            "sh",
+            "-c",
+            "mkdir $0 && ceph-mgr --id a --mgr-data $0 --mgr-module-path $0 >/dev/null 2>&1",
+            "/run/ceph/mgr");
+        await()
+            .pollInterval(Duration.ofSeconds(2))
+            .until(() -> program("ceph", "df").contains("remote"));
         Files.copy(Path.of(CEPH), site.etcPve().resolve("ceph.conf"));
         yield List.of("pool remote");
       }
