@@ -143,6 +143,8 @@ const LOCKS: Record<string, () => string> = {
   'snapshot-delete': () => t('snapshot removal'),
   suspended: () => t('hibernated'),
   migrated: () => t('migrated to another cluster'),
+  replica: () => t('receives recovery points'),
+  switchover: () => t('switchover to another cluster'),
   suspending: () => t('hibernation'),
 };
 

@@ -9,7 +9,7 @@
   import TableSection from '../ui/TableSection.svelte';
   import { moment } from '../ui/units';
   import { t } from '../ui/words';
-  import { addPlan, mayEdit, planActions } from './plans';
+  import { addPlan, mayEdit, planActions, problemsOf } from './plans';
   import { kindOf, outcomeOf, placeOf, resultOf, span } from './remote';
   import Status from './Status.svelte';
 
@@ -53,6 +53,7 @@
     empty={t('This plan has never been run or tested.')}
   >
     <p>{t('{what}: {why}', { what: t('Guests'), why: plan.guests.map(guest => label(guest)).join(', ') })}</p>
+    {#each problemsOf(plan) as problem (problem)}<p><Status sign={{ shape: 'warn', tone: 'warn', word: problem }} /></p>{/each}
     {#if plan.running}<p role="status">{t('{what}: {why}', { what: kindOf(plan.running), why: t('in progress') })}</p>{/if}
   </TableSection>
 {/each}

@@ -52,6 +52,26 @@ const remove = ({ plan }: PlanStatus) =>
     run: () => call('DELETE', `/cluster/recovery-plans/${plan}`).then(refresh),
   });
 
+const acceptWithdrawal = ({ plan, withdrawn }: PlanStatus) =>
+  confirm({
+    title: t('Edit the recovery plan {plan}', { plan }),
+    text: t('Tests and failovers no longer start these guests. Their replicas stay.'),
+    lines: withdrawn.map(String),
+    action: t('Remove'),
+    run: () => call('PUT', `/cluster/recovery-plans/${plan}`, { delete: 'withdrawn' }).then(refresh),
+  });
+
+/** Why a failover would not do what the plan says. */
+export function problemsOf({ unprotected, missing, withdrawn, delivered, remote, error }: PlanStatus): string[] {
+  const lacking = [...unprotected, ...missing];
+  const problems: [boolean, string][] = [
+    [lacking.length > 0, t('No recovery point: {guests}', { guests: lacking.join(', ') })],
+    [withdrawn.length > 0, t('Withdrawn by {remote}, but still started by a failover: {guests}', { remote, guests: withdrawn.join(', ') })],
+    [!delivered && !error, t('{remote} has not received the current plan.', { remote })],
+  ];
+  return problems.filter(([applies]) => applies).map(([, text]) => text);
+}
+
 const test = ({ plan }: PlanStatus) =>
   openForm({
     title: t('Test recovery plan {whom}', { whom: plan }),
@@ -92,6 +112,7 @@ export function planActions(status: PlanStatus): Choice[] {
     [runs && ['here', 'split'].includes(status.location), handOver(status)],
     [replicas, { label: `${kindOf('failover')}…`, run: () => open(Failover, { plan: status.plan }) }],
     [mayEdit() && Boolean(status['defined-here']), { label: t('Edit…'), run: () => edit(status) }],
+    [mayEdit() && status.withdrawn.length > 0, { label: t('Accept the withdrawal…'), run: () => acceptWithdrawal(status) }],
     [mayEdit(), { label: t('Remove…'), run: () => remove(status) }],
   ];
   return actions.filter(([offered]) => offered).map(([, action]) => action);

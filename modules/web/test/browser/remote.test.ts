@@ -41,6 +41,9 @@ test('a remote is paired, its plans are run, and targets are set', async () => {
     await sends('Failover', 'POST /cluster/recovery-plans/office/failover', { points: '5100=00000000000000a1' });
     await click('Switchover…');
     await sends('Switchover', 'POST /cluster/recovery-plans/shop/switchover', {});
+    await main.getByText('Withdrawn by lyon, but still started by a failover: 5100').waitFor();
+    await click('Accept the withdrawal…');
+    await sends('Remove', 'PUT /cluster/recovery-plans/office', { delete: 'withdrawn' });
 
     await go('#/guest/100/protection');
     await main.getByText('not measured').waitFor();

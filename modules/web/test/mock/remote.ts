@@ -5,7 +5,7 @@ import { now } from './cluster';
 
 const plan = (name: string, vmid: number, guest: string, here: 0 | 1): PlanStatus => ({
   plan: name, remote: 'lyon', 'defined-here': here, options: here ? { guests: String(vmid) } : {}, location: here ? 'here' : 'remote', delivered: 1, 'network-checks': 1, 'bridge-map': '1',
-  guests: [{ vmid, type: 'qemu', name: guest, here, after: [], ready: ['agent'], timeout: 300 }], unprotected: [], missing: [], withdrawn: [], copies: [], 'left-over': 0,
+  guests: [{ vmid, type: 'qemu', name: guest, here, after: [], ready: ['agent'], timeout: 300 }], unprotected: [], missing: [], withdrawn: here ? [] : [vmid], copies: [], 'left-over': 0,
   results: [{ id: name, kind: 'test', outcome: 'ok', here: 1, started: now() - 7200, 'duration-ms': 60_000, guests: [{ identity: name, vmid, name: guest, state: 'ready', 'elapsed-ms': 42_000, 'point-age': 31 }] }],
 });
 
@@ -32,6 +32,7 @@ export const remote: Answers = {
   'GET /cluster/remote-replicas': () => [{ vmid: 5100, type: 'qemu', name: 'files', identity: 'office', remote: 'lyon', source: 100, node: 'node2', storage: 'local', points: 1, bytes: 1 << 30, age: 45, activated: 0 }],
   'GET /cluster/remote-replicas/(\\d+)/points': () => [{ point: '00000000000000a1', taken: now() - 45, age: 45, bytes: 1 << 30, stopped: 0 }],
   'GET /cluster/recovery-plans': cluster => state(cluster).plans,
+  'PUT /cluster/recovery-plans/([^/]+)': () => null,
   'GET /cluster/recovery-plans/([^/]+)/points': () => ({ remote: 'lyon', 'source-answers': 1, points: '5100=00000000000000a1', guests: [{ vmid: 5100, name: 'files', point: '00000000000000a1', age: 45, here: 0 }] }),
   'POST /cluster/recovery-plans/([^/]+)/(test|switchover|failover)': (cluster, [name, kind]) => void Object.assign(state(cluster).plans.find(each => each.plan === name)!, { running: kind }),
   'GET /cluster/protection': (_, __, { vmid }) => [statement(100, 'web-01'), statement(102, 'db-primary')].filter(each => !vmid || String(each.vmid) === vmid),
