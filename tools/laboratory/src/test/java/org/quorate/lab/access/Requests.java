@@ -123,10 +123,11 @@ final class Requests {
           case "privs" -> "VM.Console";
           case "schedule" -> "yearly";
           case "fingerprint" -> "00:".repeat(31) + "00";
+          case "point", "request", "identity" -> "0".repeat(16);
           case "secret" -> "0".repeat(64);
           case "config-keys" -> "global:fsid";
           case "password" -> "changed-password";
-          case "link", "osdid" -> "1";
+          case "link", "osdid", "pos" -> "1";
           case "flag" -> "noout";
           case "cluster" -> "00000000-0000-0000-0000-000000000000";
           case "type" -> "dir";
