@@ -5,6 +5,7 @@ import org.quorate.model.GuestType;
 import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
+import org.quorate.model.remote.GuestCopies;
 import org.quorate.model.remote.RemoteReplicas;
 import org.quorate.storage.usage.UnfinishedVolumes;
 
@@ -14,13 +15,13 @@ public final class ConfigLock {
   public static final String MIGRATE = "migrate";
 
   /** The source that a migration to another cluster has kept. Only an administrator removes it. */
-  public static final String MIGRATED = "migrated";
+  public static final String MIGRATED = GuestCopies.MIGRATED_LOCK;
 
   /**
    * A guest whose disks receive another cluster's recovery points. No recovery removes it, only an
    * activation.
    */
-  public static final String REPLICA = "replica";
+  public static final String REPLICA = GuestCopies.REPLICA_LOCK;
 
   public static final String SWITCHOVER = RemoteReplicas.SWITCHOVER_LOCK;
 

@@ -37,7 +37,7 @@ import org.quorate.guest.vm.Guests;
 import org.quorate.ha.manage.commands.HaRequests;
 import org.quorate.model.GuestType;
 import org.quorate.model.VmId;
-import org.quorate.model.remote.TestCopies;
+import org.quorate.model.remote.GuestCopies;
 import org.quorate.model.tree.SectionFile;
 import org.quorate.storage.node.Storages;
 
@@ -94,7 +94,7 @@ final class BackupWiring {
             defaults,
             listener);
     runner.withConfiguration(ClusterWiring.configBackups(node, storages)::take, writers);
-    runner.leaveOut(() -> TestCopies.all(node.tree()));
+    runner.leaveOut(() -> GuestCopies.all(node.tree()));
   }
 
   static BackupCoverage coverage(NodeContext node, AccessStore users) throws IOException {

@@ -1,5 +1,6 @@
 package org.quorate.health.checks;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -29,6 +30,7 @@ import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.json.JsonData;
+import org.quorate.model.remote.GuestCopies;
 
 /** The checks {@code backups} and {@code replication}. */
 public record DataProtectionChecks(
@@ -227,7 +229,8 @@ public record DataProtectionChecks(
         .causedBy(QuorumChecks.offline(node));
   }
 
-  public CheckOutcome replication() {
+  public CheckOutcome replication() throws IOException {
+    Set<VmId> copies = GuestCopies.all(cluster.ha().tree());
     SortedMap<NodeName, List<NodeReport.ReplicationStatus>> reported =
         cluster.reported(NodeReport::replication);
     long now = cluster.clock().instant().getEpochSecond();
@@ -238,7 +241,8 @@ public record DataProtectionChecks(
     int unsynced = 0;
     for (Map.Entry<NodeName, List<NodeReport.ReplicationStatus>> node : reported.entrySet()) {
       for (NodeReport.ReplicationStatus job : node.getValue()) {
-        if (job.nextSync() != 0 || job.lastTry() == 0) {
+        boolean enabled = job.nextSync() != 0 || job.lastTry() == 0;
+        if (enabled && copies.stream().noneMatch(copy -> copy.toString().equals(job.vmid()))) {
           count++;
           unsynced += job.lastSync() == 0 ? 1 : 0;
           oldest = job.lastSync() == 0 ? oldest : Math.min(oldest, job.lastSync());

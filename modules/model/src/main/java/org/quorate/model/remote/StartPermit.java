@@ -46,9 +46,11 @@ public record StartPermit(Tree tree, Path run, LongSupplier uptimeMs) {
     if (isGranted(guest)) {
       return Status.GRANTED;
     }
-    return PASSIVE.matcher(tree.read(ClaimFiles.of(guest)).orElse("")).lookingAt()
-        ? Status.AWAY
-        : Status.UNDECIDED;
+    return isAway(tree, guest) ? Status.AWAY : Status.UNDECIDED;
+  }
+
+  static boolean isAway(Tree tree, VmId guest) throws IOException {
+    return PASSIVE.matcher(tree.read(ClaimFiles.of(guest)).orElse("")).lookingAt();
   }
 
   /** True for a guest without a claim. */

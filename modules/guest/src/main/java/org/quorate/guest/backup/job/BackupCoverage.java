@@ -48,12 +48,13 @@ public final class BackupCoverage {
   }
 
   /**
-   * Whether a job selects the guest and can run on its node. A test copy needs none.
+   * Whether a job selects the guest and can run on its node. A copy of another cluster's guest
+   * needs none.
    *
    * @param defaults this node's, which stand in for those of the guest's node
    */
   public boolean isCovered(VmId vmid, NodeName node, BackupDefaults defaults) {
-    return jobs.testCopies().contains(vmid)
+    return jobs.copies().contains(vmid)
         || jobs.all().stream()
             .anyMatch(job -> selects(job, vmid, node) && canRun(job, node, defaults));
   }
@@ -131,8 +132,10 @@ public final class BackupCoverage {
         return _ -> false;
       }
       Set<VmId> excluded = new HashSet<>(request.exclude());
+      if (request.guests().isEmpty()) {
+        excluded.addAll(jobs.copies());
+      }
       if (request.guests().isEmpty() && request.pool().isEmpty()) {
-        excluded.addAll(jobs.testCopies());
         return vmid -> !excluded.contains(vmid);
       }
       Set<VmId> meant =

@@ -1,6 +1,7 @@
 package org.quorate.guest.backup.job;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.ObjectKind;
@@ -19,7 +21,7 @@ import org.quorate.model.config.Section;
 import org.quorate.model.config.SectionConfig;
 import org.quorate.model.config.StorageTrait;
 import org.quorate.model.io.ErrorText;
-import org.quorate.model.remote.TestCopies;
+import org.quorate.model.remote.GuestCopies;
 import org.quorate.model.tree.SectionFile;
 import org.quorate.model.tree.Tree;
 import org.quorate.operations.schedule.JobSchedule;
@@ -38,16 +40,19 @@ public final class BackupJobList {
   /** Why the key of a datastore prevents backups. */
   private final Map<StorageId, Message> keyProblems;
 
-  private final Set<VmId> testCopies;
+  private final BackupRunner.Copies source;
+
+  /** Read at the first use, because that looks at every guest. */
+  private @Nullable Set<VmId> copies;
 
   private BackupJobList(
       String jobs,
       String crontab,
       StorageConfig storages,
       Map<StorageId, Message> keyProblems,
-      Set<VmId> testCopies) {
+      BackupRunner.Copies source) {
     this.keyProblems = keyProblems;
-    this.testCopies = testCopies;
+    this.source = source;
     configured =
         SectionConfig.parse(jobs).sections().stream()
             .filter(job -> job.type().equals(BackupJobs.TYPE))
@@ -58,7 +63,7 @@ public final class BackupJobList {
 
   /** From the texts of {@code jobs.cfg} and {@code vzdump.cron}. */
   public static BackupJobList of(String jobs, String crontab, StorageConfig storages) {
-    return new BackupJobList(jobs, crontab, storages, Map.of(), Set.of());
+    return new BackupJobList(jobs, crontab, storages, Map.of(), Set::of);
   }
 
   public static BackupJobList of(Tree tree) throws IOException {
@@ -76,16 +81,23 @@ public final class BackupJobList {
         tree.read(CronJobs.FILE).orElse(""),
         storages,
         keyProblems,
-        TestCopies.all(tree));
+        () -> GuestCopies.all(tree));
   }
 
   public static BackupJobList read(SectionFile jobs) throws IOException {
     return of(jobs.tree());
   }
 
-  /** The temporary guests of recovery plans, which are backed up only if they are named. */
-  Set<VmId> testCopies() {
-    return testCopies;
+  /** The {@link GuestCopies}, which are backed up only if they are named. */
+  synchronized Set<VmId> copies() {
+    if (copies == null) {
+      try {
+        copies = source.get();
+      } catch (IOException unreadable) {
+        throw new UncheckedIOException(unreadable);
+      }
+    }
+    return copies;
   }
 
   /** The lines of {@code vzdump.cron} that do not run. */

@@ -92,11 +92,11 @@ public final class BackupRunner {
   private final BackupQueue queue = new BackupQueue();
 
   /** Set once by {@link #leaveOut}. */
-  private volatile TemporaryGuests temporary = Set::of;
+  private volatile Copies copies = Set::of;
 
-  /** The guests that a backup of all guests leaves out. */
+  /** The guests that a backup leaves out unless it names them. */
   @FunctionalInterface
-  public interface TemporaryGuests {
+  public interface Copies {
     Set<VmId> get() throws IOException;
   }
 
@@ -211,8 +211,8 @@ public final class BackupRunner {
     }
   }
 
-  public void leaveOut(TemporaryGuests guests) {
-    temporary = guests;
+  public void leaveOut(Copies guests) {
+    copies = guests;
   }
 
   /** Those guests that are on this node now. */
@@ -230,10 +230,11 @@ public final class BackupRunner {
     all.sort(Comparator.naturalOrder());
     if (!request.guests().isEmpty()) {
       all.retainAll(request.guests());
-    } else if (!request.pool().isEmpty()) {
-      all.retainAll(pools.apply(request.pool()));
     } else {
-      all.removeAll(temporary.get());
+      all.removeAll(copies.get());
+      if (!request.pool().isEmpty()) {
+        all.retainAll(pools.apply(request.pool()));
+      }
     }
     all.removeAll(request.exclude());
     return all;

@@ -36,7 +36,7 @@ import org.quorate.model.ServiceId;
 import org.quorate.model.VmId;
 import org.quorate.model.config.GuestConfig;
 import org.quorate.model.config.SectionConfig;
-import org.quorate.model.remote.TestCopies;
+import org.quorate.model.remote.GuestCopies;
 import org.quorate.model.replication.GuestReplicas;
 import org.quorate.model.replication.ReplicaLookup;
 import org.quorate.model.replication.ReplicaState;
@@ -127,7 +127,7 @@ public final class EnrolmentSurvey {
     Map<ServiceId, HostConstraints> ties = new TieFiles(files, stored).read(guests, _ -> true);
     ReplicaLookup replicas = new ReplicaLookup(files.tree()::read, stored);
     boolean containers = Collections.disjoint(ContainerSupport.read(files).older(), members);
-    Set<VmId> copies = TestCopies.all(files.tree());
+    Set<VmId> copies = GuestCopies.all(files.tree());
     List<Standing> all = new ArrayList<>();
     for (Map.Entry<ServiceId, ServiceConfig> guest : guests.entrySet()) {
       ServiceId sid = guest.getKey();

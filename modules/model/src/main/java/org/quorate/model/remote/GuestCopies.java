@@ -1,0 +1,42 @@
+package org.quorate.model.remote;
+
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.quorate.model.VmId;
+import org.quorate.model.tree.StoredGuest;
+import org.quorate.model.tree.StoredGuests;
+import org.quorate.model.tree.Tree;
+
+/**
+ * The guests of this cluster that are only copies of another cluster's: {@link TestCopies}, and the
+ * locked remains of guests that have moved there. They need no HA, backup or replication here.
+ */
+public final class GuestCopies {
+  public static final String MIGRATED_LOCK = "migrated";
+  public static final String REPLICA_LOCK = "replica";
+
+  private static final StoredGuest.Fact<String> LOCK = guest -> guest.config().get("lock", "");
+
+  private GuestCopies() {}
+
+  public static Set<VmId> all(Tree tree) throws IOException {
+    Set<VmId> copies = new HashSet<>(TestCopies.all(tree));
+    StoredGuests guests = tree.guests();
+    List<String> locks = guests.get(LOCK);
+    for (int index = 0; index < locks.size(); index++) {
+      VmId guest = guests.all().get(index).id();
+      boolean moved =
+          switch (locks.get(index)) {
+            case MIGRATED_LOCK -> true;
+            case REPLICA_LOCK, RemoteReplicas.SWITCHOVER_LOCK -> StartPermit.isAway(tree, guest);
+            default -> false;
+          };
+      if (moved) {
+        copies.add(guest);
+      }
+    }
+    return copies;
+  }
+}
