@@ -4,7 +4,9 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.ApiException;
 import org.quorate.api.Caller;
@@ -26,7 +28,7 @@ public record RemoteTask(
   private static final Duration EVERY = Duration.ofMillis(500);
 
   /** A node that does not respond for a minute may have failed; its task is no longer followed. */
-  private static final int SILENT_MAX = 120;
+  private static final Duration SILENT_MAX = Duration.ofMinutes(1);
 
   private static final int LINES = 1000;
   private static final String WARNING = "WARN: ";
@@ -52,9 +54,13 @@ public record RemoteTask(
 
   /** The same for a task that has been started. */
   public void follow(String upid) throws InterruptedException {
+    follow(upid, System::nanoTime);
+  }
+
+  void follow(String upid, LongSupplier nanoTime) throws InterruptedException {
     String task = "/tasks/" + Upid.pathSegment(upid);
     try {
-      watch(task);
+      watch(task, nanoTime);
     } catch (InterruptedException stop) {
       try {
         var unused = ask(Verb.DELETE, task, Map.of());
@@ -65,9 +71,9 @@ public record RemoteTask(
     }
   }
 
-  private void watch(String task) throws InterruptedException {
+  private void watch(String task, LongSupplier nanoTime) throws InterruptedException {
     long seen = 0;
-    int silent = 0;
+    OptionalLong silentSince = OptionalLong.empty();
     while (true) {
       try {
         boolean ended =
@@ -81,9 +87,13 @@ public record RemoteTask(
         if (ended) {
           return;
         }
-        silent = 0;
+        silentSince = OptionalLong.empty();
       } catch (ApiException away) {
-        if (++silent == SILENT_MAX) {
+        // Not a number of attempts: each request to a dead host lasts until its timeout.
+        long now = nanoTime.getAsLong();
+        if (silentSince.isEmpty()) {
+          silentSince = OptionalLong.of(now);
+        } else if (now - silentSince.getAsLong() >= SILENT_MAX.toNanos()) {
           log.warn("node '" + node + "' became unreachable: " + away.sentence());
           return;
         }
