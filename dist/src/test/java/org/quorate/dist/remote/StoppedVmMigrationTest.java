@@ -164,6 +164,7 @@ class StoppedVmMigrationTest {
     east.run("qm snapshot 102 before");
     assertThat(east.refusal("qm remote-migrate 102 west")).contains("qm delsnapshot 102");
     east.run("qm delsnapshot 102 before");
+    assertThat(east.refusal("qm remote-migrate 102 wets")).contains("remote 'wets' does not exist");
     west.run("qm create 502 --scsi0 local:0.01");
     assertThat(east.refusal("qm remote-migrate 102 502 west"))
         .contains("choose another target VMID");

@@ -10,13 +10,17 @@ import org.quorate.model.Quoted;
 public record RemoteName(@JsonValue String value) implements Comparable<RemoteName> {
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   public RemoteName {
-    if (!value.matches("[A-Za-z][A-Za-z0-9_-]{0,39}")) {
+    if (!isValid(value)) {
       throw new InvalidInput(
           Message.of(
               "remote.invalid-name",
               "'{value}' is not a valid name for a remote: use a letter, then up to 39 letters, digits, '-' or '_'",
               Quoted.of(value)));
     }
+  }
+
+  public static boolean isValid(String text) {
+    return text.matches("[A-Za-z][A-Za-z0-9_-]{0,39}");
   }
 
   @Override

@@ -185,7 +185,7 @@ public final class Pairings implements Remotes {
   public RemoteName endpoint(Secret endpoint) throws IOException {
     String text = endpoint.reveal().strip();
     // An endpoint has '=' or '.'. A UUID may be a token's secret, which an error must not show.
-    if (text.matches("[A-Za-z][A-Za-z0-9_-]{0,39}") && !text.matches("[0-9a-f-]{36}")) {
+    if (RemoteName.isValid(text) && !text.matches("[0-9a-f-]{36}")) {
       return get(new RemoteName(text)).name();
     }
     Endpoint parsed = Endpoint.parse(endpoint);

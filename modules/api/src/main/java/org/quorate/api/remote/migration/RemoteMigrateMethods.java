@@ -23,6 +23,7 @@ import org.quorate.model.Secret;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.remote.NameMapping;
+import org.quorate.model.remote.RemoteName;
 import org.quorate.model.remote.Remotes;
 
 /** The methods {@code remote_migrate} of VMs and containers. */
@@ -112,8 +113,8 @@ public record RemoteMigrateMethods(
     return GuestTasks.start(call, task, log -> departures.migrate(request, log));
   }
 
-  private Optional<NameMapping> mapping(Call call, String name) throws IOException {
-    if (call.optional(name).isEmpty() && !RemoteMigrateRights.namesRemote(call, remotes)) {
+  private static Optional<NameMapping> mapping(Call call, String name) {
+    if (call.optional(name).isEmpty() && !RemoteName.isValid(call.string(ENDPOINT).strip())) {
       throw ApiException.parameter(
           name,
           Message.of(
