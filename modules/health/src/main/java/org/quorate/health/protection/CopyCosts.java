@@ -64,13 +64,11 @@ record CopyCosts(
         shown);
   }
 
-  /** A run that did not try to start the guest shows nothing. */
   private static Optional<RecoveryCost.RecoveryProof> proof(RunResults.GuestRun run) {
-    GuestResult.State state = run.result().state();
-    if (state == GuestResult.State.STOPPED || state == GuestResult.State.UNKNOWN) {
+    if (!run.isEvidence()) {
       return Optional.empty();
     }
-    boolean passed = state != GuestResult.State.FAILED;
+    boolean passed = run.result().state() != GuestResult.State.FAILED;
     return Optional.of(
         new RecoveryCost.RecoveryProof(
             switch (run.kind()) {

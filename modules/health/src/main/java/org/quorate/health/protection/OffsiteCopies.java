@@ -54,9 +54,7 @@ public record OffsiteCopies(Map<VmId, Copy> copies, Set<VmId> notOwned) {
               status.remote(),
               status.lastPoint(),
               plans.stream()
-                  .filter(
-                      plan ->
-                          plan.isDelivered() && identity.flatMap(plan.plan()::guest).isPresent())
+                  .filter(plan -> identity.filter(plan::covers).isPresent())
                   .map(StoredPlan::name)
                   .findFirst(),
               identity.map(runs::get).orElse(List.of())));

@@ -25,6 +25,7 @@ import org.quorate.health.incident.Incident;
 import org.quorate.model.Message;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Sites;
+import org.quorate.model.remote.GuestCopies;
 
 /**
  * Assembles the guests' recovery statements from replicated data; it asks no other node or cluster.
@@ -34,7 +35,10 @@ public record RecoveryStatements(
     BackupRecords backups,
     Callable<List<Incident>> incidents,
     Callable<OffsiteCopies> offsite) {
-  /** Templates have none, and neither have the guests that another cluster owns. */
+  /**
+   * Templates and {@link GuestCopies} have none, and neither have the guests that another cluster
+   * owns.
+   */
   public List<GuestProtection> of(Predicate<VmId> wanted) throws Exception {
     return statements(wanted, RecoveryTargets.read(cluster.ha().tree()), false);
   }
@@ -52,9 +56,11 @@ public record RecoveryStatements(
         asked.test(Loss.HOST) || (asked.test(Loss.SITE) && sites.all().size() > 1)
             ? Optional.of(failovers())
             : Optional.empty();
+    Set<VmId> onlyCopies = GuestCopies.all(cluster.ha().tree());
     List<GuestProtection> all = new ArrayList<>();
     for (ReportedGuest guest : cluster.guests()) {
       if (guest.template()
+          || onlyCopies.contains(guest.vmid())
           || !wanted.test(guest.vmid())
           || copies.offsite().notOwned().contains(guest.vmid())) {
         continue;

@@ -161,6 +161,12 @@ class RecoveryStatementsTest {
   }
 
   @Test
+  void theKeptSourceOfAMigrationHasNoStatement() throws Exception {
+    cluster.guest("lock: migrated\n");
+    assertThat(cluster.module.protection().of(_ -> true)).isEmpty();
+  }
+
+  @Test
   void aGuestsValueOverridesItsPoolsAndABadLineDisablesOnlyItself() throws Exception {
     cluster.pools = List.of(new ClusterResources.Pool("shop", Set.of("100")));
     String pool = "target: pool/shop\r\n\thost-rto 1s\r\n\tsite-rpo soon\r\n\r\n";

@@ -14,7 +14,8 @@ import org.quorate.model.remote.GuestIdentity;
  * @param vmid the guest's ID in this cluster, not that of its test copy
  * @param elapsedMs until it was ready, or else started: from the beginning of a test or failover,
  *     and from the first shutdown of a switchover or failback
- * @param pointAge of its recovery point when the run began, in seconds; 0 if nothing was lost
+ * @param pointAge of its recovery point when the run began, in seconds; 0 if nothing was lost, and
+ *     empty if a switchover or failback has not handed it over
  */
 public record GuestResult(
     GuestIdentity identity,

@@ -114,15 +114,22 @@ public final class PlanExchange {
   public void deliver(StoredPlan plan) throws IOException, InterruptedException {
     try {
       boolean checks = new PlanLink(context, plan).send().networkChecks();
-      record(plan, _ -> new StoredPlan.Delivery(plan.digest(), checks, Optional.empty()));
+      record(
+          plan,
+          _ ->
+              new StoredPlan.Delivery(
+                  plan.digest(), List.copyOf(plan.plan().identities()), checks, Optional.empty()));
     } catch (IOException | Refused | InvalidInput failed) {
       Optional<Message> error = Optional.of(ErrorText.message(failed).shortened(ERROR_CHARS_MAX));
       // A remote that refuses an unchanged plan may have lost it; a silent one still has it.
       record(
           plan,
-          old ->
-              new StoredPlan.Delivery(
-                  failed instanceof IOException ? old.digest() : "", old.networkChecks(), error));
+          old -> {
+            StoredPlan.Delivery known =
+                failed instanceof IOException ? old : StoredPlan.Delivery.NONE;
+            return new StoredPlan.Delivery(
+                known.digest(), known.guests(), old.networkChecks(), error);
+          });
       throw failed;
     }
   }

@@ -30,7 +30,17 @@ public final class RunResults {
    *
    * @param when the run began
    */
-  public record GuestRun(PlanName plan, RunKind kind, Instant when, GuestResult result) {}
+  public record GuestRun(PlanName plan, RunKind kind, Instant when, GuestResult result) {
+    /** Whether the run has tried to recover the guest, with a known result. */
+    public boolean isEvidence() {
+      return switch (result.state()) {
+        case READY, STARTED -> true;
+        case STOPPED, UNKNOWN -> false;
+        case FAILED ->
+            kind == RunKind.TEST || kind == RunKind.FAILOVER || result.pointAge().isPresent();
+      };
+    }
+  }
 
   public RunResults(RecoveryFiles files) {
     this.files = files;

@@ -34,11 +34,13 @@ public record StoredPlan(
    * What the remote has of a plan that is defined here.
    *
    * @param digest of the last version that it has confirmed; empty text for none
+   * @param guests of that version
    * @param networkChecks whether it runs TCP and HTTP checks outside of tests
    * @param error why the last attempt failed
    */
-  public record Delivery(String digest, boolean networkChecks, Optional<Message> error) {
-    public static final Delivery NONE = new Delivery("", false, Optional.empty());
+  public record Delivery(
+      String digest, List<GuestIdentity> guests, boolean networkChecks, Optional<Message> error) {
+    public static final Delivery NONE = new Delivery("", List.of(), false, Optional.empty());
   }
 
   public StoredPlan {
@@ -74,6 +76,11 @@ public record StoredPlan(
   @JsonIgnore
   public boolean isDelivered() {
     return !definedHere || delivery.digest().equals(digest());
+  }
+
+  /** Whether both clusters have the guest in their versions, which may differ otherwise. */
+  public boolean covers(GuestIdentity guest) {
+    return plan.guest(guest).isPresent() && (!definedHere || delivery.guests().contains(guest));
   }
 
   /** A guest that returns to the cluster that defined the plan keeps its old bridges. */

@@ -48,6 +48,15 @@ public final class TestEnvironments {
     replace(test.id(), List.of(test));
   }
 
+  /** Leaves the kept copies of a plan to the next cleanup. */
+  public void expire(PlanName plan) throws IOException {
+    for (Environment test : all()) {
+      if (test.plan().equals(plan) && test.keptUntil() != 0) {
+        put(new Environment(test.id(), plan, test.nodes(), test.copies(), test.copying(), 0));
+      }
+    }
+  }
+
   public void remove(String id) throws IOException {
     replace(id, List.of());
   }

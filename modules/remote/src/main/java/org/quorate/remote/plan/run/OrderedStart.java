@@ -183,6 +183,15 @@ final class OrderedStart {
           run.log().warn(guest + ": " + why);
           return false;
         }
+        if (round == 0) {
+          run.log(guest)
+              .line(
+                  "waiting up to %d s for the check %s: %s"
+                      .formatted(
+                          timeout,
+                          run.context().ha().parse(check).shown(),
+                          ErrorText.describe(notYet)));
+        }
       }
       run.sleeper().sleep(POLL);
     }

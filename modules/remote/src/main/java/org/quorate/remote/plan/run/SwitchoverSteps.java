@@ -117,20 +117,32 @@ final class SwitchoverSteps {
           ResolvedPlan.GUESTS_MAX,
           guest -> {
             if (guest.start) {
-              run.log().line("shutting down " + guest);
-              context
-                  .guests()
-                  .shutDown(
-                      guest.vmid,
-                      Duration.ofSeconds(state.shutdownSeconds),
-                      state.forceStop,
-                      run.log(guest));
+              shutDown(guest);
             }
             context.guests().lock(guest.vmid);
             guest.config = configDigest(guest);
             guest.lastStart = context.guests().lastStart(guest.vmid);
             requireStopped(guest);
           });
+    }
+  }
+
+  private void shutDown(RunGuest guest) throws IOException, InterruptedException {
+    run.log().line("shutting down " + guest);
+    try {
+      context
+          .guests()
+          .shutDown(
+              guest.vmid,
+              Duration.ofSeconds(state.shutdownSeconds),
+              state.forceStop,
+              run.log(guest));
+    } catch (IOException failed) {
+      if (!state.forceStop) {
+        run.log(guest)
+            .line("if it does not shut down in time, raise --shutdown-timeout or add --force-stop");
+      }
+      throw failed;
     }
   }
 

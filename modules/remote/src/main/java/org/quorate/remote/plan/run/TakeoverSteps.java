@@ -7,8 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.Refused;
+import org.quorate.model.io.ErrorText;
 import org.quorate.model.remote.GuestIdentity;
 import org.quorate.model.remote.GuestOwnership;
 import org.quorate.model.remote.RemoteName;
@@ -29,6 +31,9 @@ final class TakeoverSteps {
   }
 
   void acquire() throws IOException, InterruptedException {
+    if (state.kind == RunKind.FAILOVER) {
+      expireTestCopies();
+    }
     Map<RunGuest, Message> errors = run.attempt(state.pending(), Run.PARALLEL, this::acquire);
     for (var error : errors.entrySet()) {
       // A write that has failed may have taken effect.
@@ -36,6 +41,15 @@ final class TakeoverSteps {
         context.activations().set(error.getKey().identity, Optional.empty());
         error.getKey().fail(error.getValue());
       }
+    }
+  }
+
+  /** They take as much memory as the guests need, but must not delay these. */
+  private void expireTestCopies() {
+    try {
+      context.tests().expire(state.plan);
+    } catch (IOException | Refused | InvalidInput failed) {
+      run.log().warn("cannot end the kept test copies: " + ErrorText.describe(failed));
     }
   }
 

@@ -37,6 +37,7 @@ import org.quorate.remote.plan.PlanStatuses;
 import org.quorate.remote.plan.ResolvedPlan;
 import org.quorate.remote.plan.RunKind;
 import org.quorate.remote.plan.RunResult;
+import org.quorate.remote.plan.RunResults;
 import org.quorate.remote.plan.RunningPlans;
 
 class PlanRunsTest {
@@ -173,6 +174,11 @@ class PlanRunsTest {
     sites.test(0);
 
     assertThat(west.taskError).endsWith("guest 5100 failed");
+    assertThat(west.log)
+        .filteredOn(line -> line.contains("waiting up to 5 s"))
+        .singleElement()
+        .asString()
+        .contains("tcp:10.0.0.5:22");
     assertThat(last(west, RunKind.TEST).guests())
         .extracting(GuestResult::state)
         .containsExactly(State.FAILED, State.STARTED, State.STARTED);
@@ -464,5 +470,44 @@ class PlanRunsTest {
 
     assertThat(used).containsExactlyInAnyOrder("p0", "p2");
     assertThat(west.context.pointsInUse().ids()).isEmpty();
+  }
+
+  @Test
+  void aSwitchoverIsEvidenceOnlyForGuestsThatWereHandedOver() throws Exception {
+    failAt(east, "shutDown");
+    Sites.handOver(east, RunKind.SWITCHOVER);
+    assertThat(east.context.results().byGuest().get(FakeSite.identity(100)))
+        .extracting(RunResults.GuestRun::isEvidence)
+        .containsExactly(false);
+    assertThat(east.log).anyMatch(line -> line.contains("--force-stop"));
+
+    failAt(east, "nothing");
+    west.neverReady.add(west.id(100));
+    Sites.handOver(east, RunKind.SWITCHOVER);
+    for (FakeSite site : List.of(east, west)) {
+      assertThat(site.context.results().byGuest().get(FakeSite.identity(100)))
+          .extracting(RunResults.GuestRun::isEvidence)
+          .containsExactly(true);
+    }
+  }
+
+  @Test
+  void aPlanCoversTheGuestsOfItsLastDeliveryWhileAChangeCannotBeSent() throws Exception {
+    east.add(103, true, false, "virtio");
+    failAt(east, "call");
+    sites.exchange();
+
+    assertThat(east.context.plans().get(SHOP).covers(FakeSite.identity(100))).isTrue();
+    assertThat(east.context.plans().get(SHOP).covers(FakeSite.identity(103))).isFalse();
+  }
+
+  @Test
+  void aFailoverEndsTheKeptCopiesOfItsPlan() throws Exception {
+    sites.test(60);
+
+    sites.failover(PointChoice.NEWEST);
+
+    assertThat(west.recover()).isTrue();
+    assertThat(west.machines).containsOnlyKeys(west.id(100), west.id(101), west.id(102));
   }
 }
