@@ -21,12 +21,26 @@ public final class NextId {
    * @throws InvalidInput when the range is full
    */
   public static VmId of(String datacenterCfg, Set<VmId> taken) {
+    return free(datacenterCfg, taken, /* fromTop= */ false);
+  }
+
+  /**
+   * As {@link #of}, but the highest, which no new guest of this or another cluster is about to
+   * need.
+   */
+  public static VmId temporary(String datacenterCfg, Set<VmId> taken) {
+    return free(datacenterCfg, taken, /* fromTop= */ true);
+  }
+
+  private static VmId free(String datacenterCfg, Set<VmId> taken, boolean fromTop) {
     PropertyString range =
         PropertyString.parse(GuestConfig.parse(datacenterCfg).get(KEY, ""), "lower");
     int lower = bound(range, "lower", VmId.MIN);
     int upper = bound(range, "upper", DEFAULT_UPPER);
-    for (int id = lower; id < upper; id++) {
-      VmId vmid = new VmId(id);
+    // The longest IDs do not fit into the names of all network interfaces.
+    int end = fromTop ? Math.min(upper, lower + DEFAULT_UPPER) : upper;
+    for (int step = 0; step < end - lower; step++) {
+      VmId vmid = new VmId(fromTop ? end - 1 - step : lower + step);
       if (!taken.contains(vmid)) {
         return vmid;
       }

@@ -59,7 +59,7 @@ record TestCopy(
         Mount.file(node.etcPve().resolve("datacenter.cfg")).map(FileText::text).orElse("");
     for (int attempt = 1; ; attempt++) {
       taken.addAll(guests.store().everywhere().keySet());
-      VmId vmid = NextId.of(datacenter, taken);
+      VmId vmid = NextId.temporary(datacenter, taken);
       taken.add(vmid);
       RecordedVolumes<C> volumes;
       try {

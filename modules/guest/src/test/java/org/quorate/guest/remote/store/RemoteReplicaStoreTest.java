@@ -283,7 +283,7 @@ class RemoteReplicaStoreTest {
 
     VmId copy = node.store.copy(ID, older, NameMapping.parse("isolated"), "drill", progress);
 
-    assertThat(copy).isEqualTo(new VmId(101));
+    assertThat(copy).isEqualTo(new VmId(999_999));
     assertHas(copy, older);
     assertThat(config(copy))
         .containsOnlyKeys("name", "net0", "scsi0", "tags")
@@ -580,7 +580,10 @@ class RemoteReplicaStoreTest {
 
     assertThat(node.volumes())
         .containsExactlyInAnyOrder(
-            "vm-100-disk-0.qcow2", "vm-100-disk-1.raw", "vm-101-disk-0.qcow2", "vm-101-disk-1.raw");
+            "vm-100-disk-0.qcow2",
+            "vm-100-disk-1.raw",
+            "vm-999999-disk-0.qcow2",
+            "vm-999999-disk-1.raw");
     assertSameImage(node.file(ID, "scsi0"), disk.content());
     assertSameImage(node.file(copy, "scsi0"), disk.content());
   }
@@ -680,7 +683,7 @@ class RemoteReplicaStoreTest {
     assertThat(node.wiring.containers.store.require(copy).values()).doesNotContainKey("mp0");
     assertThat(guest.config()).contains("rootfs: store:100/vm-100-disk-0.raw,size=4M");
     content.putInt(sequence, clean);
-    for (String name : List.of("100/vm-100-disk-0.raw", "101/vm-101-disk-0.raw")) {
+    for (String name : List.of("100/vm-100-disk-0.raw", "999999/vm-999999-disk-0.raw")) {
       assertThat(node.dir.resolve("store/images").resolve(name)).hasBinaryContent(content.array());
     }
   }
