@@ -12,6 +12,7 @@
   import Head from './Head.svelte';
   import { holdWhileLeaving, isMigrating } from './migration';
   import Offline from './Offline.svelte';
+  import Ownership from './Ownership.svelte';
   import { tabsOf } from './tabs';
 
   const { resources, id, tab }: { resources: Answer<Resource[]>; id: string; tab: string } = $props();
@@ -43,6 +44,7 @@
       load={liveRestore}
       properties={{ guest, resources: resources.data ?? [] }}
     />{/if}
+  {#if guest.status === 'stopped' && !guest.template}<Ownership vmid={guest.vmid} />{/if}
   {#if shown.id === ''}<Findings vmid={id} />{/if}
   {#if !offline || shown.offline}<Lazy load={shown.load} properties={{ guest, resources }} />{/if}
 {:else}

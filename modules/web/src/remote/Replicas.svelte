@@ -21,7 +21,11 @@
     { id: 'age', label: t('Age of the recovery point'), text: row => span(row.age), order: row => row.age ?? Infinity, right: true },
     { id: 'points', label: t('Recovery points'), text: row => String(row.points), order: row => row.points, right: true },
     { id: 'bytes', label: t('Size'), text: row => size(row.bytes), order: row => row.bytes, right: true },
-    { id: 'problem', label: t('Status'), text: row => say(row, 'problem') || (row.activated ? t('in use as the guest') : '') },
+    {
+      id: 'problem',
+      label: t('Status'),
+      text: row => say(row, 'problem') || (row.activated ? t('in use as the guest') : row.points ? t('OK') : t('no recovery point')),
+    },
   ];
 </script>
 

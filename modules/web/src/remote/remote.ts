@@ -72,7 +72,7 @@ export function resultOf(guest: GuestResult): Sign {
     case 'ready':
       return ok(t('ready after {time}', { time }));
     case 'started':
-      return ok(t('started after {time}, without a readiness check', { time }));
+      return ok(t('started after {time}, readiness not checked', { time }));
     case 'stopped':
       return idle(t('not started'));
     case 'failed':

@@ -45,6 +45,10 @@ test('a remote is paired, its plans are run, and targets are set', async () => {
     await click('Accept the withdrawal…');
     await sends('Remove', 'PUT /cluster/recovery-plans/office', { delete: 'withdrawn' });
 
+    Object.assign(cluster.guests[0], { status: 'stopped' });
+    await go('#/guest/100');
+    await main.getByText("it waits for remote 'lyon'").waitFor();
+
     await go('#/guest/100/protection');
     await main.getByText('not measured').waitFor();
     await main.getByText(/target missed, it would lose/).waitFor();

@@ -70,6 +70,15 @@ class HaInsightMethodsTest extends HaStory {
   }
 
   @Test
+  void whySaysThatAnotherClusterOwnsTheGuest() throws IOException {
+    resources.files().tree().directories("remote-guests");
+    write("remote-guests/100", "0123456789abcdef,vmid=100,role=standby,generation=2,remote=west\n");
+    Map<String, Object> why = row(call(Verb.GET, OWN + "/why/vm:100", Map.of()));
+    assertThat((List<?>) why.get("because")).asString().contains("another cluster owns it");
+    assertThat((List<?>) why.get("next")).singleElement().asString().contains("failback");
+  }
+
+  @Test
   void whyAndStatusTellWhatAStartWaitsForAndHowTheProbeStands() throws IOException {
     long now = System.currentTimeMillis() / 1000;
     write("ha/quorate-order.cfg", "start-order: web\n\tresources vm:100\n\tafter vm:101\n");

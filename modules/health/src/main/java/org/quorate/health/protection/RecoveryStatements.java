@@ -143,6 +143,12 @@ public record RecoveryStatements(
         }
       }
     }
+    if (met == 0 && findings.isEmpty()) {
+      return CheckOutcome.unused(
+          Message.of(
+              "health.protection.none-apply",
+              "no recovery target applies to a guest that runs here"));
+    }
     return CheckOutcome.of(
         Message.of(
             "health.protection.ok", "{count} recovery {count|target is|targets are} met", met),

@@ -49,7 +49,8 @@ public record StartPermit(Tree tree, Path run, LongSupplier uptimeMs) {
     return isAway(tree, guest) ? Status.AWAY : Status.UNDECIDED;
   }
 
-  static boolean isAway(Tree tree, VmId guest) throws IOException {
+  /** Whether the guest belongs to another cluster. */
+  public static boolean isAway(Tree tree, VmId guest) throws IOException {
     return PASSIVE.matcher(tree.read(ClaimFiles.of(guest)).orElse("")).lookingAt();
   }
 

@@ -12,6 +12,7 @@ import org.quorate.cli.output.Rows;
 import org.quorate.cli.pvesr.Pvesr;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
+import org.quorate.cli.schema.FormatOptions;
 import org.quorate.cli.schema.TaskFollower;
 import org.quorate.guest.remote.job.RemoteJobRow;
 import org.quorate.guest.remote.job.RemoteSyncRow;
@@ -54,7 +55,9 @@ final class SyncCommands {
         job,
         session,
         arguments,
-        ApiCommand.of("list", Verb.GET, ALL).table().example("quorate remote job list"),
+        ApiCommand.of("list", Verb.GET, ALL)
+            .table(SyncCommands::list)
+            .example("quorate remote job list"),
         ApiCommand.of("set", Verb.PUT, JOB)
             .arguments("job")
             .example("quorate remote job set lyon-100 --schedule '*/5' --rate 50")
@@ -74,6 +77,12 @@ final class SyncCommands {
       CommandSession session, Verb verb, String path, Map<String, String> given) throws Exception {
     String node = Pvesr.nodeFor(session, path.replaceFirst(".*/([^/]*)/[a-z]+$", "$1"));
     return session.calls().call(verb, path.replaceFirst("^/nodes/[^/]+", "/nodes/" + node), given);
+  }
+
+  private static int list(CommandSession session, @Nullable Object answer, ParseResult parsed)
+      throws Exception {
+    return FormatOptions.of(parsed, List.of("job", "remote", "guests", "pool", "schedule"))
+        .show(session, answer, parsed);
   }
 
   private static int created(CommandSession session, @Nullable Object answer, ParseResult parsed) {

@@ -47,7 +47,9 @@ import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.ServiceId;
+import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.remote.StartPermit;
 
 /** Explanations and forecasts of this cluster as it is now. */
 public final class HaInsights {
@@ -102,7 +104,10 @@ public final class HaInsights {
             Optional.of(HaStatus.OUTDATED).filter(_ -> HaStatus.mayBeOutdated(cluster)));
     Explanation explanation =
         Explainer.of(situation, sid, facts, target -> obstacles(evacuation, sid, target));
-    return PlacementReport.of(explanation, FailoverLimits.reason(situation, sid));
+    PlacementReport report = PlacementReport.of(explanation, FailoverLimits.reason(situation, sid));
+    return VmId.isValid(sid.name()) && StartPermit.isAway(files.tree(), VmId.parse(sid.name()))
+        ? report.ofAnotherCluster()
+        : report;
   }
 
   private static List<Message> obstacles(Evacuation evacuation, ServiceId sid, NodeName target) {

@@ -58,6 +58,19 @@ public record PlacementReport(
   }
 
   public PlacementReport withReason(Message reason) {
+    return with(reason, next);
+  }
+
+  PlacementReport ofAnotherCluster() {
+    return with(
+        Message.of("why.other-cluster", "another cluster owns it"),
+        List.of(
+            Message.of(
+                "why.until-failback",
+                "it cannot start here before a failback or failover of its recovery plan")));
+  }
+
+  private PlacementReport with(Message reason, List<Message> steps) {
     return new PlacementReport(
         sid,
         node,
@@ -67,7 +80,7 @@ public record PlacementReport(
         nodes,
         probe,
         waitsFor,
-        next,
+        steps,
         past,
         noFailover);
   }
