@@ -11,5 +11,7 @@ else
   mount -t cgroup2 cgroup2 /sys/fs/cgroup
   apparmor=/sys/module/apparmor/parameters/enabled # whose parser only bin/test-container-kernel has
   [ ! -e $apparmor ] || { echo N >/run/apparmor && mount --bind /run/apparmor $apparmor; }
+  # A user namespace can mount these only if the host has one in which no file is covered.
+  for type in proc sysfs; do mount -m -t $type $type /run/whole/$type; done
   printf 'root:%s\n' 100000:65536 1000:1 | tee /etc/subuid >/etc/subgid # the IDs that LXC may map, with the package uidmap
 fi
