@@ -19,7 +19,8 @@ final class NetworkDisk {
    * this syntax.
    */
   private static final Pattern RBD =
-      Pattern.compile("rbd:([^/:@]+)/(?:([^/:@]+)/)?([^/:@]+):id=([^:]+):conf=([^:]+)");
+      Pattern.compile(
+          "rbd:([^/:@]+)/(?:([^/:@]+)/)?([^/:@]+)(?:@([^/:@]+))?:id=([^:]+):conf=([^:]+)");
 
   private static final Pattern NFS = Pattern.compile("nfs://([^/]+)(/.+)");
 
@@ -45,8 +46,11 @@ final class NetworkDisk {
         image.put("namespace", rbd.group(2));
       }
       image.put("image", rbd.group(3));
-      image.put("user", rbd.group(4));
-      image.put("conf", rbd.group(5));
+      if (rbd.group(4) != null) {
+        image.put("snapshot", rbd.group(4));
+      }
+      image.put("user", rbd.group(5));
+      image.put("conf", rbd.group(6));
       return image;
     }
     Matcher nfs = NFS.matcher(address);
