@@ -3,6 +3,7 @@ package org.quorate.access.store;
 import java.io.IOException;
 import java.util.Optional;
 import org.quorate.model.VmId;
+import org.quorate.model.process.Uninterruptible;
 import org.quorate.model.tree.Tree;
 
 /**
@@ -24,11 +25,16 @@ public final class VmidClaims {
     return text.strip().matches("[0-9]{1,18}") ? Long.parseLong(text.strip()) : Long.MAX_VALUE;
   }
 
-  /** Records the claim of a new guest, or that it has none. */
+  /**
+   * Records the claim of a new guest, or that it has none. A backup of the claim's second counts as
+   * the earlier guest's, so this returns only when that second is over.
+   */
   public static void write(Tree tree, VmId vmid, Optional<Long> seconds) throws IOException {
     if (seconds.isPresent()) {
       tree.directories(DIRECTORY);
       tree.write(path(vmid), seconds.get() + "\n");
+      long leftMs = (seconds.get() + 1) * 1000 - System.currentTimeMillis();
+      Uninterruptible.run(() -> Thread.sleep(Math.clamp(leftMs, 0, 1000)));
     } else if (tree.exists(path(vmid))) {
       tree.remove(path(vmid));
     }

@@ -35,7 +35,7 @@ final class FirewallRights {
   static Optional<Long> logStart(Call call) throws IOException {
     return call.may("/nodes/" + call.node(), "Sys.Syslog")
         ? Optional.empty()
-        : call.claimed(call.vmid());
+        : call.claimed(call.vmid()).map(second -> Math.min(second, Long.MAX_VALUE - 1) + 1);
   }
 
   /** Whether the caller may list the rules of a file below /etc/pve, or read another file there. */

@@ -170,7 +170,7 @@ public final class VolumeRights {
     }
     Optional<Long> claimed = call.claimed(guest.get());
     return unless(
-        claimed.isEmpty() || writtenSeconds(volume, written) >= claimed.get(),
+        claimed.isEmpty() || writtenSeconds(volume, written) > claimed.get(),
         Message.of(
             "permission.former-guest",
             "{path}, {privilege}: the backup belongs to a former guest with this VMID",

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorate.access.AccessControl;
 import org.quorate.access.pool.PoolEditor;
 import org.quorate.access.store.AccessStore;
+import org.quorate.access.store.VmidClaims;
 import org.quorate.api.ApiException;
 import org.quorate.api.Caller;
 import org.quorate.api.MethodTable;
@@ -339,9 +340,10 @@ class TenantRightsTest {
   void aReusedVmidDoesNotOpenTheEarlierGuestsBackups() throws IOException {
     String old = backUp(ANNA);
     Path file = dir.resolve("store/dump/" + old.substring(old.indexOf('/') + 1));
-    Files.setLastModifiedTime(file, FileTime.from(now));
     call(ANNA, "DELETE /qemu/110");
     call(BERT, "POST /qemu vmid=110 pool=bert");
+    long claimed = VmidClaims.seconds(Files.readString(dir.resolve("pve/priv/vmid-claims/110")));
+    Files.setLastModifiedTime(file, FileTime.from(Instant.ofEpochSecond(claimed)));
     String own = backUp(BERT);
 
     assertThat(volumes(BERT, "GET " + CONTENT)).containsExactly(own);
