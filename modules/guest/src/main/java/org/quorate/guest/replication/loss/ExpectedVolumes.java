@@ -25,7 +25,8 @@ import org.quorate.model.replication.ReplicaLookup;
 /**
  * The volumes of one guest that the cluster's files place on this node.
  *
- * @param own its local disks, if it is this node's and has taken them over
+ * @param own its local disks, if it is this node's and has taken them over. Those that it left when
+ *     another cluster took it over may have become conflict copies
  * @param held this node's record of its replica
  * @param migrating whether it is on its way to or from this node
  */
@@ -44,7 +45,11 @@ record ExpectedVolumes(
     return new ExpectedVolumes(
         settings.node(),
         guest,
-        config.filter(_ -> !records.has(guest)).map(one -> lookup.disks(one.text())),
+        config
+            .filter(
+                one ->
+                    !records.has(guest) && !one.get("lock").equals(Optional.of(ConfigLock.REPLICA)))
+            .map(one -> lookup.disks(one.text())),
         store.catalogs().read(guest),
         records.read(guest),
         config.filter(ConfigLock::isMigrating).isPresent());

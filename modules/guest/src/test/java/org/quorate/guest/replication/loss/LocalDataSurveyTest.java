@@ -182,6 +182,16 @@ class LocalDataSurveyTest {
   }
 
   @Test
+  void theDisksOfAGuestThatAnotherClusterTookOverAreNotLost() throws Exception {
+    configure("lock: replica\nscsi0: " + VOLUME);
+    owner.remove(FILE);
+    assertThat(disks()).isEmpty();
+
+    configure("scsi0: " + VOLUME);
+    assertThat(disks()).containsExactly(LocalData.State.MISSING);
+  }
+
+  @Test
   void aListedPointCountsOnlyIfItIsHeldOrBeingMerged() throws Exception {
     list(SECOND);
     assertThat(gaps()).containsExactly(MISSING);
