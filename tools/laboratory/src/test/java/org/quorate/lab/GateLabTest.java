@@ -4,11 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.time.Duration;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.quorate.lab.demo.HeartbeatGuest;
 import org.quorate.lab.plan.LabNode;
@@ -16,7 +13,6 @@ import org.quorate.testing.Suite;
 
 /** The one lab of the gate: replication of /etc/pve, live migration and failover on real nodes. */
 @Tag(Suite.GATE)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class GateLabTest {
   private static final String FILE = "/etc/pve/datacenter.cfg";
   private static final String CONTENT = "keyboard: de\n";
@@ -28,17 +24,13 @@ class GateLabTest {
   private static final LabFaults FAULTS = new LabFaults(LAB);
   private static final HaGuest GUEST = new HaGuest(LAB);
 
-  /** It reflects on every answer's type; unit tests have more libraries than an installation. */
-  @Test
-  @Order(1)
-  void theInstalledProductDescribesItsApi() {
-    assertThat(LAB.run(LAB.node("node1"), "quorate", "api", "schema"))
-        .contains("/cluster/resources");
-  }
-
   @Test
   void aFileIsReplicatedAndAGuestMigratesLiveAndFailsOver() throws IOException {
     LabNode reader = LAB.node("node3");
+    // This reflects on every answer's type, and unit tests have more libraries than an
+    // installation.
+    assertThat(LAB.run(reader, "quorate", "api", "schema")).contains("/cluster/resources");
+
     var unused = LAB.shell.command(LAB.node("node1"), "tee", FILE).reading(CONTENT).check();
     LAB.waitFor(
         "the file on another node",
