@@ -1,5 +1,7 @@
 package org.quorate.dist.remote;
 
+import static org.awaitility.Awaitility.await;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -52,6 +54,9 @@ record SharedClusters(Path directory, TwoClusters clusters, boolean pairs)
   @Override
   public void afterAll(ExtensionContext context) throws IOException {
     clusters.close();
-    FileTree.remove(directory);
+    // The cleanup after a killed QEMU outlives its daemon, and creates lock files.
+    await()
+        .ignoreExceptionsInstanceOf(IOException.class)
+        .untilAsserted(() -> FileTree.remove(directory));
   }
 }
