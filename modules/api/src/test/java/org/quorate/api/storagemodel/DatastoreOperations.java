@@ -1,9 +1,11 @@
 package org.quorate.api.storagemodel;
 
+import static org.awaitility.Awaitility.await;
 import static org.quorate.api.storagemodel.Context.options;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -60,6 +62,13 @@ final class DatastoreOperations {
 
   static Optional<Plan> prune(Context c) {
     Store store = store(c);
+    // A backup that took the next free second displaces no other while that lies in the future.
+    for (Store.Backup backup : backups(c.model(), store)) {
+      Instant dated = Instant.parse(backup.toString().replaceFirst(".*/", ""));
+      if (dated.isAfter(Instant.now())) {
+        await().pollInSameThread().until(() -> Instant.now().isAfter(dated));
+      }
+    }
     int keep = c.command().chance("keep two", 50) ? 2 : 1;
     List<Store.Backup> old =
         backups(c.model(), store).stream()
