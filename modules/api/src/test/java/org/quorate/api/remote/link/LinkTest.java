@@ -197,6 +197,7 @@ class LinkTest {
   @MethodSource("nodes")
   void aTicketIsOnlyForItsPeerAndEndsWithItsOffer(String name) throws Exception {
     NodeName node = node(name).name;
+    Semaphore written = new Semaphore(0);
     Tunnels.Offer offer =
         node(name)
             .tunnels
@@ -204,6 +205,7 @@ class LinkTest {
                 peer,
                 tunnel -> {
                   tunnel.output().write(1);
+                  written.release();
                   tunnel.input().readAllBytes();
                 });
     RemoteClient other = client(UserId.ROOT.withToken("other-" + name), one);
@@ -213,6 +215,8 @@ class LinkTest {
 
     try (Tunnel tunnel = client.tunnel(node, offer.ticket())) {
       assertThat(tunnel.input().read()).isOne();
+      // The byte can arrive before its write returns, and closing during a write breaks a tunnel.
+      written.acquire();
       offer.close();
       assertThat(tunnel.input().read()).isNegative();
     }
