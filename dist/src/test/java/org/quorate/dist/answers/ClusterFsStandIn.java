@@ -98,6 +98,11 @@ public final class ClusterFsStandIn implements Closeable {
     Thread.ofVirtual().start(this::accept);
   }
 
+  /** Changes the answers to later queries; it sends no event. */
+  public void setQuorate(boolean quorate) {
+    info.put("quorate", quorate);
+  }
+
   private void accept() {
     try {
       while (true) {

@@ -256,6 +256,52 @@ class RemoteSyncTest {
     awaitReplicaOf(104, disk(104, "disk-0.raw"));
   }
 
+  /** Returns when data of the stopped VM's sync, which must then be refused, crosses the link. */
+  private static FutureTask<String> beginDoomedSync(int vmid) throws Exception {
+    create(vmid, "--scsi0 local:0.03125,format=qcow2");
+    String image = disk(vmid, "disk-0.qcow2").toString();
+    assertThat(Program.run(List.of("qemu-io", "-c", "write -P 9 0 32M", image), LIMIT).exitCode())
+        .isZero();
+    east.run("quorate remote replicate west --rate 1 --disable 1 --guests " + vmid);
+    long before = west.link().bytes();
+    FutureTask<String> refusal =
+        new FutureTask<>(() -> east.refusal("quorate remote sync " + vmid + " west"));
+    Thread.ofPlatform().start(refusal);
+    await().atMost(LIMIT).until(() -> west.link().bytes() > before + MIB);
+    return refusal;
+  }
+
+  @Test
+  void aStoppedVmIsOpenedReadOnlyAndReleasedWhenQuorumIsLost() throws Exception {
+    FutureTask<String> refusal = beginDoomedSync(109);
+    Path image = disk(109, "disk-0.qcow2");
+    Program.Result reader = Program.run(List.of("qemu-img", "info", image.toString()), LIMIT);
+    east.setQuorate(false);
+    try {
+      assertThat(refusal.get()).contains("no quorum");
+    } finally {
+      east.setQuorate(true);
+    }
+    assertThat(reader.errors()).as("a writer's lock").isEmpty();
+
+    east.run("quorate remote job set west-109 --delete rate");
+    assertThat(sent(sync(109))).as("resumed").isLessThan(32 * MIB);
+    awaitReplicaOf(109, image);
+  }
+
+  @Test
+  void aGuestThatLeavesTheNodeDuringItsSyncGetsNoPoint() throws Exception {
+    FutureTask<String> refusal = beginDoomedSync(110);
+    Path config = east.etcPve().resolve("nodes/east1/qemu-server/110.conf");
+    Path away = Files.move(config, directory.resolve("110.conf"));
+    try {
+      assertThat(refusal.get()).contains("cannot replicate VM 110");
+    } finally {
+      Files.move(away, config);
+    }
+    assertThat(west.json("quorate remote points 110")).isEmpty();
+  }
+
   @Test
   void aPoolsJobFollowsItsMembersAndReportsACutLink() throws Exception {
     Path image = Files.createDirectories(disk(105, "x").getParent()).resolve("vm-105-disk-0.raw");

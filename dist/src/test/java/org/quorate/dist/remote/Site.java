@@ -88,6 +88,10 @@ public final class Site implements Closeable {
     return link;
   }
 
+  void setQuorate(boolean quorate) {
+    clusterFs.setQuorate(quorate);
+  }
+
   private int port() {
     ApiDaemon running = daemon;
     return running == null ? 0 : running.port().orElse(0);

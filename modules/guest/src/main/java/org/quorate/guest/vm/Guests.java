@@ -294,6 +294,7 @@ public final class Guests {
         wiring.runtime.storages,
         replication(),
         wiring.runtime.lockWaiters,
+        ownership(),
         wiring.volumes.pointInTimeDisksFactory,
         wiring.runtime.guestFreeze,
         wiring.replicating.syncViews);

@@ -39,6 +39,12 @@ public final class PointInTimeDisks implements AutoCloseable {
    */
   public record Disk(String key, Volume volume, boolean seen) {}
 
+  /** Prepares a stopped guest's disk, which nothing has open yet. */
+  @FunctionalInterface
+  public interface IdleTracker {
+    void track(Disk disk, BlockLayer daemon, Image image) throws IOException, InterruptedException;
+  }
+
   /** Part of the name of fleecing images, which hold a running guest's overwritten blocks. */
   private static final String ASIDE = ".aside";
 
@@ -52,6 +58,9 @@ public final class PointInTimeDisks implements AutoCloseable {
 
   /** Whether the guest does not execute until this is closed, although it may have a QEMU. */
   private final boolean still;
+
+  /** If there is one, a stopped guest's disks are opened read-only after it has had them. */
+  private final Optional<IdleTracker> idle;
 
   /** Opens the disks that the guest's own QEMU does not; null until it is needed. */
   private @Nullable StorageDaemon daemon;
@@ -76,18 +85,13 @@ public final class PointInTimeDisks implements AutoCloseable {
   /**
    * @param still whether the guest does not execute until this is closed
    */
-  private PointInTimeDisks(Factory factory, VmId vmid, List<Disk> disks, boolean still)
-      throws IOException, InterruptedException {
-    this(
-        factory,
-        vmid,
-        disks,
-        still,
-        factory.processes.findUnlessEnded(vmid).map(running -> factory.processes.blocks(vmid)));
-  }
-
   private PointInTimeDisks(
-      Factory factory, VmId vmid, List<Disk> disks, boolean still, Optional<BlockLayer> guest)
+      Factory factory,
+      VmId vmid,
+      List<Disk> disks,
+      boolean still,
+      Optional<BlockLayer> guest,
+      Optional<IdleTracker> idle)
       throws IOException, InterruptedException {
     this.settings = factory.settings;
     this.storages = factory.storages;
@@ -98,6 +102,7 @@ public final class PointInTimeDisks implements AutoCloseable {
     this.disks = disks;
     this.still = still;
     this.guest = guest;
+    this.idle = idle;
     boolean opened = false;
     try {
       for (Disk disk : disks) {
@@ -106,7 +111,11 @@ public final class PointInTimeDisks implements AutoCloseable {
         }
         if (guest.isEmpty()) {
           activated.add(disk.volume().id());
-          open(disk, storages.image(disk.volume().id()));
+          Image image = storages.image(disk.volume().id());
+          if (idle.isPresent()) {
+            idle.get().track(disk, daemon().blocks(), image);
+          }
+          open(disk, image);
         }
       }
       opened = true;
@@ -138,7 +147,7 @@ public final class PointInTimeDisks implements AutoCloseable {
   private void open(Disk disk, Image image) throws IOException, InterruptedException {
     boolean readOnly = isReadOnly(disk);
     Map<String, Object> node = image.node();
-    if (readOnly) {
+    if (readOnly && (idle.isEmpty() || !disk.seen() || disk.volume().id().isBase())) {
       // Hides the bitmaps stored in the image, which can be neither updated nor removed.
       node = new HashMap<>(Map.of("driver", "raw", "file", node));
     }
@@ -154,7 +163,7 @@ public final class PointInTimeDisks implements AutoCloseable {
   public boolean isReadOnly(Disk disk) throws IOException, InterruptedException {
     return isInGuest(disk)
         ? PointInTimeView.readOnlyNodes(guest.orElseThrow()).contains(own(disk))
-        : !disk.seen() || disk.volume().id().isBase();
+        : idle.isPresent() || !disk.seen() || disk.volume().id().isBase();
   }
 
   /** The process that has the disk open. */
@@ -349,13 +358,23 @@ public final class PointInTimeDisks implements AutoCloseable {
       ActiveVolumes activeVolumes) {
     public PointInTimeDisks create(VmId vmid, List<Disk> disks, boolean still)
         throws IOException, InterruptedException {
-      return new PointInTimeDisks(this, vmid, disks, still);
+      return new PointInTimeDisks(this, vmid, disks, still, qemu(vmid), Optional.empty());
+    }
+
+    /** Opens a stopped guest's disks read-only: on shared storage, it may fail over meanwhile. */
+    public PointInTimeDisks toRead(VmId vmid, List<Disk> disks, IdleTracker idle)
+        throws IOException, InterruptedException {
+      return new PointInTimeDisks(this, vmid, disks, false, qemu(vmid), Optional.of(idle));
+    }
+
+    private Optional<BlockLayer> qemu(VmId vmid) throws IOException, InterruptedException {
+      return processes.findUnlessEnded(vmid).map(_ -> processes.blocks(vmid));
     }
 
     /** Disks that the guest's QEMU, if it has one, does not have open. */
     public PointInTimeDisks detached(VmId vmid, List<Disk> disks)
         throws IOException, InterruptedException {
-      return new PointInTimeDisks(this, vmid, disks, true, Optional.empty());
+      return new PointInTimeDisks(this, vmid, disks, true, Optional.empty(), Optional.empty());
     }
   }
 }

@@ -50,6 +50,7 @@ final class OutgoingSync implements SyncStages, Closeable {
   private final SentGuest guest;
   private final SyncProposal proposal;
   private final Progress progress;
+  private final OwnerWatch owner;
 
   /** By key; filled by {@link #ask}. */
   private final Map<String, List<KnownBlocks>> known = new HashMap<>();
@@ -94,6 +95,7 @@ final class OutgoingSync implements SyncStages, Closeable {
     this.guest = guest;
     this.proposal = proposal;
     this.progress = progress;
+    this.owner = new OwnerWatch(node, vmid);
   }
 
   /**
@@ -180,6 +182,8 @@ final class OutgoingSync implements SyncStages, Closeable {
       passed = true;
       return Answer.NOT_DONE;
     }
+    owner.require();
+    owner.guard(connection());
     node.replication().requireOwnDisks(vmid);
     yielding = node.waiters().yieldAfter(vmid, request.turn());
     Set<String> earlier = new HashSet<>();
@@ -281,6 +285,7 @@ final class OutgoingSync implements SyncStages, Closeable {
             },
             () -> goesOn(true));
     views().confirm();
+    owner.require(); // else another node may have written to what was read
     return Answer.DONE;
   }
 
@@ -336,7 +341,8 @@ final class OutgoingSync implements SyncStages, Closeable {
   private void release() throws IOException {
     try (GuestLocks.Held held = lock;
         Closeable turn = yielding;
-        DiskViews open = views) {
+        DiskViews open = views;
+        owner) {
       lock = null;
       yielding = null;
       views = null;

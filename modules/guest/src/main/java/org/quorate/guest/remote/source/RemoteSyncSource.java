@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.guest.GuestConfig;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.LockWaiters;
+import org.quorate.guest.Ownership;
 import org.quorate.guest.files.ReplicaCatalogs;
 import org.quorate.guest.lxc.replication.SyncViews;
 import org.quorate.guest.lxc.volume.ContainerVolumes;
@@ -49,6 +50,7 @@ public final class RemoteSyncSource {
       Storages storages,
       Replication replication,
       LockWaiters waiters,
+      Ownership ownership,
       PointInTimeDisks.Factory views,
       GuestFreeze freeze,
       SyncViews containers) {

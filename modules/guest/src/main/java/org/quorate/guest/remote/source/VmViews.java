@@ -20,6 +20,7 @@ import org.quorate.guest.volume.OpenVolumes;
 import org.quorate.guest.volume.PointInTimeDisks;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
+import org.quorate.storage.image.Image;
 import org.quorate.storage.node.Storages;
 
 /** A VM's disks, with dirty bitmaps that follow the rules of those of backups. */
@@ -70,20 +71,33 @@ final class VmViews implements DiskViews {
     List<String> keys = disks.stream().map(SentGuest.Disk::key).toList();
     new OpenVolumes(storages, node.views().processes())
         .requireConfigured(vmid, config, keys::contains);
-    open = node.views().create(vmid, disks.stream().map(VmViews::of).toList(), false);
     for (SentGuest.Disk disk : disks) {
       if (DiskChanges.canTrack(storages, vmid, disk.key(), disk.volume(), progress)) {
-        DiskChanges changes =
-            new DiskChanges(storages, disk.key(), disk.volume(), generation, series, progress);
-        changes.trackOpen(open().blocks(of(disk)), open().own(of(disk)));
-        tracked.put(disk.key(), changes);
+        tracked.put(
+            disk.key(),
+            new DiskChanges(storages, disk.key(), disk.volume(), generation, series, progress));
       }
     }
-    open().prepareLocally();
+    open = node.views().toRead(vmid, disks.stream().map(VmViews::of).toList(), this::trackIdle);
     if (open().isRunning()) {
+      for (SentGuest.Disk disk : disks) {
+        DiskChanges changes = tracked.get(disk.key());
+        if (changes != null) {
+          changes.trackOpen(open().blocks(of(disk)), open().own(of(disk)));
+        }
+      }
+      open().prepareLocally();
       node.freeze().during(vmid, config, progress, () -> open().take(() -> {}));
     } else {
       open().take(() -> {});
+    }
+  }
+
+  private void trackIdle(PointInTimeDisks.Disk disk, BlockLayer daemon, Image image)
+      throws IOException, InterruptedException {
+    DiskChanges changes = tracked.get(disk.key());
+    if (changes != null) {
+      changes.trackIdle(daemon, image);
     }
   }
 
