@@ -184,6 +184,11 @@ public final class GuestLocker {
     return locks.holder(vmid).flatMap(GuestLocker::task);
   }
 
+  /** As {@link #holder}, unless that is a sync, which yields to whoever asks for the lock. */
+  public Optional<Upid> busyWith(VmId vmid) {
+    return locks.isBusy(vmid) ? holder(vmid) : Optional.empty();
+  }
+
   private static Optional<Upid> task(String holder) {
     try {
       return Optional.of(Upid.parse(holder));

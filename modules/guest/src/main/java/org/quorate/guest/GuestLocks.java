@@ -10,6 +10,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -28,6 +29,9 @@ import org.quorate.operations.tasks.CurrentTask;
 public final class GuestLocks {
   private static final Duration POLL = Duration.ofMillis(20);
 
+  /** A sync usually yields within a second; a slower one has yielded by the next attempt. */
+  private static final Duration YIELD_WAIT = Duration.ofSeconds(5);
+
   /** A JVM cannot hold a file lock twice, so threads are serialized here first. */
   private static final Map<Path, ReentrantLock> TURNS = new ConcurrentHashMap<>();
 
@@ -36,6 +40,10 @@ public final class GuestLocks {
 
   private final Path directory;
   private final Optional<HeldGuests> holds;
+  private final LockWaiters waiters = new LockWaiters();
+
+  /** The guests whose lock is held through {@link #takeToSync}. */
+  private final Set<VmId> syncing = ConcurrentHashMap.newKeySet();
 
   /** A held lock. */
   public interface Held extends AutoCloseable {
@@ -62,6 +70,48 @@ public final class GuestLocks {
   /** The task or thread that holds the guest's lock, as far as this process knows. */
   public Optional<String> holder(VmId vmid) {
     return Optional.ofNullable(HOLDERS.get(file(vmid)));
+  }
+
+  /** Those who wait for these locks, and to whom syncs yield. */
+  public LockWaiters waiters() {
+    return waiters;
+  }
+
+  /** Whether an operation has the guest's lock. A sync does not count: it yields. */
+  public boolean isBusy(VmId vmid) {
+    return holder(vmid).isPresent() && !syncing.contains(vmid);
+  }
+
+  /** As {@link #take}, for a replication sync, which must yield to the {@link #waiters}. */
+  public @Nullable Held takeToSync(VmId vmid, Duration limit)
+      throws IOException, InterruptedException {
+    Held lock = take(vmid, limit);
+    if (lock == null) {
+      return null;
+    }
+    syncing.add(vmid);
+    return () -> {
+      syncing.remove(vmid);
+      lock.close();
+    };
+  }
+
+  /**
+   * For background work that does not wait for other operations, and cannot wait for a sync of
+   * hours either: it makes that yield. Call it only when there is work, or no sync will end.
+   *
+   * @return null if the caller has to try again later
+   */
+  public @Nullable Held takeUnlessBusy(VmId vmid) throws IOException, InterruptedException {
+    if (!syncing.contains(vmid)) {
+      return take(vmid, Duration.ZERO);
+    }
+    waiters.ask(vmid);
+    try {
+      return take(vmid, YIELD_WAIT);
+    } finally {
+      waiters.got(vmid);
+    }
   }
 
   /**

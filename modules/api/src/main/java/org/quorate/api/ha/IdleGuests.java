@@ -2,7 +2,6 @@ package org.quorate.api.ha;
 
 import java.io.Closeable;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import org.quorate.guest.GuestDriver;
@@ -44,7 +43,7 @@ public record IdleGuests(Guests guests, Journal journal, TaskList tasks)
   @Override
   public Optional<Closeable> lockIfIdle(ServiceId sid) throws IOException, InterruptedException {
     GuestLocks.Held lock =
-        isBusy(sid) ? null : guests.locks().take(VmId.parse(sid.name()), Duration.ZERO);
+        isBusy(sid) ? null : guests.locks().takeUnlessBusy(VmId.parse(sid.name()));
     return lock == null ? Optional.empty() : Optional.of(lock::close);
   }
 

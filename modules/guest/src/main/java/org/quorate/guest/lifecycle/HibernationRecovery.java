@@ -2,7 +2,6 @@ package org.quorate.guest.lifecycle;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.config.VmConfig;
@@ -32,7 +31,7 @@ public record HibernationRecovery(
   public Outcome recover(Operation operation, Progress progress)
       throws IOException, InterruptedException {
     VmId vmid = VmId.parse(operation.subject());
-    try (GuestLocks.Held held = locks.take(vmid, Duration.ZERO)) {
+    try (GuestLocks.Held held = locks.takeUnlessBusy(vmid)) {
       return held == null ? Outcome.RETRY : recoverLocked(vmid, progress);
     }
   }

@@ -1,7 +1,6 @@
 package org.quorate.guest.lifecycle;
 
 import java.io.IOException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import org.quorate.guest.BootQueue;
@@ -33,7 +32,7 @@ public record StartRecovery(
       throws IOException, InterruptedException {
     VmId vmid = VmId.parse(operation.subject());
     boolean failover;
-    try (GuestLocks.Held held = locks.take(vmid, Duration.ZERO)) {
+    try (GuestLocks.Held held = locks.takeUnlessBusy(vmid)) {
       if (held == null || journal.find(Hibernation.KIND, operation.subject()).isPresent()) {
         return Outcome.RETRY;
       }

@@ -406,10 +406,12 @@ public final class PauseTracker {
    * now.
    */
   private void resume(VmId vmid) throws IOException, InterruptedException {
-    if (!ownership.isPresent() || ownership.claims().obstacle(vmid, true).isPresent()) {
+    if (Files.exists(processes.pauseMark(vmid))
+        || !ownership.isPresent()
+        || ownership.claims().obstacle(vmid, true).isPresent()) {
       return;
     }
-    try (GuestLocks.@Nullable Held held = locks.take(vmid, Duration.ZERO)) {
+    try (GuestLocks.@Nullable Held held = locks.takeUnlessBusy(vmid)) {
       Optional<VmConfig> config = store.read(vmid);
       Optional<String> lock = config.flatMap(present -> present.get("lock"));
       boolean free = lock.map(ConfigLock.BACKUP::equals).orElse(held != null);

@@ -216,11 +216,11 @@ public final class NicReconnect {
   }
 
   private boolean isChanging(VmId vmid, VmConfig config, int card) {
-    return config.pending().concerns("net" + card) && locks.holder(vmid).isPresent();
+    return config.pending().concerns("net" + card) && locks.isBusy(vmid);
   }
 
   private boolean isChanging(ContainerPorts ports, VmId vmid) throws IOException {
-    return locks.holder(vmid).isPresent() && ports.isChanging(vmid);
+    return locks.isBusy(vmid) && ports.isChanging(vmid);
   }
 
   /** False if a NIC was skipped because it is being changed. */

@@ -67,7 +67,7 @@ public final class UnfinishedOperations {
     Optional<String> lock = store.read(vmid).flatMap(config -> config.get("lock"));
     Optional<Message> task =
         lock.flatMap(name -> LockOwners.describe(vmid, name))
-            .or(() -> locker.holder(vmid).map(Upid::phrase));
+            .or(() -> locker.busyWith(vmid).map(Upid::phrase));
     if (task.isPresent() || lock.isEmpty()) {
       return task;
     }

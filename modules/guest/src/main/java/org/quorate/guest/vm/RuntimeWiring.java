@@ -84,7 +84,7 @@ public final class RuntimeWiring {
     probe = HostProbe.of(settings.qemu());
     replicas = new LocalReplicas(settings, store, storages);
     sourceTokens = new SourceTokens(storages, settings.node(), journal, locks);
-    lockWaiters = new LockWaiters();
+    lockWaiters = locks.waiters();
     locker =
         new GuestLocker(
             GuestType.VM, settings.lockWait(), locks, lockWaiters, holds, replicas::takeOver);

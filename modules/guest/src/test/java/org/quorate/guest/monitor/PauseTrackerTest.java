@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -188,6 +189,23 @@ class PauseTrackerTest implements PauseTracker.Listener {
     var unused = new Guests(node.wiring(Quorum.of(() -> false))).pauses().poll(this);
     assertThat(asked()).isEqualTo("io-error");
     awaitState("");
+  }
+
+  @Test
+  void aSyncYieldsSoThatTheGuestResumes() throws Exception {
+    pausedByAFailedWrite();
+    FutureTask<Boolean> sync =
+        new FutureTask<>(
+            () -> {
+              try (var held = node.guests.replication().lockToRead(VM, LIMIT, Progress.SILENT)) {
+                await().atMost(LIMIT).until(() -> node.runtime().lockWaiters.isWanted(VM));
+                return true;
+              }
+            });
+    Thread.ofPlatform().start(sync);
+    await().atMost(LIMIT).until(() -> node.guests.locks().holder(VM).isPresent());
+    awaitState("");
+    assertThat(sync.get()).isTrue();
   }
 
   @Test

@@ -78,7 +78,7 @@ public record ContainerCleanup(
   public SortedSet<VmId> unsettled(GuestLocks locks) throws IOException {
     SortedSet<VmId> due = new TreeSet<>();
     for (VmId vmid : active()) {
-      if ((!processes.isRunning(vmid) || isStartIncomplete(vmid)) && locks.holder(vmid).isEmpty()) {
+      if ((!processes.isRunning(vmid) || isStartIncomplete(vmid)) && !locks.isBusy(vmid)) {
         due.add(vmid);
       }
     }

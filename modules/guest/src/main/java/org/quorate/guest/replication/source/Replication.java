@@ -209,7 +209,7 @@ public final class Replication {
    */
   public GuestLocks.@Nullable Held lockToRead(VmId vmid, Duration wait, Progress progress)
       throws IOException, InterruptedException {
-    GuestLocks.Held held = locks.take(vmid, wait);
+    GuestLocks.Held held = locks.takeToSync(vmid, wait);
     if (held == null) {
       progress.line(
           locker.holds().contains(vmid)

@@ -53,7 +53,7 @@ public final class Enrolment {
     /** Whether a task or a recovery may start, stop or move the guest. */
     boolean isBusy(ServiceId sid) throws IOException;
 
-    /** Locks a guest without waiting; empty if it is locked or busy. */
+    /** Locks a guest, waiting only for a sync to yield; empty if it is locked or busy. */
     Optional<Closeable> lockIfIdle(ServiceId sid) throws IOException, InterruptedException;
 
     boolean running(ServiceId sid) throws IOException;
