@@ -186,6 +186,15 @@ public record StorageDefinition(
     return LUNS.contains(type);
   }
 
+  /** Whether writing to an existing volume takes from the free space that the storage reports. */
+  public boolean isThin() {
+    return switch (type) {
+      case "lvm" -> false;
+      case "zfspool" -> flag("sparse", false);
+      default -> !offersLuns();
+    };
+  }
+
   /** The storage's root directory. */
   public Path directory() {
     return path.isEmpty() ? MOUNTS.resolve(id.value()) : Path.of(path);

@@ -174,7 +174,7 @@ public final class VolumeProbe {
     if (!exists && key.access() != Access.CREATE) {
       return missing(key.volume());
     }
-    if (!needsSpace(key) || (exists && !isThin(key.storage()))) {
+    if (!needsSpace(key) || (exists && !key.storage().isThin())) {
       return USABLE;
     }
     try {
@@ -187,15 +187,6 @@ public final class VolumeProbe {
 
   private static boolean needsSpace(Key key) {
     return key.access() == Access.GROW || key.access() == Access.CREATE;
-  }
-
-  /** Whether writing to an existing volume takes from the free space that the storage reports. */
-  private static boolean isThin(StorageDefinition storage) {
-    return switch (storage.type()) {
-      case "lvm" -> false;
-      case "zfspool" -> storage.flag("sparse", false);
-      default -> !storage.offersLuns();
-    };
   }
 
   private static Result room(StorageDefinition storage, Storage.Space space, long freeBytes) {

@@ -3,6 +3,7 @@ package org.quorate.guest.remote.store;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashSet;
@@ -47,6 +48,9 @@ record Heads(KeptReplica replica, History history) {
 
   /** The writes after which this node checks that it still keeps the replica. */
   private static final int GUARD_WRITES = 256;
+
+  /** Between two queries of the free space during an update; Ceph answers slowly. */
+  private static final Duration SPACE_INTERVAL = Duration.ofSeconds(2);
 
   private ReplicaNode node() {
     return replica.context.node();
@@ -130,17 +134,54 @@ record Heads(KeptReplica replica, History history) {
     progress.line(disk.key() + ": writing the recovery point into a new volume");
     var made = node().create(replica.index().type(), volume, disk.bytes());
     List<Segment> segments = history.manifest().log(disk.log()).between(0, sequence);
-    fill(node(), history.blocks(), segments, disk.bytes(), volume, history.guard());
+    fill(node(), history.blocks(), segments, disk.bytes(), volume, guard(storage, keepReserve));
     commit(disk, head.at(disk.bytes(), sequence, sequence));
   }
 
   /** The space that a new volume with the disk's content takes, at most. */
   long neededBytes(StoredPoint point, StoredPoint.Disk disk) throws IOException {
-    if (!storages().allocatesZeroed(new StorageId(disk.storage()))) {
+    StorageId storage = new StorageId(disk.storage());
+    if (!isThin(storage) || !storages().allocatesZeroed(storage)) {
       return disk.bytes();
     }
     return Math.min(
         disk.bytes(), history.manifest().log(disk.log()).storedBytes(0, point.sequence()));
+  }
+
+  private boolean isThin(StorageId storage) throws IOException {
+    return storages().definition(storage).isThin();
+  }
+
+  /** On a thin storage, any write may take space, and so may the guests that run there. */
+  private History.Guard guard(StorageId storage, boolean keepReserve) throws IOException {
+    if (!keepReserve || !isThin(storage)) {
+      return history.guard();
+    }
+    return new History.Guard() {
+      /** When the storage is asked next. */
+      private long dueNanos = System.nanoTime();
+
+      @Override
+      public void check() throws IOException {
+        history.guard().check();
+        if (System.nanoTime() - dueNanos >= 0) {
+          requireRoom(storage, 0);
+          dueNanos = System.nanoTime() + SPACE_INTERVAL.toNanos();
+        }
+      }
+    };
+  }
+
+  /** A volume that is not thin takes its space when it grows, and none when it is written. */
+  private void requireRoomToChange(VolumeId volume, long bytes) throws IOException {
+    if (isThin(volume.storage())) {
+      requireRoom(volume.storage(), 0);
+      return;
+    }
+    long growth = bytes - storages().find(volume).map(one -> one.size().bytes()).orElse(0L);
+    if (growth > 0) {
+      requireRoom(volume.storage(), growth);
+    }
   }
 
   /** Writes the content of these segments into a new volume, durably. */
@@ -174,12 +215,13 @@ record Heads(KeptReplica replica, History history) {
     long target = point.sequence();
     Head changing =
         head.at(head.bytes(), Math.min(head.from(), target), Math.max(head.to(), target));
-    BitSet wanted = blocks.touched(versions.between(changing.from(), changing.to()));
-    boolean thin = storages().allocatesZeroed(head.id().storage());
+    BitSet touched = blocks.touched(versions.between(changing.from(), changing.to()));
+    BitSet wanted = (BitSet) touched.clone();
+    boolean zeroed = storages().allocatesZeroed(head.id().storage());
     boolean grows = head.bytes() < disk.bytes();
     if (!wanted.isEmpty() || grows) {
-      if (keepReserve && thin) {
-        requireRoom(head.id().storage(), 0);
+      if (keepReserve) {
+        requireRoomToChange(head.id(), disk.bytes());
       }
       commit(disk, changing);
       if (grows) {
@@ -190,16 +232,19 @@ record Heads(KeptReplica replica, History history) {
       write(
           node(),
           head.id(),
-          history.guard(),
+          guard(head.id().storage(), keepReserve),
           image -> {
             BitSet zeros =
                 blocks.writeData(versions.between(0, target), disk.bytes(), wanted, image);
-            if (thin && head.from() == head.to() && !zeros.isEmpty()) {
-              // Zeros are written as data: a guest's fstrim must not fill a thin volume.
-              zeros.and(blocks.allocated(versions.between(0, head.from())));
+            if (zeroed && !zeros.isEmpty()) {
+              // Zeros are written as data: a guest's fstrim or resize must not fill a thin volume.
+              zeros.and(
+                  head.from() == head.to()
+                      ? blocks.allocated(versions.between(0, head.from()))
+                      : touched);
             }
             Blocks.writeZeros(zeros, disk.bytes(), image);
-            if (grows && !thin) {
+            if (grows && !zeroed) {
               clearBeyond(node(), head.id(), disk.bytes(), image);
             }
           });

@@ -89,6 +89,7 @@ final class ReceivingNode implements GuestOwnership {
   /** The store asks for quorum before each step; the daemon dies at this one. 0 for never. */
   int stepsToCrash;
 
+  Runnable beforeUpkeep = () -> {};
   boolean running;
   int blocksSent;
   RemoteReplicaStore store;
@@ -152,7 +153,10 @@ final class ReceivingNode implements GuestOwnership {
             () -> inUse,
             bridge -> bridge.startsWith("vmbr"),
             () -> now,
-            Runnable::run,
+            upkeep -> {
+              beforeUpkeep.run();
+              upkeep.run();
+            },
             4L * BLOCK));
   }
 
@@ -236,7 +240,8 @@ final class ReceivingNode implements GuestOwnership {
   }
 
   Path historyDirectory() {
-    return dir.resolve("store/remote-replicas/100-" + GUEST);
+    String storage = options.getOrDefault(ReplicaOptions.HISTORY_STORAGE, "store");
+    return dir.resolve(storage + "/remote-replicas/100-" + GUEST);
   }
 
   History history() throws IOException {

@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.guest.ConfigLock;
@@ -50,6 +51,8 @@ import org.quorate.storage.Storage;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.VolumeName;
 import org.quorate.storage.node.Storages;
+import org.quorate.testing.Patience;
+import org.quorate.testing.Suite;
 
 /** What a cluster keeps for another one's guest, on a directory storage. */
 class RemoteReplicaStoreTest {
@@ -291,6 +294,32 @@ class RemoteReplicaStoreTest {
         .containsEntry("net0", "virtio=BC:24:11:00:00:01,bridge=isolated,tag=7");
     var guest = node.activate(newer, progress);
     assertHas(ID, newer);
+  }
+
+  @Test
+  @Tag(Suite.GUESTS)
+  void anUpdateOfTheVolumesStopsAtTheReserveWhichAFailoverMayUse() throws Exception {
+    String store = node.dir.resolve("store").toString();
+    List<String> mount = List.of("mount", "-t", "tmpfs", "-o", "size=150m", "small", store);
+    assertThat(Program.run(mount, Patience.LIMIT).errors()).isEmpty();
+    try {
+      node.options.put(ReplicaOptions.HISTORY_STORAGE, "other");
+      SourceDisk large = new SourceDisk("b", 400);
+      node.disks.put("scsi0", large);
+      var empty = node.sync();
+      Files.write(Path.of(store, "guest"), new byte[60 << 20]);
+      IntStream.range(0, 400).forEach(block -> large.fill(block, 1));
+      node.beforeUpkeep = () -> node.options.put(ReplicaOptions.RESERVE, "50");
+      String full = node.sync();
+
+      assertThat(node.history().manifest().logs().getFirst().head())
+          .satisfies(head -> assertThat(head.from()).isLessThan(head.to()));
+      assertThat(node.index().toString()).contains("storage 'store'", "has no room");
+      var guest = node.activate(full, progress);
+      assertHas(ID, full);
+    } finally {
+      Program.run(List.of("umount", store), Patience.LIMIT);
+    }
   }
 
   @Test
