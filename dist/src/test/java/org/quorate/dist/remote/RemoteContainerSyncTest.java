@@ -8,17 +8,24 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.quorate.model.process.Program;
 import org.quorate.testing.BusyboxTemplate;
 import org.quorate.testing.Suite;
+import tools.jackson.databind.JsonNode;
 
 /** Containers are replicated from east to west. */
 @Tag(Suite.CONTAINERS)
 class RemoteContainerSyncTest {
+  /** A job runs once a minute. */
+  private static final Duration JOB_LIMIT = Duration.ofMinutes(4);
+
   @TempDir static Path directory;
   private static TwoClusters clusters;
   private static Site east;
@@ -87,6 +94,29 @@ class RemoteContainerSyncTest {
     east.restart();
     east.run("pct destroy 211 --purge");
     await().until(() -> !Files.exists(volumes));
+  }
+
+  @Test
+  void aJobSendsWhatTheHostWritesIntoAStoppedContainersDirectory() throws Exception {
+    east.run("pct create 213 local:vztmpl/busybox.tar.zst --rootfs local:0");
+    east.run("quorate remote replicate west --guests 213 --schedule */1");
+    try {
+      await().atMost(JOB_LIMIT).until(() -> job().has("last-point"));
+      String text = "written on the host";
+      Files.writeString(east.storage().resolve("images/213/subvol-213-disk-0.subvol/note"), text);
+      String replica = west.storage().resolve("images/213").toString();
+      List<String> search = List.of("grep", "-rqF", text, replica);
+      await()
+          .atMost(JOB_LIMIT)
+          .pollInterval(Duration.ofSeconds(10))
+          .until(() -> Program.run(search, JOB_LIMIT).exitCode() == 0);
+    } finally {
+      east.run("quorate remote job remove west-213");
+    }
+  }
+
+  private static JsonNode job() throws IOException {
+    return east.json("quorate remote jobs").path(0);
   }
 
   @Test

@@ -45,7 +45,7 @@ final class IdleDisks {
   }
 
   /**
-   * Records a stopped guest's disk for the next point. Call with the guest's lock held.
+   * Records a stopped guest's image or device for the next point. Call with the guest's lock held.
    *
    * @return those of the earlier points since which it has not changed
    */

@@ -190,7 +190,7 @@ final class OutgoingSync implements SyncStages, Closeable {
     known.values().forEach(all -> all.forEach(one -> earlier.add(one.point())));
     List<SentGuest.Disk> needed = new ArrayList<>();
     for (SentGuest.Disk disk : guest.disks()) {
-      if (!guest.inUse() && !keepsBitmaps(disk)) {
+      if (!guest.inUse() && !keepsBitmaps(disk) && !disk.isTree()) { // the host may edit a tree
         noteIdle(disk, earlier);
       }
       if (keepsBitmaps(disk) || !select(disk, _ -> Optional.empty()).isEmpty()) {
@@ -230,18 +230,9 @@ final class OutgoingSync implements SyncStages, Closeable {
   private void noteIdle(SentGuest.Disk disk, Set<String> earlier) throws IOException {
     if (DiskChanges.isExclusive(node.storages(), vmid, disk.key(), disk.volume(), progress)) {
       String identity = DiskChanges.identity(guest.generation(), disk.key());
-      Set<String> same =
-          new HashSet<>(
-              idleDisks.note(vmid, disk.volume().id(), identity, earlier, proposal.point()));
-      if (disk.isTree()) { // two images of the same files differ, so a part of one is of no use
-        BitSet all = BlockTransfer.allBlocks(disk.bytes());
-        same.retainAll(
-            known(disk).stream()
-                .filter(one -> one.blocks().equals(all))
-                .map(KnownBlocks::point)
-                .toList());
-      }
-      unchanged.put(disk.key(), same);
+      unchanged.put(
+          disk.key(),
+          idleDisks.note(vmid, disk.volume().id(), identity, earlier, proposal.point()));
     }
   }
 
