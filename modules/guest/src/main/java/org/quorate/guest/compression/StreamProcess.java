@@ -8,6 +8,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.quorate.model.Quoted;
 import org.quorate.model.process.BoundProcesses;
 import org.quorate.model.process.OomScore;
@@ -39,6 +41,12 @@ public final class StreamProcess implements AutoCloseable {
 
   /** Set by {@link #errorReader}. */
   private volatile boolean volumeFull;
+
+  /** When {@link #isStalled} last saw progress, or the program started. */
+  private long progressNanos = System.nanoTime();
+
+  /** The CPU time at {@link #progressNanos}; null until {@link #isStalled} has read it. */
+  private @Nullable Duration cpuTime;
 
   public StreamProcess(List<String> argv) throws IOException {
     this(new ProcessBuilder(argv));
@@ -95,6 +103,26 @@ public final class StreamProcess implements AutoCloseable {
   /** Whether it exits within the time. */
   public boolean endsWithin(Duration limit) throws InterruptedException {
     return process.waitFor(limit);
+  }
+
+  /**
+   * Whether it and its children have used no CPU time for a whole period. Call repeatedly, from one
+   * thread; it looks only once in each period.
+   */
+  public boolean isStalled(Duration period) {
+    if (System.nanoTime() - progressNanos < period.toNanos()) {
+      return false;
+    }
+    Duration used =
+        Stream.concat(Stream.of(process.toHandle()), process.descendants())
+            .flatMap(one -> one.info().totalCpuDuration().stream())
+            .reduce(Duration.ZERO, Duration::plus);
+    if (used.equals(cpuTime)) {
+      return true;
+    }
+    cpuTime = used;
+    progressNanos = System.nanoTime();
+    return false;
   }
 
   /** Waits for the exit code. */

@@ -17,6 +17,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
@@ -58,12 +59,15 @@ public final class Connection implements AutoCloseable {
   /** Takes the place of a length. */
   private static final int HEARTBEAT = Integer.MIN_VALUE;
 
+  /** A heartbeat that also reports progress. */
+  private static final int PROGRESS = HEARTBEAT + 1;
+
   private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(5);
 
   /** A link that delivers not even heartbeats for this long is broken. */
   private static final Duration SILENCE_LIMIT = Duration.ofMinutes(1);
 
-  /** A peer that only sends heartbeats for this long is blocked on its storage. */
+  /** Without a message or other progress for this long, one end is blocked on its storage. */
   private static final Duration IDLE_LIMIT = Duration.ofHours(1);
 
   private final Closeable plain;
@@ -82,8 +86,11 @@ public final class Connection implements AutoCloseable {
   /** When the reader began to wait for the peer; null while it waits for room in the queue. */
   private volatile @Nullable Long waitingSince;
 
-  /** When the last message was sent or received. */
-  private volatile long lastMessage = System.nanoTime();
+  /** When the last message was sent or received, or either end reported progress. */
+  private volatile long lastProgress = System.nanoTime();
+
+  /** Set by {@link #reportProgress}, and reset by the next heartbeat. */
+  private final AtomicBoolean progressed = new AtomicBoolean();
 
   /** Set at most once, by {@link #lose}. */
   private volatile boolean broken;
@@ -133,11 +140,22 @@ public final class Connection implements AutoCloseable {
   private void sendHeartbeats() {
     try {
       while (!reader.join(HEARTBEAT_INTERVAL)) {
-        write(HEARTBEAT, END, 0);
+        write(progressed.getAndSet(false) ? PROGRESS : HEARTBEAT, END, 0);
       }
     } catch (IOException | InterruptedException lost) {
       // The reader notices it too.
     }
+  }
+
+  /** Keeps both ends from giving up during long work that sends no message. */
+  public void reportProgress() {
+    lastProgress = System.nanoTime();
+    progressed.set(true);
+  }
+
+  /** The {@link System#nanoTime} from which the limit without progress counts. */
+  long lastProgressNanos() {
+    return lastProgress;
   }
 
   private void enforceLimits() {
@@ -146,7 +164,7 @@ public final class Connection implements AutoCloseable {
         Long since = waitingSince;
         if (since != null && System.nanoTime() - since > SILENCE_LIMIT.toNanos()) {
           lose("the other node has not answered for " + SILENCE_LIMIT.toSeconds() + " seconds");
-        } else if (System.nanoTime() - lastMessage > IDLE_LIMIT.toNanos()) {
+        } else if (System.nanoTime() - lastProgress > IDLE_LIMIT.toNanos()) {
           abort("the transfer has made no progress for " + IDLE_LIMIT.toMinutes() + " minutes");
         }
       }
@@ -160,7 +178,10 @@ public final class Connection implements AutoCloseable {
       while (true) {
         waitingSince = System.nanoTime();
         int length = in.readInt();
-        if (length == HEARTBEAT) {
+        if (length == PROGRESS) {
+          lastProgress = System.nanoTime();
+        }
+        if (length == HEARTBEAT || length == PROGRESS) {
           continue;
         }
         if (length > MAX_MESSAGE_BYTES || length < -MAX_MESSAGE_BYTES) {
@@ -172,7 +193,7 @@ public final class Connection implements AutoCloseable {
           in.readFully(message, at, Math.min(READ_BYTES, message.length - at));
         }
         waitingSince = null;
-        lastMessage = System.nanoTime();
+        lastProgress = System.nanoTime();
         if (length < 0) {
           abort(shortened(new String(message, StandardCharsets.UTF_8)).replaceAll("\\p{Cc}", " "));
           return;
@@ -208,7 +229,7 @@ public final class Connection implements AutoCloseable {
     try {
       write(length, message, length);
       sentBytes.addAndGet(length);
-      lastMessage = System.nanoTime();
+      lastProgress = System.nanoTime();
     } catch (IOException lost) {
       var unused = reader.join(POLL); // it may be reading the reason
       lose("the connection was lost: " + ErrorText.describe(lost));

@@ -2,12 +2,19 @@ package org.quorate.guest.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.RandomAccessFile;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
@@ -16,9 +23,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.guest.compression.StreamProcess;
 import org.quorate.guest.lxc.rootfs.TestRoot;
 import org.quorate.model.NodeName;
 import org.quorate.model.Secret;
+import org.quorate.model.remote.Tunnel;
 import org.quorate.testing.Suite;
 
 /** Transfers over loopback, without encryption. */
@@ -42,6 +51,41 @@ class StreamTest {
     byte[] bytes = new byte[length];
     new Random(seed).nextBytes(bytes);
     return bytes;
+  }
+
+  private record Plain(Socket socket, InputStream input, OutputStream output) implements Tunnel {
+    static Connection over(Socket socket) throws IOException {
+      return Connection.over(
+          new Plain(socket, socket.getInputStream(), socket.getOutputStream()), 0);
+    }
+
+    @Override
+    public void close() throws IOException {
+      socket.close();
+    }
+  }
+
+  @Test
+  void progressWithoutMessagesCountsAtBothEndsOfATunnel() throws Exception {
+    try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        Connection source = Plain.over(new Socket(server.getInetAddress(), server.getLocalPort()));
+        Connection target = Plain.over(server.accept())) {
+      long before = System.nanoTime();
+      source.reportProgress();
+
+      await().until(() -> target.lastProgressNanos() - before > 0);
+      assertThat(source.lastProgressNanos() - before).isNotNegative();
+      source.send("next");
+      assertThat(target.receiveText()).isEqualTo("next");
+    }
+  }
+
+  @Test
+  void aProgramThatUsesNoCpuTimeIsStalled() throws Exception {
+    try (StreamProcess blocked = new StreamProcess(List.of("cat"))) {
+      assertThat(blocked.isStalled(Duration.ofDays(1))).isFalse();
+      await().until(() -> blocked.isStalled(Duration.ofMillis(100)));
+    }
   }
 
   @Test

@@ -36,6 +36,9 @@ record TreeCommand(
 
   private static final Duration POLL = Duration.ofMillis(100);
 
+  /** A program that uses no CPU time for this long is blocked on its storage. */
+  private static final Duration STALL_LIMIT = Duration.ofMinutes(30);
+
   /** Takes the records of a program's output, on another thread. */
   interface Output {
     void accept(String record) throws IOException;
@@ -83,6 +86,11 @@ record TreeCommand(
       throws IOException, InterruptedException {
     while (!program.endsWithin(POLL)) {
       goOn.run();
+      if (program.isStalled(STALL_LIMIT)) {
+        throw new IOException(
+            "%s: no progress for %d minutes. Check that the storage responds"
+                .formatted(failure, STALL_LIMIT.toMinutes()));
+      }
     }
     int code = program.await();
     if (!accepted.contains(code)) {

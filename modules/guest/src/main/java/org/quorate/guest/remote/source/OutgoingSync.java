@@ -211,8 +211,10 @@ final class OutgoingSync implements SyncStages, Closeable {
     return grown ? Answer.NOT_DONE : Answer.DONE;
   }
 
+  /** Called repeatedly while a staging image is updated, by programs that end when they stall. */
   private void requireTurn() throws IOException {
     connection().requireOpen();
+    connection().reportProgress();
     if (!goesOn(true)) {
       throw new IOException("the sync has made way for another operation");
     }
