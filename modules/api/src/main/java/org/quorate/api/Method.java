@@ -101,6 +101,20 @@ public record Method(
         verb, path, description, parameters, permission, target, handler, growth, scope, waits);
   }
 
+  /** Runs a check, which throws to refuse the call, before the handler. */
+  public Method guardedBy(Runnable check) {
+    Handler source = handler instanceof Answering typed ? typed.source() : handler;
+    Handler checked =
+        call -> {
+          check.run();
+          return source.answer(call);
+        };
+    Handler next =
+        handler instanceof Answering typed ? new Answering(typed.type(), checked) : checked;
+    return new Method(
+        verb, path, description, parameters, permission, target, next, growth, changes, waits);
+  }
+
   public Method waitingFor(Wait what) {
     return waitingFor(what, _ -> true);
   }

@@ -7,6 +7,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.MethodSet;
 import org.quorate.api.Request;
+import org.quorate.api.remote.link.PeerQuorum;
 import org.quorate.api.remote.link.TunnelOffers;
 import org.quorate.clusterfs.client.ClusterEvent;
 import org.quorate.health.protection.OffsiteCopies;
@@ -23,6 +24,7 @@ final class RemoteWiring {
   private final RemotePlansWiring plans;
   private final RecoveryFiles recoveryFiles;
   private final PairedJobs jobs;
+  private final PeerQuorum quorum;
 
   /**
    * What they are built on.
@@ -40,6 +42,7 @@ final class RemoteWiring {
   RemoteWiring(Context context) {
     recoveryFiles = new RecoveryFiles(context.node().tree(), context.node().lock());
     jobs = new PairedJobs(context.node().scheduler(), context.node().tree());
+    quorum = new PeerQuorum(context.guest().guests().ownership()::isPresent);
     pairing = new RemotePairingWiring(context);
     methods.addAll(pairing.methods());
     schedules.add(pairing::schedule);
@@ -93,7 +96,7 @@ final class RemoteWiring {
   }
 
   List<MethodSet> methods() {
-    return List.copyOf(methods);
+    return methods.stream().map(quorum::guard).toList();
   }
 
   void schedule() {

@@ -48,7 +48,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Calls another cluster. It begins with the address that answered last, and tries the next only if
- * the request was certainly not sent.
+ * the request was certainly not sent, or was declined by {@link PeerQuorum}.
  */
 public final class RemoteClient implements RemoteApi, AutoCloseable {
   private static final int MAX_ANSWER_BYTES = 16 << 20;
@@ -134,13 +134,18 @@ public final class RemoteClient implements RemoteApi, AutoCloseable {
         preferred.set(index);
         return result;
       } catch (ApiException error) {
-        if (isRefusal(error.status())) {
+        if (isClusterAnswer(error.status())) {
           preferred.set(index);
-          throw refusal(error);
+        } else {
+          avoid(index);
         }
-        // That node may have lost its own cluster.
-        avoid(index);
-        throw unknownOutcome(address, error);
+        if (isRefusal(error.status())) {
+          throw refusal(error);
+        } else if (!PeerQuorum.hasDeclined(error)) {
+          throw unknownOutcome(address, error);
+        }
+        onlyUntrusted = false;
+        failures.add(printable(error.message()).about(address.toString()));
       } catch (NotSent failed) {
         avoid(index);
         onlyUntrusted &= cause(failed, CertificateException.class).isPresent();
@@ -172,6 +177,14 @@ public final class RemoteClient implements RemoteApi, AutoCloseable {
   /** The others come from a proxy, or from a node that has lost contact with the target node. */
   private static boolean isRefusal(int status) {
     return status >= 400 && status <= 501;
+  }
+
+  /**
+   * Whether every node would refuse alike. One whose {@code /etc/pve} is outdated or missing may
+   * reject a valid token, or fail every call.
+   */
+  private static boolean isClusterAnswer(int status) {
+    return isRefusal(status) && status != 401 && status != 500;
   }
 
   private IOException unknownOutcome(Address address, Exception cause) {

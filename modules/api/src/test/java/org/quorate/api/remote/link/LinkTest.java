@@ -23,21 +23,28 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.access.users.UserEntry;
+import org.quorate.api.ApiException;
+import org.quorate.api.Handler;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
@@ -46,6 +53,7 @@ import org.quorate.api.Verb;
 import org.quorate.api.rest.TestNode;
 import org.quorate.cluster.pki.ClusterKeys;
 import org.quorate.cluster.pki.Fingerprint;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.Secret;
@@ -67,6 +75,10 @@ class LinkTest {
   private static final AtomicInteger CALLS = new AtomicInteger();
   private static final AtomicInteger TOKENS = new AtomicInteger();
   private static final Semaphore ANSWER = new Semaphore(0);
+  private static final String PEER_PATH = "/cluster/remote-peer/name";
+  private static final Set<String> WITHOUT_QUORUM = ConcurrentHashMap.newKeySet();
+  private static final Map<String, Integer> FAILING = new ConcurrentHashMap<>();
+  private static final List<String> EXECUTED = new CopyOnWriteArrayList<>();
 
   @TempDir private static Path directory;
   private static TestNode one;
@@ -93,10 +105,32 @@ class LinkTest {
                       ANSWER.acquire();
                       return null;
                     }));
-    one = new TestNode("one", directory.resolve("pve"), directory, slow);
-    two = new TestNode("two", directory.resolve("pve"), directory, slow);
+    one = new TestNode("one", directory.resolve("pve"), directory, slow, peerMethod("one"));
+    two = new TestNode("two", directory.resolve("pve"), directory, slow, peerMethod("two"));
     one.peers.put(two.name, two.address());
     keys = new ClusterKeys(directory.resolve("pve"));
+  }
+
+  /** Answers with the node's name. */
+  private static MethodSet peerMethod(String node) {
+    Handler name =
+        _ -> {
+          EXECUTED.add(node);
+          if (FAILING.containsKey(node)) {
+            throw new ApiException(FAILING.get(node), Message.verbatim("it has failed"));
+          }
+          return node;
+        };
+    Method method =
+        new Method(Verb.POST, PEER_PATH, "Names.", Parameters.none(), Permission.anyUser(), name);
+    return new PeerQuorum(() -> !WITHOUT_QUORUM.contains(node)).guard(() -> List.of(method));
+  }
+
+  @AfterEach
+  void heal() {
+    WITHOUT_QUORUM.clear();
+    FAILING.clear();
+    EXECUTED.clear();
   }
 
   @AfterAll
@@ -277,6 +311,33 @@ class LinkTest {
 
     client.call("POST", "/slow", Map.of(), LIMIT);
     assertThat(CALLS).hasValue(2);
+  }
+
+  @Test
+  void aNodeWithoutQuorumPassesTheCallToTheNextAddress() throws Exception {
+    WITHOUT_QUORUM.add("one");
+    assertThat(client.call("POST", PEER_PATH, Map.of(), LIMIT).asString()).isEqualTo("two");
+
+    WITHOUT_QUORUM.add("two");
+    assertThatThrownBy(() -> client.call("POST", PEER_PATH, Map.of(), LIMIT))
+        .isInstanceOf(IOException.class)
+        .hasMessageContainingAll(
+            "is unreachable",
+            one.port() + ": the node has no quorum",
+            two.port() + ": the node has no quorum");
+    assertThat(EXECUTED).containsExactly("two");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {401, 500, 503})
+  void afterTheFailureOfANodeOnlyTheNextCallGoesElsewhere(int status) throws Exception {
+    FAILING.put("one", status);
+
+    assertThatThrownBy(() -> client.call("POST", PEER_PATH, Map.of(), LIMIT))
+        .isInstanceOf(status == 503 ? IOException.class : Refused.class);
+    assertThat(EXECUTED).containsExactly("one");
+
+    assertThat(client.call("POST", PEER_PATH, Map.of(), LIMIT).asString()).isEqualTo("two");
   }
 
   @Test
