@@ -175,6 +175,9 @@ public final class PairingEditor {
     if (!answer.isString() || !answer.asString().matches(Greeting.IDENTITY)) {
       throw Greeting.unsupported(name);
     }
+    requireSame(wanted, answer.asString(), own, pairings.all());
+    // The new addresses and pin may be another cluster's, which must never get the old token.
+    tree.remove(Pairings.secretPath(name));
     bind(name, edited, answer.asString(), own);
     pairings.keep(name, endpoint.token());
     return greeting;

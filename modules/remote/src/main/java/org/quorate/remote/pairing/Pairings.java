@@ -107,12 +107,13 @@ public final class Pairings implements Remotes {
 
   /** Refuses if this cluster has no token for the remote. */
   public Endpoint endpointOf(RemoteName remote) throws IOException {
-    Optional<Secret> secret = tree.read(secretPath(remote)).map(text -> Secret.of(text.strip()));
+    Optional<Secret> secret = secretOf(remote);
     if (isGenerated(remote)) {
       return Endpoint.parse(secret.orElseThrow(() -> unknown(remote)));
     }
     Pairing pairing = get(remote);
-    if (secret.isEmpty() || !pairing.sends()) {
+    // A token that was replaced meanwhile may be for another cluster than this section.
+    if (secret.isEmpty() || !pairing.sends() || !secret.equals(secretOf(remote))) {
       throw new Refused(
           Message.of(
               "remote.no-token",
@@ -120,6 +121,10 @@ public final class Pairings implements Remotes {
               remote));
     }
     return pairing.endpoint(secret.get());
+  }
+
+  private Optional<Secret> secretOf(RemoteName remote) throws IOException {
+    return tree.read(secretPath(remote)).map(text -> Secret.of(text.strip()));
   }
 
   static String secretPath(RemoteName remote) {

@@ -9,6 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.model.InvalidInput;
@@ -17,12 +19,16 @@ import org.quorate.model.Secret;
 import org.quorate.model.VmId;
 import org.quorate.model.config.FileNotice;
 import org.quorate.model.config.SectionConfig;
+import org.quorate.model.json.JsonData;
 import org.quorate.model.remote.Peer;
+import org.quorate.model.remote.RemoteApi;
 import org.quorate.model.remote.RemoteName;
+import org.quorate.model.tree.FileLock;
 import org.quorate.model.tree.SectionFile;
 import org.quorate.model.tree.Tree;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Property;
+import tools.jackson.databind.json.JsonMapper;
 
 class PairingsTest {
   private static final String SECRET = "0f0f0f0f-1111-2222-3333-444444444444";
@@ -121,6 +127,47 @@ class PairingsTest {
     editor.remove(WEST);
     assertThat(remotes.names()).isEmpty();
     assertThat(calls).containsExactly("remove remote-west@pve!incoming");
+  }
+
+  @Test
+  void aNewClusterNeverGetsTheTokenOfTheOldOne() throws Exception {
+    Pairings remotes = with("remote: west\n\taddresses 192.0.2.1:8006\n");
+    remotes.keep(WEST, Secret.of("root@pam!old=" + SECRET));
+    FileLock dying =
+        (file, edit) -> {
+          edit.call();
+          if (remotes.get(WEST).cluster().isPresent()) {
+            throw new IllegalStateException("the daemon ends after it has written the section");
+          }
+        };
+    Pairings interrupted =
+        new Pairings(new SectionFile(remotes.file().tree(), dying, Pairing.FILE), (_, _) -> null);
+    Endpoint next = Endpoint.parse(Secret.of(ENDPOINT));
+
+    assertThatThrownBy(() -> replaceCluster(interrupted, next)).hasMessageContaining("daemon ends");
+
+    assertThatThrownBy(() -> remotes.endpointOf(WEST)).hasMessageContaining("has no token");
+    replaceCluster(remotes, next);
+    assertThat(remotes.endpointOf(WEST)).isEqualTo(next);
+  }
+
+  private static void replaceCluster(Pairings remotes, Endpoint next) throws Exception {
+    Greeting greeting =
+        new Greeting(
+            Optional.empty(), "0.4.0", 1, 1, new Grants(true, List.of("tank"), List.of(), true));
+    RemoteApi api =
+        (RemoteApi)
+            Proxy.newProxyInstance(
+                RemoteApi.class.getClassLoader(),
+                new Class<?>[] {RemoteApi.class},
+                (_, _, arguments) ->
+                    JsonMapper.shared()
+                        .valueToTree(
+                            arguments[1].equals(Greeting.PATH)
+                                ? JsonData.of(greeting)
+                                : "1".repeat(36)));
+    var edit = new PairingEditor.Edit(Map.of(), List.of(), Optional.empty(), Optional.empty());
+    new PairingEditor(remotes, null, (_, _) -> api).set(WEST, Optional.of(next), edit, true);
   }
 
   @Property
