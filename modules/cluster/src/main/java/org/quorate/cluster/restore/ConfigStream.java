@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.quorate.clusterfs.View;
+import org.quorate.clusterfs.tree.Path;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.StorageId;
@@ -32,12 +33,12 @@ public final class ConfigStream {
 
   private ConfigStream() {}
 
-  /** The parts of the stream, without the storages' encryption keys. */
+  /** The parts of the stream, without the storages' encryption keys and migrations' tokens. */
   static List<ByteBuffer> encode(SortedMap<String, byte[]> files) {
     List<ByteBuffer> parts = new ArrayList<>();
     files.forEach(
         (path, content) -> {
-          if (!ENCRYPTION_KEY.matcher(path).matches()) {
+          if (!ENCRYPTION_KEY.matcher(path).matches() && !Path.isMigrationSecret(path)) {
             byte[] name = path.getBytes(UTF_8);
             parts.add(
                 ByteBuffer.allocate(2 * Integer.BYTES + name.length)

@@ -19,7 +19,7 @@ enum FileKind {
   /** Restored if it is missing: the present one matches something outside /etc/pve. */
   EXTERNAL(
       "ceph\\.conf|ceph/.*|priv/ceph[./].*|priv/storage/.*|priv/vmid-claims/.*",
-      "priv/remotes/(?!endpoint-).*",
+      "priv/remotes/.*",
       "remote-guests/([0-9]+|ended)"),
   /** Users, their permissions and their credentials. */
   ACCESS(
@@ -33,7 +33,6 @@ enum FileKind {
   /** Never restored. Whole directories are listed, so that a new record is safe by default. */
   STATE(
       "(ha|nodes|replicas|remote-guests|remote-replication)/.*",
-      "priv/remotes/endpoint-.*",
       "firewall/(last-valid/.*|awaiting-enforce)",
       "priv/(health|notification-queue)/.*",
       "priv/(quorate-.*|rolling-update\\.json)",

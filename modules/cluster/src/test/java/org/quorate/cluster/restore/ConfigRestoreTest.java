@@ -365,6 +365,8 @@ groups | group: first>nodes node1 | CT 101
                 storages,
                 "priv/storage/far.enc",
                 "SECRET",
+                "priv/remotes/endpoint-0123456789ab.token",
+                "SECRET",
                 "priv/storage/datastore-01.enc",
                 "SECRET",
                 "priv/storage/datastore-01.enc.tmp.7",

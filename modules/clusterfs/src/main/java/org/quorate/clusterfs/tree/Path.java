@@ -59,8 +59,8 @@ public final class Path {
   }
 
   /**
-   * Whether the path is a status file or lock, which is written constantly and obsolete a minute
-   * later.
+   * Whether no old version of the file is worth keeping: a status file or lock, which is written
+   * constantly and obsolete a minute later, or a {@link #isMigrationSecret secret}.
    */
   public static boolean isVolatile(String path) {
     return path.equals(MANAGER_STATUS)
@@ -69,7 +69,13 @@ public final class Path {
         || isAtOrBelow(ReplicaIndex.DIRECTORY, path)
         || isAtOrBelow("remote-replication", path)
         || (isAtOrBelow("recovery", path) && path.endsWith(".json"))
-        || ofNode(path).equals(LRM_STATUS);
+        || ofNode(path).equals(LRM_STATUS)
+        || isMigrationSecret(path);
+  }
+
+  /** Whether it has a user's token for another cluster, which must not outlast one migration. */
+  public static boolean isMigrationSecret(String path) {
+    return path.startsWith("priv/remotes/endpoint-");
   }
 
   private static boolean isAtOrBelow(String directory, String path) {

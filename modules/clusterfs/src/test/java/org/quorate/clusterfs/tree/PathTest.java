@@ -39,6 +39,8 @@ class PathTest {
           nodes/lrm_status,          false,   false,    false
           ha/manager_status,         false,   true,     false
           ha/manager_status/a,       false,   false,    false
+          priv/remotes/endpoint-1.token, true, true,    false
+          priv/remotes/west.token,   true,    false,    false
           """)
   void whatItIsFor(String path, boolean isPrivate, boolean isVolatile, boolean isLock) {
     assertThat(Path.isPrivate(path)).as("private").isEqualTo(isPrivate);
