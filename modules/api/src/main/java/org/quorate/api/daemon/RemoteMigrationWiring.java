@@ -38,7 +38,7 @@ final class RemoteMigrationWiring {
         new RemoteServices(
             remotes,
             pairing.tunnels(),
-            ownership.ownership(),
+            ownership.forMigrations(),
             ownership.admission(),
             new MigratedGuestRegistry(
                 context.ha().requests(),

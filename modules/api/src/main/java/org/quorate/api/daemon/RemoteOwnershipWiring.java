@@ -36,7 +36,7 @@ final class RemoteOwnershipWiring {
   private final NodeContext node;
   private final Pairings remotes;
   private final ClusterBoot boot;
-  private final GuestOwnership ownership;
+  private final StoredOwnership ownership;
   private final Admission admission;
   private final Reconciler reconciler;
   private final List<MethodSet> methods;
@@ -92,6 +92,10 @@ final class RemoteOwnershipWiring {
 
   GuestOwnership ownership() {
     return ownership;
+  }
+
+  GuestOwnership forMigrations() {
+    return ownership.forMigrations();
   }
 
   Admission admission() {

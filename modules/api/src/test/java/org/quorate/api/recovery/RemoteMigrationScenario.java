@@ -170,7 +170,7 @@ record RemoteMigrationScenario(OperationKind kind) implements CrashScenario {
     return new RemoteServices(
         remotes,
         stub(Tunnels.class, Map.of()),
-        new StoredOwnership(store, boot, exchange, cluster, clock),
+        new StoredOwnership(store, boot, exchange, cluster, clock).forMigrations(),
         stub(Admission.class, Map.of()),
         stub(GuestRegistry.class, Map.of("deregistration", deregistration)));
   }

@@ -66,7 +66,8 @@ public interface GuestOwnership {
   /**
    * On the source, before each sync or migration: refuses unless this cluster is the owner.
    *
-   * @param identity for a guest without a claim; one with a claim keeps its identity
+   * @param identity for a guest without a claim; one with a claim keeps its identity. The result
+   *     has another one if this belongs to a migration, or to a guest of the other cluster
    */
   Claim own(VmId guest, GuestIdentity identity, RemoteName remote) throws IOException;
 

@@ -51,14 +51,14 @@ public record ClaimControl(
         });
   }
 
-  /** Makes it an ordinary guest, whatever its claim says. */
+  /** Makes it an ordinary guest, unless it is a replica or a copy that a migration has left. */
   public void forget(VmId guest) throws IOException {
     edit(
         table -> {
           if (table.unreadable().remove(guest) == null) {
             StoredClaim claim = require(table, guest);
             requireNoReplicaInUse(claim);
-            table.end(claim);
+            end(table, claim);
           }
           return true;
         });
@@ -74,12 +74,28 @@ public record ClaimControl(
           List<VmId> ended = new ArrayList<>();
           for (StoredClaim claim : table.of(remote)) {
             if (!isReplica(claim)) {
-              table.end(claim);
+              end(table, claim);
               ended.add(claim.vmid());
             }
           }
           return ended;
         });
+  }
+
+  /** A migration's copy that has no permanent lock would start by HA or {@code onboot}. */
+  private void end(ClaimTable table, StoredClaim claim) throws IOException {
+    if (claim.migration()
+        && claim.state().isPassive()
+        && cluster.exists(claim.vmid())
+        && !cluster.isLockedByMigration(claim.vmid())) {
+      throw new Refused(
+          Message.of(
+              "ownership.unlocked-copy",
+              "cannot end the claim of guest {vmid}: after its migration, remote '{remote}' owns it, and the copy here could start with the same MAC addresses. Destroy this copy, or decide for it first with 'quorate remote resolve {vmid} --keep here'",
+              claim.vmid(),
+              claim.remote()));
+    }
+    table.end(claim);
   }
 
   /** Without its remote, a claim could be neither confirmed nor settled. */

@@ -174,7 +174,12 @@ public final class ClaimStore {
           .map(
               claim ->
                   new StoredClaim(
-                      claim.identity(), claim.remote(), vmid, claim.state(), claim.ending()));
+                      claim.identity(),
+                      claim.remote(),
+                      vmid,
+                      claim.state(),
+                      claim.ending(),
+                      claim.migration()));
     } catch (InvalidInput damaged) {
       throw new Refused(
           Message.of(

@@ -32,6 +32,7 @@ final class ClaimText {
     return with(key(claim).with("remote", claim.remote()), state.conflicts())
         .withUnlessZero("since", state.ownedSinceMs())
         .withFlag("ending", claim.ending())
+        .withFlag("migration", claim.migration())
         .line();
   }
 
@@ -49,7 +50,8 @@ final class ClaimText {
             0,
             0,
             conflicts(fields)),
-        fields.has("ending"));
+        fields.has("ending"),
+        fields.has("migration"));
   }
 
   /** The rest. It names the version of the claim that it is about. */

@@ -10,19 +10,25 @@ import org.quorate.remote.ownership.machine.ClaimState;
  * A claim with all that is stored about it.
  *
  * @param ending nothing needs it any more, but it still keeps a guest here from starting
+ * @param migration a migration has made it, and ends it; replication never uses it
  */
 public record StoredClaim(
-    GuestIdentity identity, RemoteName remote, VmId vmid, ClaimState state, boolean ending) {
+    GuestIdentity identity,
+    RemoteName remote,
+    VmId vmid,
+    ClaimState state,
+    boolean ending,
+    boolean migration) {
   public Claim claim() {
     return new Claim(
         identity, remote, vmid, state.generation(), state.role(), state.conflicts().isOpen());
   }
 
   StoredClaim with(ClaimState next) {
-    return new StoredClaim(identity, remote, vmid, next, ending);
+    return new StoredClaim(identity, remote, vmid, next, ending, migration);
   }
 
   StoredClaim withEnding(boolean now) {
-    return new StoredClaim(identity, remote, vmid, state, now);
+    return new StoredClaim(identity, remote, vmid, state, now, migration);
   }
 }

@@ -13,8 +13,10 @@ import org.quorate.model.io.ErrorText;
 import org.quorate.model.remote.GuestIdentity;
 import org.quorate.model.remote.GuestOwnership;
 import org.quorate.model.remote.RemoteName;
+import org.quorate.model.tree.TextDigest;
 import org.quorate.remote.ownership.machine.ClaimInput;
 import org.quorate.remote.ownership.machine.ClaimState;
+import org.quorate.remote.ownership.machine.Confirmation;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,17 +30,36 @@ public final class StoredOwnership implements GuestOwnership {
   private final ThisCluster cluster;
   private final InstantSource clock;
 
+  /** See {@link #forMigrations}. */
+  private final boolean migration;
+
   public StoredOwnership(
       ClaimStore store,
       ClusterBoot boot,
       ClaimExchange exchange,
       ThisCluster cluster,
       InstantSource clock) {
+    this(store, boot, exchange, cluster, clock, false);
+  }
+
+  private StoredOwnership(
+      ClaimStore store,
+      ClusterBoot boot,
+      ClaimExchange exchange,
+      ThisCluster cluster,
+      InstantSource clock,
+      boolean migration) {
+    this.migration = migration;
     this.store = store;
     this.boot = boot;
     this.exchange = exchange;
     this.cluster = cluster;
     this.clock = clock;
+  }
+
+  /** The same steps for migrations, whose claims are {@link StoredClaim#migration marked}. */
+  public GuestOwnership forMigrations() {
+    return new StoredOwnership(store, boot, exchange, cluster, clock, true);
   }
 
   @Override
@@ -71,11 +92,16 @@ public final class StoredOwnership implements GuestOwnership {
   public Claim own(VmId guest, GuestIdentity identity, RemoteName remote) throws IOException {
     return change(
         table -> {
+          table
+              .of(guest)
+              .filter(claim -> claim.migration() && !migration)
+              .ifPresent(claim -> endAbortedMigration(table, claim));
           Optional<StoredClaim> present = table.of(guest);
           if (present.isEmpty()) {
+            GuestIdentity usable = usable(table, identity);
             // The other cluster may remember the generation at which an earlier claim ended.
-            long generation = table.ended(identity).map(old -> old.state().generation()).orElse(1L);
-            return first(table, identity, remote, guest, ClaimState.first(Role.OWNER, generation));
+            long generation = table.ended(usable).map(old -> old.state().generation()).orElse(1L);
+            return first(table, usable, remote, guest, ClaimState.first(Role.OWNER, generation));
           }
           requireRemote(present.get(), remote);
           if (present.get().state().role() != Role.OWNER) {
@@ -83,6 +109,42 @@ public final class StoredOwnership implements GuestOwnership {
           }
           return present.get().withEnding(false);
         });
+  }
+
+  /**
+   * The node that would end this claim may stay down for long. Nothing depends on the claim if the
+   * other cluster has never had the guest.
+   */
+  private static void endAbortedMigration(ClaimTable table, StoredClaim claim) {
+    if (!claim.state().mayStart() || claim.state().ownedSinceMs() != 0) {
+      throw new Refused(
+          Message.of(
+              "ownership.migrating",
+              "the migration of guest {vmid} between this cluster and remote '{remote}' has not ended: see 'quorate operations' on both. If its other node is permanently gone, and the guest does not run there, run 'quorate remote forget {vmid}'",
+              claim.vmid(),
+              claim.remote()));
+    }
+    table.end(claim);
+  }
+
+  /**
+   * A copy whose claim has ended while the other cluster owned the guest is a new guest: under the
+   * old identity it would contest that owner. Nor is a migration's identity used again, because its
+   * recovery ends that claim. The successor is derived, so that it survives the end of its claim.
+   */
+  private static GuestIdentity usable(ClaimTable table, GuestIdentity wanted) {
+    GuestIdentity identity = wanted;
+    while (table.ended(identity).filter(StoredOwnership::isFinal).isPresent()) {
+      String old = identity.value();
+      identity = new GuestIdentity(TextDigest.of(old).substring(0, old.length()));
+    }
+    return identity;
+  }
+
+  private static boolean isFinal(StoredClaim ended) {
+    return ended.migration()
+        || ended.state().role() != Role.OWNER
+        || ended.state().status() == Confirmation.Status.CONTESTED;
   }
 
   @Override
@@ -247,7 +309,7 @@ public final class StoredOwnership implements GuestOwnership {
               vmid,
               old));
     }
-    return new StoredClaim(identity, remote, vmid, state, false);
+    return new StoredClaim(identity, remote, vmid, state, false, migration);
   }
 
   private static StoredClaim require(ClaimTable table, GuestIdentity guest) {

@@ -13,11 +13,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.remote.ClaimFiles;
 import org.quorate.model.remote.GuestIdentity;
+import org.quorate.model.remote.GuestOwnership.Claim;
 import org.quorate.model.remote.GuestOwnership.Outcome;
 import org.quorate.model.remote.RemoteName;
 import org.quorate.remote.ownership.ClaimStatus.State;
@@ -29,6 +32,8 @@ class StoredOwnershipTest {
   private static final VmId GUEST = new VmId(100);
   private static final VmId THERE = new VmId(5100);
   private static final GuestIdentity ID = new GuestIdentity("0123456789abcdef");
+  private static final VmId MOVING = new VmId(200);
+  private static final GuestIdentity MIGRATION = new GuestIdentity("00000000000000aa");
   private static final NodeName MEMBER = new NodeName("node2");
   private static final Duration STEP = Duration.ofSeconds(15);
 
@@ -328,6 +333,85 @@ class StoredOwnershipTest {
     assertThatThrownBy(() -> b.control.keepHere(THERE)).hasMessageContaining("recovery failover");
     b.ownership.takeOver(ID);
     assertThat(b.control.abandon(OTHER)).containsExactly(THERE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aForgottenCopyThatIsReplicatedAgainDoesNotContestTheOwner(boolean contested)
+      throws Exception {
+    b.ownership.takeOver(ID);
+    if (contested) {
+      a.tree.write(ClaimFiles.of(GUEST), ID + ",vmid=100,role=owner,generation=3,remote=other\n");
+    }
+    pass(STEP, a, b);
+    assertThat(a.status().state()).isEqualTo(contested ? State.CONTESTED : State.SUPERSEDED);
+    a.control.forget(GUEST);
+    b.link = Optional.of(a);
+    pass(STEP, a, b);
+
+    GuestIdentity next = a.ownership.own(GUEST, ID, OTHER).identity();
+    pass(STEP, a, b);
+
+    assertThat(b.obstacle(THERE)).isEmpty();
+    assertThat(a.obstacle(GUEST)).isEmpty();
+    a.control.forget(GUEST);
+    assertThat(a.ownership.own(GUEST, ID, OTHER).identity()).isEqualTo(next).isNotEqualTo(ID);
+  }
+
+  @Test
+  void anOwnerThatWasForgottenContinuesItsReplica() throws Exception {
+    a.control.forget(GUEST);
+
+    assertThat(a.ownership.own(GUEST, ID, OTHER).identity()).isEqualTo(ID);
+  }
+
+  /** Leaves the claims of a migration from a to b, which is copying. */
+  private void beginMigration() throws IOException {
+    a.guests.add(MOVING);
+    b.guests.add(MOVING);
+    long generation = a.ownership.forMigrations().own(MOVING, MIGRATION, OTHER).generation();
+    b.ownership.forMigrations().expect(MIGRATION, MOVING, OTHER, generation);
+  }
+
+  @Test
+  void replicationGetsAClaimOfItsOwnWhileTheSourceOfAMigrationIsDown() throws Exception {
+    beginMigration();
+
+    Claim replicated = a.ownership.own(MOVING, MIGRATION, OTHER);
+    a.ownership.forMigrations().forget(MIGRATION);
+
+    assertThat(a.ownership.of(MOVING)).contains(replicated);
+    assertThat(a.obstacle(MOVING)).isEmpty();
+  }
+
+  @Test
+  void replicationWaitsForAMigrationThatTheTargetHasAccepted() throws Exception {
+    beginMigration();
+    b.ownership.accept(MIGRATION, OTHER, a.ownership.release(MIGRATION).generation());
+    assertThatThrownBy(() -> b.ownership.own(MOVING, MIGRATION, OTHER))
+        .hasMessageContaining("has not ended");
+
+    a.control.keepHere(MOVING);
+    assertThatThrownBy(() -> a.ownership.own(MOVING, MIGRATION, OTHER))
+        .as("b has yet to hear of it")
+        .hasMessageContaining("quorate remote forget 200");
+
+    a.control.forget(MOVING);
+    assertThat(a.ownership.own(MOVING, MIGRATION, OTHER).identity()).isNotEqualTo(MIGRATION);
+  }
+
+  @Test
+  void theUnlockedSourceOfAMigrationKeepsItsClaimUntilSomeoneDecidesForIt() throws Exception {
+    beginMigration();
+    b.ownership.accept(MIGRATION, OTHER, a.ownership.release(MIGRATION).generation());
+    assertThat(a.ownership.settle(MIGRATION)).isEqualTo(Outcome.THERE);
+
+    assertThatThrownBy(() -> a.control.forget(MOVING)).hasMessageContaining("--keep here");
+    assertThatThrownBy(() -> a.control.abandon(OTHER)).hasMessageContaining("--keep here");
+    assertThat(a.obstacle(MOVING)).contains("belongs to remote");
+
+    a.control.keepHere(MOVING);
+    assertThat(a.control.abandon(OTHER)).containsExactly(GUEST, MOVING);
   }
 
   @Test
