@@ -215,7 +215,9 @@ final class OutgoingMigration<C extends EditableConfig<C>> {
               new GuestIdentity(ReplicaCatalogs.random()),
               0,
               definition,
-              request.targetId().orElse(services.remotes().targetId(remote, vmid)),
+              request.targetId().isPresent()
+                  ? request.targetId().get()
+                  : services.remotes().targetId(remote, vmid),
               new Mappings(
                   request.storages().orElse(stored.storages()),
                   request.bridges().orElse(stored.bridges())),
