@@ -11,10 +11,14 @@ import static org.quorate.dist.remote.Migrations.program;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -146,16 +150,52 @@ class StoppedVmMigrationTest {
         .contains("target-storage")
         .doesNotContain(secret);
 
+    Set<String> stored = ConcurrentHashMap.newKeySet(); // in the encoding of its file
+    west.link()
+        .cutWhen(
+            () -> {
+              stored.addAll(storedEndpoints());
+              return false;
+            });
+
     String log =
         east.run(
             "qm remote-migrate 101 " + endpoint + " --target-storage 1 --target-bridge 1 --delete");
 
     assertWhole(west, 101);
     awaitAbsent(east, 101);
-    assertThat(log).doesNotContain(secret);
-    List<String> search =
-        List.of("grep", "-rlF", "-D", "skip", "-e", secret, east.directory().toString());
-    assertThat(Program.run(search, LIMIT).output()).isEmpty();
+    assertThat(stored).hasSize(1);
+    for (String form : List.of(secret, stored.iterator().next())) {
+      assertThat(log).doesNotContain(form);
+      List<String> search =
+          List.of("grep", "-rlF", "-D", "skip", "-e", form, east.directory().toString());
+      assertThat(Program.run(search, LIMIT).output()).isEmpty();
+    }
+  }
+
+  private static List<String> storedEndpoints() throws IOException {
+    List<String> texts = new ArrayList<>();
+    try (var files =
+        Files.newDirectoryStream(east.etcPve().resolve("priv/remotes"), "endpoint-*.token")) {
+      for (Path file : files) {
+        texts.add(Files.readString(file).strip());
+      }
+    } catch (NoSuchFileException removedMeanwhile) {
+      return List.of();
+    }
+    return texts;
+  }
+
+  @Test
+  void anExplicitTargetIdNeedsNoValidMapping() throws Exception {
+    create(105);
+    east.run("quorate remote set west --id-map=-5000");
+    try {
+      east.run("qm remote-migrate 105 617 west --delete");
+    } finally {
+      east.run("quorate remote set west --delete id-map");
+    }
+    assertWhole(west, 617); // the same pattern: 617 % 256 = 105
   }
 
   @Test
@@ -279,23 +319,43 @@ class StoppedVmMigrationTest {
     awaitAbsent(owner.equals("east") ? west : east, vmid);
   }
 
-  @Test
-  void aSourceThatHasFailedOverAfterItsReleaseCannotStart() throws Exception {
-    create(130);
+  private static Path configOn(String node, int vmid) throws IOException {
+    return Files.createDirectories(east.etcPve().resolve("nodes/" + node + "/qemu-server"))
+        .resolve(vmid + ".conf");
+  }
+
+  /** The guest fails over after its release, and has {@code lock} when its migration ends. */
+  private static void failOverDuringHandover(int vmid, String options, String lock)
+      throws Exception {
+    create(vmid);
     west.link().cutWhen(() -> phases(west).contains("arrived"));
-    assertThat(east.refusal("qm remote-migrate 130 west --delete"))
-        .contains("quorate remote resolve 130");
-    Path here = east.etcPve().resolve("nodes/east1/qemu-server/130.conf");
-    Path there =
-        Files.createDirectories(east.etcPve().resolve("nodes/east2/qemu-server"))
-            .resolve("130.conf");
-    Files.move(here, there);
-    Files.writeString(there, Files.readString(there).replace("lock: migrate\n", ""));
+    assertThat(east.refusal("qm remote-migrate " + vmid + " west" + options))
+        .contains("quorate remote resolve " + vmid);
+    Path there = Files.move(configOn("east1", vmid), configOn("east2", vmid));
+    Files.writeString(there, Files.readString(there).replace("lock: migrate\n", lock));
 
     clusters.heal();
     await().until(() -> phases(east).isEmpty());
+  }
 
-    Files.move(there, here);
+  @Test
+  void aSourceThatHasFailedOverAfterItsReleaseIsLockedOrRemoved() throws Exception {
+    failOverDuringHandover(136, "", "");
+    assertThat(east.run("qm config 136")).contains("lock: migrated").doesNotContain("onboot");
+
+    failOverDuringHandover(137, " --delete", "");
+    awaitAbsent(east, 137);
+    assertThat(configOn("east2", 137)).doesNotExist();
+    assertWhole(west, 137);
+  }
+
+  @Test
+  void aSourceThatIsInUseOnAnotherNodeKeepsItsClaim() throws Exception {
+    failOverDuringHandover(130, " --delete", "lock: backup\n");
+
+    Files.move(configOn("east2", 130), configOn("east1", 130));
+    east.run("qm unlock 130");
+    assertThat(east.refusal("quorate remote forget 130")).contains("same MAC addresses");
     assertThat(east.refusal("qm start 130")).contains("west");
     east.run("qm destroy 130");
     assertWhole(west, 130);

@@ -95,11 +95,14 @@ public final class MigratingGuests<C extends EditableConfig<C>> {
 
   /** Whether the configuration has the lock, and exactly the volumes that the record has. */
   boolean isRecorded(Operation record, C config, String lock) {
-    return config.get("lock").equals(Optional.of(lock))
-        && transport.copied(config).values().stream()
-            .map(VolumeId::toString)
-            .toList()
-            .equals(record.allocated());
+    return config.get("lock").equals(Optional.of(lock)) && hasVolumesOf(record, config);
+  }
+
+  boolean hasVolumesOf(Operation record, C config) {
+    return transport.copied(config).values().stream()
+        .map(VolumeId::toString)
+        .toList()
+        .equals(record.allocated());
   }
 
   /**

@@ -175,7 +175,7 @@ public final class RemoteDepartures<C extends EditableConfig<C>> {
           complete();
         }
       }
-      // The claim of a source that has failed over stays, and keeps it from starting.
+      // The claim of a source that could not be locked stays, and keeps it from starting.
       services.claims().forget(departure.identity());
       services.remotes().forget(departure.remote());
       guests.journal().remove(RemoteMigrationRecords.OUTGOING, departure.record().subject());
@@ -305,8 +305,8 @@ public final class RemoteDepartures<C extends EditableConfig<C>> {
 
     private void lockPermanently() throws IOException {
       guests.bootQueue.settle(vmid);
-
       services.registry().leaveHa(guests.type(), vmid, progress);
+      takeBack();
       Optional<C> config = guests.store().read(vmid);
       if (config.isPresent()) {
         C kept = config.get().without("onboot").with("lock", ConfigLock.MIGRATED);
@@ -315,6 +315,28 @@ public final class RemoteDepartures<C extends EditableConfig<C>> {
         progress.warn(
             "%s has failed over to another node, where it cannot start: remove it with '%s'"
                 .formatted(departure.label(), guests.type().command("destroy", vmid)));
+      }
+    }
+
+    /**
+     * Only its own node may lock or remove a source that has failed over. It has not run since its
+     * release if the claim is a standby's; one that is in use or was changed is left where it is.
+     */
+    private void takeBack() throws IOException {
+      NodeName home = guests.store().everywhere().get(vmid);
+      if (home != null
+          && !home.equals(guests.node())
+          && role().equals(Optional.of(Role.STANDBY))
+          && guests
+              .store()
+              .read(home, vmid)
+              .filter(config -> config.get("lock").isEmpty())
+              .filter(config -> guests.hasVolumesOf(departure.record(), config))
+              .isPresent()) {
+        guests.store().handOver(vmid, home, guests.node());
+        progress.line(
+            "moved %s back from node '%s', to which it had failed over"
+                .formatted(departure.label(), home));
       }
     }
 
