@@ -44,6 +44,16 @@ public final class ClusterClaims {
     }
   }
 
+  /** As {@link GuestDriver#requireMayRestart}. */
+  public void requireMayRestart(VmId vmid) throws IOException {
+    require(
+        vmid,
+        Message.of(
+            "ownership.cannot-restart",
+            "cannot stop guest {vmid}, because it could not start again",
+            vmid));
+  }
+
   public void requireMayResume(VmId vmid) throws IOException {
     require(vmid, Message.of("ownership.cannot-resume", "cannot resume guest {vmid}", vmid));
   }

@@ -130,6 +130,12 @@ public interface GuestDriver {
     return shutdown(vmid, new ShutdownOptions(timeout, force, ignoreLock, false), progress);
   }
 
+  /**
+   * Refuses a guest whose claim would not let it start again after a stop. A {@link #shutdown} for
+   * a restart checks that itself.
+   */
+  void requireMayRestart(VmId vmid) throws IOException;
+
   /** Shuts the guest down and starts it again, with its pending changes. */
   void reboot(VmId vmid, Duration timeout, Progress progress)
       throws IOException, InterruptedException;

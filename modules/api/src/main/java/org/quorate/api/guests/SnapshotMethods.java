@@ -164,6 +164,7 @@ public record SnapshotMethods<C extends EditableConfig<C>>(
           }
         };
     if (startsAfterRollback(call) && driver.running(vmid)) {
+      driver.requireMayRestart(vmid);
       ha.requireMayRestart(vmid);
       snapshots.restarting(vmid, work);
     } else {

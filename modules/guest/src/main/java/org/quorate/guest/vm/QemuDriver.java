@@ -198,7 +198,15 @@ public final class QemuDriver implements GuestDriver {
   @Override
   public boolean shutdown(VmId vmid, ShutdownOptions options, Progress progress)
       throws IOException, InterruptedException {
+    if (options.forRestart()) {
+      requireMayRestart(vmid);
+    }
     return wiring.lifecycle.guestStop.guarded().shutdown(vmid, options, progress);
+  }
+
+  @Override
+  public void requireMayRestart(VmId vmid) throws IOException {
+    wiring.runtime.ownership.claims().requireMayRestart(vmid);
   }
 
   @Override

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.api.TasksAtOnce;
 import org.quorate.guest.GuestDriver;
+import org.quorate.guest.ShutdownOptions;
 import org.quorate.guest.StartObstacle;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.bulk.action.BootStart;
@@ -78,6 +80,16 @@ class StartGateTest {
     }
     assertThatThrownBy(() -> guests.containers().driver().resume(CT))
         .hasMessage("cannot resume guest 200: unconfirmed");
+  }
+
+  @Test
+  void noGuestIsShutDownForARestart() {
+    ShutdownOptions restart = new ShutdownOptions(Duration.ZERO, true, true, true);
+    drivers.forEach(
+        (vmid, driver) ->
+            assertThatThrownBy(() -> driver.shutdown(vmid, restart, new TasksAtOnce.Lines(log)))
+                .hasMessage(
+                    "cannot stop guest %s, because it could not start again: unconfirmed", vmid));
   }
 
   @Test

@@ -217,6 +217,7 @@ final class GuestBackup {
   private Archive whileShutDown(StoredFiles files, String name)
       throws IOException, InterruptedException {
     driver.requireConfiguredVolumes(vmid); // the shutdown would discard a deleted file
+    driver.requireMayRestart(vmid); // before the script prepares for a stop
     hook.run(Phase.PRE_STOP);
     Downtime downtime = new Downtime(run, driver, vmid, this::restartPhase, progress);
     try {

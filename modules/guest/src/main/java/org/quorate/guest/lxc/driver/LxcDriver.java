@@ -158,7 +158,15 @@ public final class LxcDriver implements GuestDriver {
   @Override
   public boolean shutdown(VmId vmid, ShutdownOptions options, Progress progress)
       throws IOException, InterruptedException {
+    if (options.forRestart()) {
+      requireMayRestart(vmid);
+    }
     return wiring.run.stop.guarded().shutdown(vmid, options, progress);
+  }
+
+  @Override
+  public void requireMayRestart(VmId vmid) throws IOException {
+    wiring.run.ownership.claims().requireMayRestart(vmid);
   }
 
   @Override

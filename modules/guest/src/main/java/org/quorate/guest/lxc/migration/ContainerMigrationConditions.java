@@ -130,7 +130,7 @@ public record ContainerMigrationConditions(
 
   /**
    * A running container must be able to start there. A stopped one only needs a node that manages
-   * containers. A hook script may provide bridges, devices and volumes.
+   * containers. A hook script may provide bridges, devices and volumes, but no claim.
    */
   private MigrationVerdict verdict(
       VmId vmid, ContainerConfig config, NodeName target, VolumeRoute route) throws IOException {
@@ -152,6 +152,7 @@ public record ContainerMigrationConditions(
                 obstacle ->
                     script.isEmpty()
                         || script.get().equals(obstacle.name())
+                        || obstacle.kind() == StartObstacle.Kind.CLAIM
                         || !obstacle.kind().isTransient())
             .map(StartObstacle::message)
             .toList());

@@ -50,6 +50,7 @@ class BackupHookTest {
   private GuestType type = GuestType.VM;
   private boolean running = true;
   private boolean wrongVolume;
+  private boolean mayStart = true;
   private boolean restartsEarly;
   private Path script;
   private Path old;
@@ -96,6 +97,12 @@ class BackupHookTest {
                   case "requireConfiguredVolumes" -> {
                     if (wrongVolume) {
                       throw new Refused("scsi0 does not use its configured volume");
+                    }
+                    yield null;
+                  }
+                  case "requireMayRestart" -> {
+                    if (!mayStart) {
+                      throw new Refused("its claim is contested");
                     }
                     yield null;
                   }
@@ -277,6 +284,16 @@ class BackupHookTest {
   @Test
   void aGuestThatUsesAnotherVolumeIsNotShutDown() throws Exception {
     wrongVolume = true;
+
+    assertThat(catchThrowable(() -> backUp("stop"))).isInstanceOf(IOException.class);
+
+    assertThat(steps()).contains("backup-start backup-abort");
+    assertThat(running).isTrue();
+  }
+
+  @Test
+  void aGuestThatCouldNotStartAgainIsNotShutDown() throws Exception {
+    mayStart = false;
 
     assertThat(catchThrowable(() -> backUp("stop"))).isInstanceOf(IOException.class);
 
