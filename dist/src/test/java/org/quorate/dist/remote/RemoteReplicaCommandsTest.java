@@ -140,8 +140,19 @@ class RemoteReplicaCommandsTest {
     assertThat(Files.readAllBytes(disk(west, 200, 0))[0]).isEqualTo((byte) 2);
 
     west.run("qm destroy 200");
+    Path pending = west.etcPve().resolve("recovery/activations.json");
+    Files.createDirectories(pending.getParent());
+    Files.writeString(pending, "{\"takeovers\":{\"" + guest + "\":\"plan\"}}");
     west.run("quorate remote replica activate 200 " + older);
     assertThat(Files.readAllBytes(disk(west, 200, 0))[0]).isEqualTo((byte) 1);
+
+    assertThat(pending).doesNotExist();
+    assertThat(
+            replicas
+                .activate(guest, points.getLast(), NameMapping.SAME, "plan", Progress.SILENT)
+                .config())
+        .as("the plan's takeover keeps the guest")
+        .contains("scsi0: local:200/vm-200-disk-0.raw");
   }
 
   /** It shares /etc/pve with the daemon, and forwards its requests there. */

@@ -18,6 +18,7 @@ import org.quorate.model.remote.GuestOwnership;
 import org.quorate.model.remote.RemoteReplicas;
 import org.quorate.remote.PairedJobs;
 import org.quorate.remote.pairing.Pairings;
+import org.quorate.remote.plan.PendingActivations;
 import org.quorate.remote.plan.PointsInUse;
 import org.quorate.remote.plan.RecoveryFiles;
 import org.quorate.remote.plan.RunningPlans;
@@ -56,7 +57,8 @@ final class RemoteStoreWiring {
     replicas = new ClusterReplicas(node.name(), activation, context.dispatch());
     methods =
         List.of(
-            new ReplicaMethods(activation, context.dispatch(), node.clock()),
+            new ReplicaMethods(
+                activation, new PendingActivations(files), context.dispatch(), node.clock()),
             new ReplicaNodeMethods(activation));
     remotes.usedBy(store.indexes()::usesOf);
   }

@@ -46,6 +46,16 @@ public interface RemoteReplicas {
     }
   }
 
+  /** The ID for an activation that is a request of its own, and also completes that takeover. */
+  static String onBehalfOf(String takeover, String request) {
+    return takeover + "/" + request;
+  }
+
+  /** Whether an activation with that ID was made by the takeover, or on its behalf. */
+  static boolean fulfils(String activation, String takeover) {
+    return activation.equals(takeover) || activation.startsWith(onBehalfOf(takeover, ""));
+  }
+
   /** From {@code /etc/pve}; it asks no node. */
   List<Replica> all() throws IOException;
 
@@ -59,7 +69,7 @@ public interface RemoteReplicas {
    *
    * @param bridges applied to the bridges that the replica has here
    * @param takeover identifies the request: a repetition completes it, and keeps what the guest has
-   *     written since
+   *     written since, even if it names another point
    * @return the guest as it is now defined
    */
   GuestDefinition activate(

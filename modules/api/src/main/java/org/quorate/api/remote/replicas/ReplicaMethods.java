@@ -23,8 +23,12 @@ import org.quorate.guest.files.ReplicaCatalogs;
 import org.quorate.guest.remote.store.RemoteReplicaStore;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
+import org.quorate.model.remote.GuestDefinition;
+import org.quorate.model.remote.GuestIdentity;
 import org.quorate.model.remote.NameMapping;
+import org.quorate.model.remote.RemoteReplicas;
 import org.quorate.model.remote.ReplicaIndex;
+import org.quorate.remote.plan.PendingActivations;
 
 /**
  * {@code /cluster/remote-replicas}, for administrators. A change is a task on the replica's node.
@@ -32,7 +36,10 @@ import org.quorate.model.remote.ReplicaIndex;
  * @param nodes sends a request to the node that it names, including this one
  */
 public record ReplicaMethods(
-    LocalActivation activation, Function<Request, @Nullable Object> nodes, InstantSource clock)
+    LocalActivation activation,
+    PendingActivations pending,
+    Function<Request, @Nullable Object> nodes,
+    InstantSource clock)
     implements MethodSet {
   static final String POINT = "point";
   static final String BRIDGE_MAP = "bridge-map";
@@ -72,15 +79,7 @@ public record ReplicaMethods(
                     .optional(BRIDGE_MAP, Type.STRING, "Other bridges: one for all, or FROM:TO,...")
                     .build(),
                 store()::activator,
-                (call, log) -> {
-                  var guest =
-                      activation.run(
-                          call.vmid(),
-                          call.string(POINT),
-                          bridges(call),
-                          ReplicaCatalogs.random(),
-                          log);
-                }),
+                this::activate),
             task(
                 "verify",
                 "Read a replica's recovery points and check their checksums.",
@@ -178,6 +177,30 @@ public record ReplicaMethods(
               var exists = store().indexes().require(call.vmid());
               return GuestTasks.start(call, "replica-" + action, log -> work.run(call, log));
             }));
+  }
+
+  /** It completes a plan's unfinished takeover, which must not replace the guest afterwards. */
+  private void activate(Call call, Progress log) throws IOException, InterruptedException {
+    GuestIdentity identity = store().indexes().require(call.vmid()).guest();
+    Optional<String> takeover = pending.takeover(identity);
+    String request = ReplicaCatalogs.random();
+    GuestDefinition guest =
+        activation.run(
+            call.vmid(),
+            call.string(POINT),
+            bridges(call),
+            takeover.map(id -> RemoteReplicas.onBehalfOf(id, request)).orElse(request),
+            log);
+    if (takeover.isPresent()) {
+      pending.set(identity, Optional.empty());
+      log.line("repeat 'quorate recovery failover' to start the guest and to replicate it back");
+      if (guest.highlyAvailable()) {
+        log.warn(
+            "the guest was an HA resource in the other cluster: add it with 'ha-manager add "
+                + guest.type().service(call.vmid())
+                + "'");
+      }
+    }
   }
 
   private void remove(Call call, Progress log) throws IOException, InterruptedException {

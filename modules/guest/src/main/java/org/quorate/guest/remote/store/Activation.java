@@ -27,6 +27,7 @@ import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
 import org.quorate.model.remote.GuestDefinition;
 import org.quorate.model.remote.NameMapping;
+import org.quorate.model.remote.RemoteReplicas;
 import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
@@ -61,16 +62,19 @@ record Activation(KeptReplica replica, History history) {
   }
 
   /**
-   * Whether this repeats an activation that has written the guest. After any other, the disks may
-   * be newer than the point.
+   * Whether the guest is to stay as an earlier activation has written it. One that is still locked
+   * has not run, so it stays only if it has this point. Any other may have newer data, and stays if
+   * it was written for this takeover, from whichever point.
    */
   private boolean isRepeated(StoredPoint point, String takeover) throws IOException {
     Manifest.Activation activation = history.manifest().activation();
-    return activation != null
-        && activation.point().equals(point.id())
-        && present()
-            .filter(config -> activation.takeover().equals(takeover) || config.lock().equals(LOCK))
-            .isPresent();
+    Optional<ReplicaConfig> config = present();
+    if (activation == null || config.isEmpty()) {
+      return false;
+    }
+    return config.get().lock().equals(LOCK)
+        ? activation.point().equals(point.id())
+        : RemoteReplicas.fulfils(activation.takeover(), takeover);
   }
 
   /** Refuses what {@link #run} would refuse; it needs only the replica's lock. */
@@ -115,7 +119,12 @@ record Activation(KeptReplica replica, History history) {
       throws IOException, InterruptedException {
     finish(progress);
     GuestDefinition guest = history.definition(point);
-    if (!isRepeated(point, takeover)) {
+    if (isRepeated(point, takeover)) {
+      progress.line(
+          "recovery point "
+              + Objects.requireNonNull(history.manifest().activation()).point()
+              + " is already activated, and the guest keeps its disks");
+    } else {
       check(point, bridges);
       new Heads(replica, history).update(point, false, progress);
       decide(point, takeover, ReplicaConfig.of(guest).withBridges(bridges), progress);

@@ -250,7 +250,7 @@ final class ReceivingNode implements GuestOwnership {
 
   GuestDefinition activate(String point, Progress progress) throws Exception {
     role = Role.OWNER;
-    return store.activate(ID, point, NameMapping.SAME, "takeover" + generation, progress);
+    return store.activate(ID, point, NameMapping.SAME, generation + "-" + point, progress);
   }
 
   /** The file of a disk of a guest of this node. */

@@ -557,6 +557,24 @@ class RemoteReplicaStoreTest {
   }
 
   @Test
+  void aTakeoverKeepsTheGuestThatWasActivatedForItFromAnyPoint() throws Exception {
+    String older = node.sync();
+    String newer = syncChange(1, 42);
+    node.role = GuestOwnership.Role.OWNER;
+    var guest = node.store.activate(ID, newer, NameMapping.SAME, "plan/first", progress);
+    guest = node.store.activate(ID, older, NameMapping.SAME, "plan/second", progress);
+    assertHas(ID, older);
+    disk.fill(3, 42);
+    Path used = Files.write(node.file(ID, "scsi0"), disk.content());
+
+    for (String point : List.of(older, newer)) {
+      guest = node.store.activate(ID, point, NameMapping.SAME, "plan", progress);
+
+      assertThat(node.file(ID, "scsi0")).isEqualTo(used).hasBinaryContent(disk.content());
+    }
+  }
+
+  @Test
   void aGuestThatAnOperationHasLockedIsNotReplaced() throws Exception {
     String older = node.sync();
     var guest = node.activate(syncChange(1, 42), progress);
