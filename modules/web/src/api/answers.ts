@@ -1618,6 +1618,12 @@ export type IncidentReport = {
   text: string;
 };
 
+export type InterruptedRun = {
+  kind: 'test' | 'switchover' | 'failover' | 'failback';
+  node: string;
+  'completed-by': 'test' | 'switchover' | 'failover' | 'failback';
+};
+
 export type IssuedJoinToken = {
   information: string;
   seconds: number;
@@ -2037,6 +2043,7 @@ export type PlanStatus = {
   missing: string[];
   withdrawn: number[];
   running?: 'test' | 'switchover' | 'failover' | 'failback';
+  interrupted?: InterruptedRun;
   'test-overdue'?: number;
   'kept-until'?: number;
   copies: number[];

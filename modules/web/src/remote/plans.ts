@@ -62,13 +62,17 @@ const acceptWithdrawal = ({ plan, withdrawn }: PlanStatus) =>
   });
 
 /** Why a failover would not do what the plan says. */
-export function problemsOf({ unprotected, missing, withdrawn, delivered, remote, error }: PlanStatus): string[] {
+export function problemsOf({ unprotected, missing, withdrawn, delivered, remote, error, interrupted }: PlanStatus): string[] {
   const lacking = [...unprotected, ...missing];
   const problems: [boolean, string][] = [
     [lacking.length > 0, t('No recovery point: {guests}', { guests: lacking.join(', ') })],
     [withdrawn.length > 0, t('Withdrawn by {remote}, but still started by a failover: {guests}', { remote, guests: withdrawn.join(', ') })],
     [!delivered && !error, t('{remote} has not received the current plan.', { remote })],
   ];
+  if (interrupted) {
+    const run = { kind: kindOf(interrupted.kind), node: interrupted.node, next: kindOf(interrupted['completed-by']) };
+    problems.unshift([true, t('{kind} interrupted by the failure of node {node}. To complete it, run: {next}', run)]);
+  }
   return problems.filter(([applies]) => applies).map(([, text]) => text);
 }
 
@@ -106,11 +110,12 @@ function handOver({ plan, remote, guests, 'defined-here': original }: PlanStatus
 export function planActions(status: PlanStatus): Choice[] {
   const runs = mayRun() && !status.running && !status.error;
   const replicas = runs && ['remote', 'split'].includes(status.location);
+  const unfinished = runs && status.interrupted?.['completed-by'] === 'failover';
   const actions: [boolean, Choice][] = [
     [replicas, { label: `${kindOf('test')}…`, run: () => test(status) }],
     [mayRun() && Boolean(status['kept-until'] ?? status['left-over']), { label: t('Clean up…'), run: () => cleanUp(status) }],
     [runs && ['here', 'split'].includes(status.location), handOver(status)],
-    [replicas, { label: `${kindOf('failover')}…`, run: () => open(Failover, { plan: status.plan }) }],
+    [replicas || unfinished, { label: `${kindOf('failover')}…`, run: () => open(Failover, { plan: status.plan }) }],
     [mayEdit() && Boolean(status['defined-here']), { label: t('Edit…'), run: () => edit(status) }],
     [mayEdit() && status.withdrawn.length > 0, { label: t('Accept the withdrawal…'), run: () => acceptWithdrawal(status) }],
     [mayEdit(), { label: t('Remove…'), run: () => remove(status) }],

@@ -96,6 +96,23 @@ public record RecoveryPlanCheck(Callable<List<PlanStatus>> plans) {
   }
 
   private static void addRuns(PlanStatus plan, List<Finding> findings) {
+    plan.interrupted()
+        .ifPresent(
+            run ->
+                findings.add(
+                    Finding.warning(
+                        id(plan, "interrupted"),
+                        Message.of(
+                            "finding.recovery-plans.interrupted",
+                            "a {kind} of recovery plan '{plan}' was interrupted by the failure of node '{node}', and its guests may be stopped",
+                            run.kind(),
+                            plan.plan(),
+                            run.node()),
+                        Message.of(
+                            "remedy.recovery-plans.interrupted",
+                            "It is completed or rolled back when the node returns. To complete it now, run `quorate recovery {command} {plan}`.",
+                            run.completedBy(),
+                            plan.plan()))));
     plan.last(RunKind.TEST)
         .filter(test -> !test.passed())
         .ifPresent(

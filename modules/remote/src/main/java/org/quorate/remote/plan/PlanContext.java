@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -106,6 +107,29 @@ public record PlanContext(
       }
     }
     return found;
+  }
+
+  /**
+   * The plan's run whose node has failed, if that has left guests unfinished. It has only the goals
+   * of the guests that the other cluster is not known to own.
+   */
+  public Optional<RunningPlans.Running> interrupted(StoredPlan plan) throws IOException {
+    for (RunningPlans.Running run : running().ofFailedNodes()) {
+      if (run.plan().equals(plan.name())) {
+        Map<GuestIdentity, RunningPlans.Goal> open = new HashMap<>(run.goals());
+        open.keySet()
+            .retainAll(
+                guestsOf(plan).stream()
+                    .filter(
+                        member ->
+                            member.isHere()
+                                || member.claim().role() == GuestOwnership.Role.RELEASED)
+                    .map(Member::identity)
+                    .toList());
+        return open.isEmpty() ? Optional.empty() : Optional.of(run.with(open));
+      }
+    }
+    return Optional.empty();
   }
 
   /** The names of the plan's other guests, of which this cluster has never received anything. */

@@ -39,6 +39,7 @@ public record PlanStatus(
     List<String> missing,
     List<VmId> withdrawn,
     Optional<RunKind> running,
+    Optional<InterruptedRun> interrupted,
     Optional<Long> testOverdue,
     Optional<Long> keptUntil,
     List<VmId> copies,
@@ -64,6 +65,13 @@ public record PlanStatus(
       List<VmId> after,
       List<String> ready,
       int timeout) {}
+
+  /**
+   * A run whose node has failed, and which may have left guests stopped.
+   *
+   * @param completedBy the run that completes it without that node
+   */
+  public record InterruptedRun(RunKind kind, String node, RunKind completedBy) {}
 
   public Optional<RunResult> last(RunKind kind) {
     return results.stream().filter(result -> result.kind() == kind).findFirst();

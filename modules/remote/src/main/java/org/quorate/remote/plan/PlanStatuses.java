@@ -97,6 +97,7 @@ public final class PlanStatuses {
           Optional.empty(),
           Optional.empty(),
           Optional.empty(),
+          Optional.empty(),
           List.of(),
           false,
           context.results().of(name));
@@ -134,6 +135,12 @@ public final class PlanStatuses {
             .map(PlanContext.Member::vmid)
             .toList(),
         running.stream().map(RunningPlans.Running::kind).findFirst(),
+        context
+            .interrupted(plan)
+            .map(
+                run ->
+                    new PlanStatus.InterruptedRun(
+                        run.kind(), run.node().value(), run.completedBy())),
         nextTest(plan, results, 0)
             .filter(due -> due.plus(grace).isBefore(now))
             .map(Instant::getEpochSecond),

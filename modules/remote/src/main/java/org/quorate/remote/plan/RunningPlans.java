@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.quorate.model.Message;
@@ -19,7 +20,12 @@ public final class RunningPlans {
   private final RecoveryFiles files;
   private final Supplier<Set<NodeName>> members;
 
+  /** Whether a guest is to run at the end of a run, and to be an HA resource. */
+  public record Goal(boolean start, boolean managed) {}
+
   /**
+   * @param takesOver whether this cluster receives the guests
+   * @param goals what another node needs to complete it; stored before the guests are changed
    * @param node whose journal has its record
    * @param points the recovery points of this cluster that it uses
    */
@@ -27,9 +33,24 @@ public final class RunningPlans {
       String id,
       PlanName plan,
       RunKind kind,
+      boolean takesOver,
       NodeName node,
       List<GuestIdentity> guests,
-      List<String> points) {}
+      List<String> points,
+      Map<GuestIdentity, Goal> goals) {
+    public Running {
+      goals = Map.copyOf(goals);
+    }
+
+    Running with(Map<GuestIdentity, Goal> changed) {
+      return new Running(id, plan, kind, takesOver, node, guests, points, changed);
+    }
+
+    /** The run that completes this one on another node. */
+    public RunKind completedBy() {
+      return takesOver ? RunKind.FAILOVER : kind;
+    }
+  }
 
   record Stored(List<Running> runs) {
     Stored {
@@ -56,6 +77,14 @@ public final class RunningPlans {
     return all().stream().filter(run -> working.contains(run.node())).toList();
   }
 
+  /** Those of failed nodes; none without quorum, when that is unknown. */
+  List<Running> ofFailedNodes() throws IOException {
+    Set<NodeName> working = members.get();
+    return all().stream()
+        .filter(run -> !working.isEmpty() && !working.contains(run.node()))
+        .toList();
+  }
+
   public boolean contains(String id) throws IOException {
     return all().stream().anyMatch(run -> run.id().equals(id));
   }
@@ -76,9 +105,21 @@ public final class RunningPlans {
             });
   }
 
-  /** Refuses if {@link #add} would. */
-  public void requireFree(Running run) throws IOException {
-    var unused = displaced(all(), run);
+  /** The runs that {@link #add} would displace; refuses if that would. */
+  public List<Running> displacedBy(Running run) throws IOException {
+    return displaced(all(), run);
+  }
+
+  /** Does nothing if the run was displaced. */
+  public void setGoals(String id, Map<GuestIdentity, Goal> goals) throws IOException {
+    file()
+        .edit(
+            files.lock(),
+            before ->
+                new Stored(
+                    before.runs().stream()
+                        .map(run -> run.id().equals(id) ? run.with(goals) : run)
+                        .toList()));
   }
 
   private List<Running> displaced(List<Running> runs, Running next) {

@@ -64,6 +64,8 @@ final class RecoveryText {
       return "invalid";
     } else if (plan.running().isPresent()) {
       return plan.running().get() + " running";
+    } else if (plan.interrupted().isPresent()) {
+      return plan.interrupted().get().kind() + " interrupted";
     } else if (!plan.unprotected().isEmpty() || !plan.missing().isEmpty()) {
       return "replicas missing";
     } else if (!plan.withdrawn().isEmpty()) {
@@ -79,6 +81,12 @@ final class RecoveryText {
         "Plan:           " + plan.plan() + (plan.definedHere() ? "" : " (defined by the remote)"));
     lines.add("Remote:         " + plan.remote());
     lines.add("State:          " + state(plan) + plan.error().map(why -> ": " + why).orElse(""));
+    plan.interrupted()
+        .ifPresent(
+            run ->
+                lines.add(
+                    "Interrupted:    node '%s' has failed; complete the run with 'quorate recovery %s %s'"
+                        .formatted(run.node(), run.completedBy(), plan.plan())));
     plan.deliveryError().ifPresent(why -> lines.add("Last delivery:  " + why));
     Optional.ofNullable(plan.options().get("pool"))
         .ifPresent(pool -> lines.add("Pool:           " + pool));

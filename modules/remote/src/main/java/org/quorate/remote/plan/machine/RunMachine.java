@@ -10,7 +10,7 @@ package org.quorate.remote.plan.machine;
  * COPY       | BOOT       | CLEAN_UP   | CLEAN_UP
  * BOOT       | CLEAN_UP   | CLEAN_UP   | CLEAN_UP
  * CLEAN_UP   | REPORT     | REPORT     | CLEAN_UP
- * PREPARE    | SHUT_DOWN  | REPORT     | REPORT
+ * PREPARE    | SHUT_DOWN  | SETTLE     | SETTLE
  * SHUT_DOWN  | FINAL_SYNC | SETTLE     | SETTLE
  * FINAL_SYNC | RELEASE    | SETTLE     | SETTLE
  * RELEASE    | HAND_OVER  | SETTLE     | SETTLE
@@ -26,7 +26,8 @@ package org.quorate.remote.plan.machine;
  * </pre>
  *
  * A test and the sending side of a switchover thus roll back, and the side that takes guests over
- * always continues. The failure of a single guest there is a result, not a failed phase.
+ * always continues. The failure of a single guest there is a result, not a failed phase. PREPARE
+ * changes no guest, but its run may have inherited stopped ones from a failed node's.
  */
 public final class RunMachine {
   /** Their names are stored in the journal. */
@@ -74,7 +75,7 @@ public final class RunMachine {
       case COPY -> done ? Phase.BOOT : Phase.CLEAN_UP;
       case BOOT -> Phase.CLEAN_UP;
       case CLEAN_UP, AWAIT -> event == Event.CRASHED ? phase : Phase.REPORT;
-      case PREPARE -> done ? Phase.SHUT_DOWN : Phase.REPORT;
+      case PREPARE -> done ? Phase.SHUT_DOWN : Phase.SETTLE;
       case SHUT_DOWN -> done ? Phase.FINAL_SYNC : Phase.SETTLE;
       case FINAL_SYNC -> done ? Phase.RELEASE : Phase.SETTLE;
       case RELEASE -> done ? Phase.HAND_OVER : Phase.SETTLE;

@@ -9,6 +9,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -36,6 +37,7 @@ import org.quorate.remote.plan.PlanEditor;
 import org.quorate.remote.plan.PlanLink;
 import org.quorate.remote.plan.PlanName;
 import org.quorate.remote.plan.RunKind;
+import org.quorate.remote.plan.RunningPlans;
 import org.quorate.remote.plan.StoredPlan;
 import org.quorate.remote.plan.TestEnvironments;
 import org.quorate.remote.plan.machine.RunMachine;
@@ -200,25 +202,33 @@ public final class PlanRuns {
     List<PlanContext.Member> members = failoverGuests(plan);
     PointChoice choice = PointChoice.parse(confirmed, Optional.of(Instant.MIN));
     RunState state = fromPoints(plan, RunKind.FAILOVER, members, inactive(members), choice);
+    state.takeOver();
     return driver.start(plan, state, RunMachine.Phase.ACQUIRE, by.tasks(), by.user(), () -> {});
   }
 
   /** Those that are here already count only when a failover is repeated. */
   private List<PlanContext.Member> failoverGuests(StoredPlan plan) throws IOException {
+    endTakeoversWithoutReplica(plan);
     List<PlanContext.Member> members = context.guestsOf(plan);
-    boolean repeated =
-        context.running().all().stream()
-                .anyMatch(run -> run.plan().equals(plan.name()) && run.kind() == RunKind.FAILOVER)
-            || context.results().of(plan.name()).stream()
-                .filter(result -> result.kind() != RunKind.TEST)
-                .findFirst()
-                .filter(last -> last.here() && last.kind() == RunKind.FAILOVER)
-                .isPresent();
-    List<PlanContext.Member> guests = repeated ? members : inactive(members);
+    List<PlanContext.Member> guests = isRepeated(plan) ? members : inactive(members);
     if (guests.isEmpty()) {
       throw noReplicas(plan, RunKind.FAILOVER);
     }
     return guests;
+  }
+
+  private boolean isRepeated(StoredPlan plan) throws IOException {
+    Optional<RunningPlans.Running> interrupted = context.interrupted(plan);
+    if (interrupted.isPresent()) {
+      return interrupted.get().takesOver();
+    }
+    return context.running().all().stream()
+            .anyMatch(run -> run.plan().equals(plan.name()) && run.kind() == RunKind.FAILOVER)
+        || context.results().of(plan.name()).stream()
+            .filter(result -> result.kind() != RunKind.TEST)
+            .findFirst()
+            .filter(last -> last.here() && last.kind() == RunKind.FAILOVER)
+            .isPresent();
   }
 
   /** Those that need a recovery point before they can run here. */
@@ -227,6 +237,19 @@ public final class PlanRuns {
     return members.stream()
         .filter(member -> !member.isHere() || pending.contains(member.identity()))
         .toList();
+  }
+
+  /** Such a takeover cannot be completed. A lock marks old disks, which must not be sent back. */
+  private void endTakeoversWithoutReplica(StoredPlan plan) throws IOException {
+    for (PlanContext.Member member : inactive(context.guestsOf(plan))) {
+      if (member.isHere()
+          && !context.replicasFrom(plan.remote()).containsKey(member.identity())
+          && Optional.ofNullable(context.guests().all().get(member.vmid()))
+              .flatMap(guest -> guest.config().get("lock"))
+              .isEmpty()) {
+        context.activations().set(member.identity(), Optional.empty());
+      }
+    }
   }
 
   private static void requireNamed(PointChoice choice, List<PlanContext.Member> inactive) {
@@ -320,6 +343,7 @@ public final class PlanRuns {
       PlanName name, RunKind kind, int shutdownSeconds, boolean forceStop, Requester by)
       throws IOException {
     StoredPlan plan = current(name);
+    endTakeoversWithoutReplica(plan);
     List<VmId> neverSent = new PlanEditor(context).neverSent(plan);
     if (!neverSent.isEmpty()) {
       throw new Refused(
@@ -330,8 +354,13 @@ public final class PlanRuns {
               name,
               plan.remote()));
     }
+    // Those that an interrupted run has released are settled when this one rolls back.
+    Set<GuestIdentity> left =
+        context.interrupted(plan).map(run -> run.goals().keySet()).orElse(Set.of());
     List<PlanContext.Member> here =
-        context.guestsOf(plan).stream().filter(PlanContext.Member::isHere).toList();
+        context.guestsOf(plan).stream()
+            .filter(member -> member.isHere() || left.contains(member.identity()))
+            .toList();
     if (here.isEmpty()) {
       throw new Refused(
           Message.of(
@@ -349,7 +378,11 @@ public final class PlanRuns {
               name,
               plan.remote()));
     }
-    List<VmId> inactive = inactive(here).stream().map(PlanContext.Member::vmid).toList();
+    List<VmId> inactive =
+        inactive(here).stream()
+            .filter(PlanContext.Member::isHere)
+            .map(PlanContext.Member::vmid)
+            .toList();
     if (!inactive.isEmpty()) {
       throw new Refused(
           Message.of(
@@ -370,7 +403,7 @@ public final class PlanRuns {
       throws IOException, InterruptedException {
     StoredPlan plan = context.plans().get(name, from);
     RunState state = arriving(plan, handover);
-    context.running().requireFree(driver.reservation(state));
+    var unused = driver.inheritance(state);
     Map<GuestIdentity, RemoteReplicas.Replica> replicas = context.replicasFrom(plan.remote());
     for (RunGuest guest : state.guests) {
       RemoteReplicas.Replica replica = replicas.get(guest.identity);
@@ -451,6 +484,7 @@ public final class PlanRuns {
     state.startedMs = now - Math.clamp(handover.elapsedMs(), 0, now);
     state.downMs = now - Math.clamp(handover.downMs(), 0, now);
     state.sent(handover.bytes());
+    state.takeOver();
     return state;
   }
 

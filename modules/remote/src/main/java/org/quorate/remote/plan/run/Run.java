@@ -25,7 +25,7 @@ import org.quorate.remote.plan.StoredPlan;
  * A run while this process executes it.
  *
  * @param recovering whether the journal's recovery executes it, and not its task
- * @param saver writes the state to the journal
+ * @param saver writes the state to the journal, and the goals to the reservation
  */
 record Run(
     PlanContext context,

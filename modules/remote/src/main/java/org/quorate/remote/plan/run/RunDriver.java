@@ -1,17 +1,21 @@
 package org.quorate.remote.plan.run;
 
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
+import org.quorate.model.Refused;
 import org.quorate.model.Upid;
 import org.quorate.model.UserId;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.io.ExplainedIOException;
 import org.quorate.model.json.StoredJson;
+import org.quorate.model.remote.GuestIdentity;
 import org.quorate.operations.journal.Journal;
 import org.quorate.operations.journal.Operation;
 import org.quorate.operations.journal.OperationKind;
@@ -21,6 +25,7 @@ import org.quorate.operations.tasks.CurrentTask;
 import org.quorate.operations.tasks.Tasks;
 import org.quorate.remote.plan.PlanContext;
 import org.quorate.remote.plan.PlanName;
+import org.quorate.remote.plan.RunKind;
 import org.quorate.remote.plan.RunResult;
 import org.quorate.remote.plan.RunningPlans;
 import org.quorate.remote.plan.StoredPlan;
@@ -62,14 +67,47 @@ final class RunDriver {
     return plan + "." + id;
   }
 
-  RunningPlans.Running reservation(RunState state) {
+  private RunningPlans.Running reservation(RunState state) {
     return new RunningPlans.Running(
         state.id,
         state.plan,
         state.kind,
+        state.takesOver,
         node,
         state.guests.stream().map(guest -> guest.identity).toList(),
-        state.guests.stream().map(guest -> guest.point).filter(id -> !id.isEmpty()).toList());
+        state.guests.stream().map(guest -> guest.point).filter(id -> !id.isEmpty()).toList(),
+        state.goals());
+  }
+
+  /**
+   * The goals that the run inherits from the interrupted runs that it displaces. It is refused if
+   * its guests are not free or, unless it is a failover, if it would not complete those runs.
+   */
+  Map<GuestIdentity, RunningPlans.Goal> inheritance(RunState state) throws IOException {
+    RunningPlans.Running next = reservation(state);
+    Map<GuestIdentity, RunningPlans.Goal> goals = new HashMap<>();
+    for (RunningPlans.Running displaced : context.running().displacedBy(next)) {
+      Optional<StoredPlan> plan = context.plans().find(displaced.plan());
+      RunningPlans.Running run =
+          plan.isPresent() ? context.interrupted(plan.get()).orElse(null) : null;
+      if (run == null) {
+        continue;
+      }
+      boolean completes =
+          run.takesOver() == next.takesOver() && next.guests().containsAll(run.goals().keySet());
+      if (!completes && next.kind() != RunKind.FAILOVER) {
+        throw new Refused(
+            Message.of(
+                "recovery.node-failed",
+                "a {kind} of recovery plan '{plan}' was interrupted by the failure of node '{node}': complete it with 'quorate recovery {command} {plan}'",
+                run.kind(),
+                run.plan(),
+                run.node(),
+                run.completedBy()));
+      }
+      goals.putAll(run.goals());
+    }
+    return goals;
   }
 
   /**
@@ -85,9 +123,16 @@ final class RunDriver {
       UserId user,
       Runnable firstEnded)
       throws IOException {
-    context.running().requireFree(reservation(state));
+    Map<GuestIdentity, RunningPlans.Goal> inherited = inheritance(state);
+    for (RunGuest guest : state.guests) {
+      Optional.ofNullable(inherited.get(guest.identity)).ifPresent(guest::inherit);
+    }
+    // The recovery drops a run that is still NEW, which would lose what it has inherited.
     RunningOperation record =
-        journal.begin(KIND.of(subject(state.plan, state.id)).with(STATE, StoredJson.text(state)));
+        journal.begin(
+            KIND.of(subject(state.plan, state.id))
+                .inPhase(name(inherited.isEmpty() ? RunMachine.Phase.NEW : first))
+                .with(STATE, StoredJson.text(state)));
     Upid task = null;
     try {
       context.running().add(reservation(state));
@@ -165,10 +210,15 @@ final class RunDriver {
 
     synchronized void enter(RunMachine.Phase next) throws IOException {
       phase = next;
-      save();
+      write();
     }
 
     private synchronized void save() throws IOException {
+      write();
+      context.running().setGoals(run.state().id, run.state().goals());
+    }
+
+    private void write() throws IOException {
       journal.write(operation.inPhase(name(phase)).with(STATE, StoredJson.text(run.state())));
     }
 

@@ -12,6 +12,7 @@ import org.quorate.remote.plan.GuestResult;
 import org.quorate.remote.plan.PlanContext;
 import org.quorate.remote.plan.PlanExchange;
 import org.quorate.remote.plan.PlanGuests;
+import org.quorate.remote.plan.RunningPlans;
 
 /** A guest's part of a {@link RunState}. One thread at a time changes it. */
 @JsonAutoDetect(fieldVisibility = JsonAutoDetect.Visibility.ANY)
@@ -31,6 +32,12 @@ final class RunGuest {
 
   /** The one that was released; in a failover, the one that the administrator has seen. */
   volatile long generation;
+
+  /**
+   * Whether {@link #start} and {@link #managed} are binding: in a takeover from its beginning, in a
+   * switchover from the end of its preparation, or once they are inherited.
+   */
+  volatile boolean hasGoal;
 
   /** Whether it is to run at the end. */
   volatile boolean start = true;
@@ -62,6 +69,12 @@ final class RunGuest {
 
   static RunGuest of(PlanContext.Member member) {
     return new RunGuest(member.identity(), member.vmid(), member.guest().name());
+  }
+
+  void inherit(RunningPlans.Goal goal) {
+    start = goal.start();
+    managed = goal.managed();
+    hasGoal = true;
   }
 
   boolean pending() {

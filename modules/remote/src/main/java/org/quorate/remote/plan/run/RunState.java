@@ -3,15 +3,19 @@ package org.quorate.remote.plan.run;
 import com.fasterxml.jackson.annotation.JsonAutoDetect;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.Message;
 import org.quorate.model.VmId;
+import org.quorate.model.remote.GuestIdentity;
 import org.quorate.remote.plan.GuestResult;
 import org.quorate.remote.plan.PlanExchange;
 import org.quorate.remote.plan.PlanName;
 import org.quorate.remote.plan.RunKind;
 import org.quorate.remote.plan.RunResult;
+import org.quorate.remote.plan.RunningPlans;
 
 /** What the journal keeps of a run besides its phase. It has no checks, which may hold secrets. */
 @JsonAutoDetect(fieldVisibility = JsonAutoDetect.Visibility.ANY)
@@ -20,6 +24,9 @@ final class RunState {
   final PlanName plan;
   final RunKind kind;
   final List<RunGuest> guests;
+
+  /** Whether this cluster receives the guests; set before the run starts. */
+  volatile boolean takesOver;
 
   /** Epoch milliseconds. */
   volatile long startedMs;
@@ -52,6 +59,20 @@ final class RunState {
 
   List<RunGuest> pending() {
     return guests.stream().filter(RunGuest::pending).toList();
+  }
+
+  void takeOver() {
+    takesOver = true;
+    guests.forEach(guest -> guest.hasGoal = true);
+  }
+
+  Map<GuestIdentity, RunningPlans.Goal> goals() {
+    return guests.stream()
+        .filter(guest -> guest.hasGoal)
+        .collect(
+            Collectors.toMap(
+                guest -> guest.identity,
+                guest -> new RunningPlans.Goal(guest.start, guest.managed)));
   }
 
   synchronized void sent(long more) {

@@ -65,15 +65,21 @@ final class SwitchoverSteps {
     }
     run.log().line("syncing while the guests run");
     sync(false);
-    run.requireAll(
-        state.guests,
-        Run.PARALLEL,
-        guest -> {
-          Optional<Boolean> ha = context.guests().isStartedByHa(guest.vmid);
-          guest.managed = ha.isPresent();
-          guest.start = context.guests().isRunning(guest.vmid) || ha.orElse(false);
-        });
+    run.requireAll(state.guests, Run.PARALLEL, this::chooseGoal);
+    state.guests.forEach(guest -> guest.hasGoal = true);
+    run.save();
     state.downMs = run.nowMs();
+  }
+
+  /** A guest with an inherited goal may have been stopped by the interrupted run. */
+  private void chooseGoal(RunGuest guest) throws IOException {
+    Optional<Boolean> ha = context.guests().isStartedByHa(guest.vmid);
+    boolean running = context.guests().isRunning(guest.vmid);
+    if (guest.managed && ha.isEmpty()) { // HA still ignores it, which the last sync would pass on
+      context.guests().manage(guest.vmid, running);
+    }
+    guest.managed = guest.managed || ha.isPresent();
+    guest.start = (guest.hasGoal && guest.start) || running || ha.orElse(false);
   }
 
   private void sync(boolean stopped) throws IOException, InterruptedException {
@@ -215,7 +221,7 @@ final class SwitchoverSteps {
   void settle() throws IOException, InterruptedException {
     Map<RunGuest, Message> unsettled =
         run.attempt(
-            state.pending(),
+            affected(),
             Run.PARALLEL,
             guest -> {
               if (run.has(guest, GuestOwnership.Role.RELEASED)
@@ -232,11 +238,15 @@ final class SwitchoverSteps {
                 context.guests().unlock(guest.vmid);
               }
             });
-    restart(state.pending().stream().filter(guest -> !unsettled.containsKey(guest)).toList());
+    restart(affected().stream().filter(guest -> !unsettled.containsKey(guest)).toList());
     Run.throwFirst(unsettled);
     if (state.guests.stream().allMatch(guest -> guest.state == GuestResult.State.UNKNOWN)) {
       state.error = null; // only an answer was lost
     }
+  }
+
+  private List<RunGuest> affected() {
+    return state.pending().stream().filter(guest -> guest.hasGoal).toList();
   }
 
   private void restart(List<RunGuest> guests) throws IOException, InterruptedException {

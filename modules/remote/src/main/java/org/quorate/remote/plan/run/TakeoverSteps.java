@@ -55,6 +55,10 @@ final class TakeoverSteps {
 
   private void acquire(RunGuest guest) throws IOException, InterruptedException {
     if (run.has(guest, GuestOwnership.Role.OWNER)) {
+      if (state.kind == RunKind.FAILOVER) {
+        // After a boot of this cluster, the claim waits for the lost site.
+        var unused = context.ownership().takeOver(guest.identity);
+      }
       return;
     }
     if (state.kind == RunKind.FAILOVER) {
@@ -71,6 +75,7 @@ final class TakeoverSteps {
     // HA may be waiting for a guest that was here before, and would start it out of order.
     if (context.guests().isStartedByHa(guest.vmid).isPresent()) {
       guest.managed = true;
+      run.save();
       context.guests().manage(guest.vmid, false);
     }
     context.activations().set(guest.identity, Optional.of(state.id));

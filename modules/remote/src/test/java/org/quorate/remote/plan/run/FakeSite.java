@@ -90,6 +90,10 @@ final class FakeSite {
   final Map<String, Integer> networks = new HashMap<>();
   final Set<VmId> replicatedBack = new TreeSet<>();
   final Set<VmId> neverReady = new HashSet<>();
+
+  /** The guests whose claims wait for the other cluster's confirmation. */
+  final Set<VmId> unconfirmed = new HashSet<>();
+
   final List<String> events = new CopyOnWriteArrayList<>();
   final List<String> log = new CopyOnWriteArrayList<>();
   final List<String> violations = new CopyOnWriteArrayList<>();
@@ -109,6 +113,9 @@ final class FakeSite {
   private final int idOffset;
   private final Path directory;
   Journal journal;
+
+  /** The only working node, which runs the plans. */
+  private volatile NodeName node = NODE;
 
   /**
    * @param nowMs shared by both sites, and the lock of their simulated state
@@ -132,7 +139,7 @@ final class FakeSite {
     context =
         new PlanContext(
             () -> Instant.ofEpochMilli(nowMs.get()).plusSeconds(idOffset),
-            () -> Set.of(NODE),
+            () -> Set.of(node),
             new SectionFile(tree, lock, PlanDefinition.FILE),
             port(Remotes.class, new Pairing()),
             port(GuestOwnership.class, new Claims()),
@@ -144,13 +151,19 @@ final class FakeSite {
     restart();
   }
 
+  /** The present node fails with its journal; the guests are on other nodes. */
+  void continueOn(String name) {
+    node = new NodeName(name);
+    restart();
+  }
+
   void restart() {
     crashed = false;
-    journal = Journal.in(directory);
+    journal = Journal.in(directory.resolve(node.value()));
     runs =
         new PlanRuns(
             context,
-            NODE,
+            node,
             journal,
             port(TestNetworks.class, new Networks()),
             time -> nowMs.addAndGet(time.toMillis()));
@@ -380,6 +393,10 @@ final class FakeSite {
     }
 
     GuestOwnership.Claim takeOver(GuestIdentity guest) {
+      if (claims.get(guest).role() == GuestOwnership.Role.OWNER) {
+        unconfirmed.remove(claims.get(guest).vmid());
+        return claims.get(guest);
+      }
       return become(guest, GuestOwnership.Role.OWNER, claims.get(guest).generation() + 2);
     }
   }
@@ -532,6 +549,9 @@ final class FakeSite {
           .anyMatch(
               claim -> claim.vmid().equals(vmid) && claim.role() != GuestOwnership.Role.OWNER)) {
         throw new Refused("not the owner");
+      }
+      if (unconfirmed.contains(vmid)) {
+        throw new Refused("not confirmed");
       }
       if (machine.options.containsKey("lock")) {
         throw new Refused("locked");

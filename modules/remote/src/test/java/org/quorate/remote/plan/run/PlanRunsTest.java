@@ -65,6 +65,37 @@ class PlanRunsTest {
         };
   }
 
+  /** Fails the site's node before a call, once guest 100 has begun to shut down or to start. */
+  private static void crashAt(FakeSite site, String name) {
+    site.faults =
+        (_, call, done) -> {
+          if (call.equals(name) && !done && !site.events.isEmpty()) {
+            throw new FakeSite.Crash();
+          }
+        };
+  }
+
+  private static void continueOnAnotherNode(FakeSite site) {
+    assertThat(site.crashed).isTrue();
+    failAt(site, "nothing");
+    site.continueOn("node2");
+  }
+
+  private void loseTheNodeOfASwitchoverAt(String call) {
+    crashAt(east, call);
+    assertThatThrownBy(() -> Sites.handOver(east, RunKind.SWITCHOVER))
+        .isInstanceOf(FakeSite.Crash.class);
+    continueOnAnotherNode(east);
+  }
+
+  private static void assertRunAsBefore(FakeSite site) {
+    assertThat(site.machines.values())
+        .extracting(guest -> guest.running)
+        .containsExactly(true, true, false);
+    assertThat(site.machines.values()).noneMatch(guest -> guest.options.containsKey("lock"));
+    assertThat(site.machine(101).ha).contains(true);
+  }
+
   @Test
   void aSwitchoverAndAFailbackKeepOrderDataAndHa() throws Exception {
     Sites.handOver(east, RunKind.SWITCHOVER);
@@ -257,9 +288,11 @@ class PlanRunsTest {
                 "0123456789ab",
                 new PlanName("other"),
                 RunKind.TEST,
+                false,
                 FakeSite.NODE,
                 List.of(FakeSite.identity(101)),
-                List.of()));
+                List.of(),
+                Map.of()));
 
     assertThatThrownBy(() -> sites.test(0)).hasMessageContaining("plan 'other' is running");
     Sites.handOver(east, RunKind.SWITCHOVER);
@@ -509,5 +542,87 @@ class PlanRunsTest {
 
     assertThat(west.recover()).isTrue();
     assertThat(west.machines).containsOnlyKeys(west.id(100), west.id(101), west.id(102));
+  }
+
+  @Test
+  void anotherNodeRepeatsASwitchoverWithTheGuestsThatRanBeforeTheFirstOne() throws Exception {
+    loseTheNodeOfASwitchoverAt("sync");
+    east.machine(101).ha = Optional.empty(); // ignored, as during its shutdown
+    assertThat(status(east).interrupted())
+        .contains(new PlanStatus.InterruptedRun(RunKind.SWITCHOVER, "node1", RunKind.SWITCHOVER));
+
+    Sites.handOver(east, RunKind.SWITCHOVER);
+
+    assertThat(east.taskError).isEmpty();
+    assertRunAsBefore(west);
+    assertThat(status(east).interrupted()).isEmpty();
+  }
+
+  @Test
+  void aRepeatedSwitchoverThatFailsRollsTheFirstOneBack() throws Exception {
+    loseTheNodeOfASwitchoverAt("sync");
+    failAt(east, "call");
+
+    Sites.handOver(east, RunKind.SWITCHOVER);
+
+    assertThat(east.taskError).contains("no route to host");
+    assertRunAsBefore(east);
+  }
+
+  @Test
+  void aFailoverThatAnotherNodeRepeatsKeepsHa() throws Exception {
+    crashAt(west, "start");
+    assertThatThrownBy(() -> sites.failover(PointChoice.NEWEST)).isInstanceOf(FakeSite.Crash.class);
+    continueOnAnotherNode(west);
+
+    sites.failover(PointChoice.NEWEST);
+
+    assertThat(west.taskError).isEmpty();
+    assertThat(west.machine(101).ha).contains(true);
+  }
+
+  @Test
+  void aFailoverCompletesASwitchoverWhoseNodeInTheTargetHasFailed() throws Exception {
+    crashAt(west, "start");
+    Sites.handOver(east, RunKind.SWITCHOVER);
+    continueOnAnotherNode(west);
+    assertThatThrownBy(() -> Sites.handOver(west, RunKind.FAILBACK))
+        .hasMessageEndingWith("'quorate recovery failover shop'");
+
+    sites.failover(PointChoice.NEWEST);
+
+    assertThat(west.taskError).isEmpty();
+    assertRunAsBefore(west);
+    assertThat(west.replicatedBack).hasSize(3);
+  }
+
+  @Test
+  void aRepeatedFailoverEndsTheWaitForTheLostSiteAfterABoot() throws Exception {
+    sites.failover(PointChoice.NEWEST);
+    var claims = Map.copyOf(west.claims);
+    west.machines.values().forEach(guest -> guest.running = false);
+    west.unconfirmed.addAll(west.machines.keySet());
+
+    sites.failover(PointChoice.NEWEST);
+
+    assertThat(west.taskError).isEmpty();
+    assertThat(west.machines.values()).allMatch(guest -> guest.running && guest.writes == 2);
+    assertThat(west.claims).isEqualTo(claims);
+  }
+
+  @Test
+  void aTakeoverWhoseReplicaIsGoneEndsWithAnUnlockedGuest() throws Exception {
+    failAt(west, "activate");
+    sites.failover(PointChoice.NEWEST);
+    failAt(west, "nothing");
+    west.points.clear();
+    for (int guest : List.of(100, 101, 102)) { // restored from backups
+      west.machines.put(west.id(guest), new FakeSite.Machine());
+    }
+    west.machine(102).options.put("lock", "replica");
+
+    assertThatThrownBy(() -> Sites.handOver(west, RunKind.FAILBACK))
+        .hasMessageStartingWith("the takeover of guest 5102 is unfinished");
+    assertThat(west.context.activations().all()).containsExactly(FakeSite.identity(102));
   }
 }

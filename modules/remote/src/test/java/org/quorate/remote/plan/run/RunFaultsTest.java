@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.quorate.model.Refused;
 import org.quorate.model.remote.GuestOwnership;
 import org.quorate.operations.journal.Operation;
+import org.quorate.remote.plan.PlanStatus;
 import org.quorate.remote.plan.RunKind;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Property;
@@ -45,6 +46,67 @@ class RunFaultsTest {
     live(sites, seed, 400, () -> Sites.handOver(sites.east(), RunKind.SWITCHOVER));
 
     assertInOneCluster(sites);
+  }
+
+  @Property(tries = 10, soakTries = 1000)
+  void anotherNodeCompletesASwitchoverWhoseNodeStaysDown(@ForAll long seed) throws Exception {
+    Sites sites = Sites.in(Files.createTempDirectory(directory, "sites"));
+    Random random = new Random(seed);
+    FakeSite site = random.nextBoolean() ? sites.east() : sites.west();
+    loseNode(site, random.nextInt(250), () -> Sites.handOver(sites.east(), RunKind.SWITCHOVER));
+
+    for (FakeSite each : List.of(sites.east(), sites.west())) {
+      assertThat(each.recover()).isTrue();
+      RunKind remedy =
+          Sites.status(each).interrupted().map(PlanStatus.InterruptedRun::completedBy).orElse(null);
+      if (remedy == RunKind.SWITCHOVER) {
+        Sites.handOver(each, remedy);
+      } else if (remedy == RunKind.FAILOVER) { // it takes no further guest
+        var unused = each.runs.failover(Sites.SHOP, pointsOfOwnedGuests(each), each.requester());
+      }
+      assertThat(Sites.status(each).interrupted()).isEmpty();
+      assertThat(each.violations).isEmpty();
+    }
+
+    assertGuestsInOneCluster(sites);
+  }
+
+  private static List<String> pointsOfOwnedGuests(FakeSite site) throws IOException {
+    var pending = site.context.activations().all();
+    return GUESTS.stream()
+        .filter(guest -> owns(site, guest) && pending.contains(FakeSite.identity(guest)))
+        .map(
+            guest ->
+                site.id(guest)
+                    + "="
+                    + site.points.get(FakeSite.identity(guest)).getFirst().point().id())
+        .toList();
+  }
+
+  @Property(tries = 10, soakTries = 1000)
+  void anotherNodeCompletesAFailoverWhoseNodeStaysDown(@ForAll long seed) throws Exception {
+    Sites sites = Sites.in(Files.createTempDirectory(directory, "sites"));
+    loseNode(sites.west(), new Random(seed).nextInt(200), () -> sites.failover(PointChoice.NEWEST));
+
+    assertRepeatedFailover(sites);
+  }
+
+  /** Sends the request; the site's node fails after that many chances, and does not return. */
+  private static void loseNode(FakeSite site, int chances, Request request) throws Exception {
+    AtomicInteger calls = new AtomicInteger();
+    site.faults =
+        (_, _, _) -> {
+          if (calls.getAndIncrement() == chances) {
+            throw new FakeSite.Crash();
+          }
+        };
+    try {
+      request.send();
+    } catch (FakeSite.Crash lost) {
+      assertThat(site.crashed).isTrue();
+    }
+    site.faults = (_, _, _) -> {};
+    site.continueOn("node2");
   }
 
   static List<String> phases() {
@@ -94,8 +156,7 @@ class RunFaultsTest {
     }
   }
 
-  private static void assertInOneCluster(Sites sites) throws IOException {
-
+  private static void assertGuestsInOneCluster(Sites sites) {
     for (int guest : GUESTS) {
       List<FakeSite> owners =
           Stream.of(sites.east(), sites.west()).filter(site -> owns(site, guest)).toList();
@@ -108,6 +169,10 @@ class RunFaultsTest {
       assertThat(machine.writes)
           .isEqualTo(sites.east().machine(guest).writes + sites.west().machine(guest).starts);
     }
+  }
+
+  private static void assertInOneCluster(Sites sites) throws IOException {
+    assertGuestsInOneCluster(sites);
     boolean allThere = GUESTS.stream().allMatch(guest -> owns(sites.west(), guest));
     Sites.status(sites.east())
         .last(RunKind.SWITCHOVER)
@@ -129,6 +194,11 @@ class RunFaultsTest {
   void aRepeatedFailoverStartsEachGuestOnceFromItsPoint(@ForAll long seed) throws Exception {
     Sites sites = Sites.in(Files.createTempDirectory(directory, "sites"));
     live(sites, seed, 150, () -> sites.failover(PointChoice.NEWEST));
+
+    assertRepeatedFailover(sites);
+  }
+
+  private static void assertRepeatedFailover(Sites sites) throws Exception {
     sites.failover(PointChoice.NEWEST);
 
     assertThat(sites.west().taskError).isEmpty();
