@@ -65,6 +65,7 @@ public final class Removal {
       found |= PowerCut.apply(paths, node); // if the supervisor has died or hangs
     }
     found |= killAll();
+    awaitExitOfNodes();
     removeCgroups();
     if (Requirements.otherLab(paths)
         .isEmpty()) { // otherwise the namespaces belong to the other lab
@@ -102,6 +103,20 @@ public final class Removal {
               return left.isEmpty();
             });
     return !mine.isEmpty();
+  }
+
+  /** A node's first process has lost its environment, and so its marker, long before it exits. */
+  private void awaitExitOfNodes() {
+    try {
+      new Waiting("the lab's nodes to exit", "ps -ef", END_LIMIT)
+          .until(
+              () ->
+                  ALL_NODES.stream()
+                      .flatMap(node -> ProcessId.read(paths.pid1(node)).stream())
+                      .noneMatch(ProcessId::alive));
+    } catch (LabFailure stillUnmounting) {
+      // It runs no program any more, and must not keep the namespaces from being removed.
+    }
   }
 
   private List<ProcessId> mine() {
