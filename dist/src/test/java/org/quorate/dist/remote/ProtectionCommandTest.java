@@ -32,6 +32,8 @@ class ProtectionCommandTest {
           .isEqualTo(1800);
 
       east.run("qm destroy 100");
+      assertThat(east.run("quorate protection")).startsWith("VMID");
+      assertThat(east.run("quorate protection --vmid 101")).startsWith("Guest 101");
       east.run("quorate protection set --pool shop --rto none");
       assertThat(east.etcPve().resolve("protection.cfg")).content().isBlank();
     }

@@ -56,7 +56,7 @@ final class ProtectionCommand {
     PrintStream out = session.out();
     if (guests.isEmpty()) {
       out.println("No statements. Templates, and guests that another cluster owns, have none.");
-    } else if (guests.size() == 1) {
+    } else if (parsed.hasMatchedPositional(0) || parsed.hasMatchedOption("--vmid")) {
       describe(out, guests.getFirst());
     } else {
       out.printf(ROW, "VMID", "NAME", "HOST FAILURE", "SITE FAILURE", "DELETION");

@@ -13,6 +13,7 @@ import org.quorate.health.backup.KeptArchive;
 import org.quorate.health.datastore.DatastoreSurvey;
 import org.quorate.model.Message;
 import org.quorate.model.VmId;
+import org.quorate.model.remote.RemoteName;
 import org.quorate.remote.plan.GuestResult;
 import org.quorate.remote.plan.RunResults;
 
@@ -28,6 +29,15 @@ record CopyCosts(
     Instant now) {
   RecoveryCost fromRemote(VmId guest) {
     OffsiteCopies.Copy copy = offsite.copies().get(guest);
+    RemoteName shared = offsite.withoutJob().get(guest);
+    if (shared != null) {
+      return RecoveryCost.without(
+          RecoveryCost.Recovery.UNKNOWN,
+          Message.of(
+              "protection.no-job",
+              "no job replicates it, but remote '{remote}' may have older recovery points: see 'quorate remote replicas' there",
+              shared));
+    }
     if (copy == null) {
       return RecoveryCost.without(
           RecoveryCost.Recovery.NONE,
@@ -83,10 +93,17 @@ record CopyCosts(
             run.plan().toString()));
   }
 
-  /** From the backup or the remote's recovery point, whichever is newer. */
+  /**
+   * From the backup or the remote's recovery point, whichever is newer. No test measures the
+   * latter: it needs a plan, a failover and a switchover.
+   */
   RecoveryCost afterDeletion(VmId guest) {
     RecoveryCost backup = fromBackup(guest);
     RecoveryCost remote = fromRemote(guest);
+    if (backup.recovery() == RecoveryCost.Recovery.NONE
+        && remote.recovery() == RecoveryCost.Recovery.UNKNOWN) {
+      return remote;
+    }
     if (remote.dataLoss().filter(age -> age < backup.dataLoss().orElse(Long.MAX_VALUE)).isEmpty()) {
       return backup;
     }
@@ -96,7 +113,7 @@ record CopyCosts(
             "protection.remote-point",
             "remote '{remote}' keeps its recovery points",
             Objects.requireNonNull(offsite.copies().get(guest)).remote()),
-        remote.downtime(),
+        Optional.empty(),
         remote.dataLoss(),
         remote.shown());
   }

@@ -22,10 +22,12 @@ import org.quorate.remote.plan.StoredPlans;
 /**
  * What other clusters have of this cluster's guests.
  *
+ * @param withoutJob the guests that are shared with a remote, although no job replicates them
  * @param notOwned the guests that belong to another cluster, and have only their old disks here
  */
-public record OffsiteCopies(Map<VmId, Copy> copies, Set<VmId> notOwned) {
-  public static final OffsiteCopies NONE = new OffsiteCopies(Map.of(), Set.of());
+public record OffsiteCopies(
+    Map<VmId, Copy> copies, Map<VmId, RemoteName> withoutJob, Set<VmId> notOwned) {
+  public static final OffsiteCopies NONE = new OffsiteCopies(Map.of(), Map.of(), Set.of());
 
   /**
    * @param point when the newest recovery point was taken
@@ -61,6 +63,9 @@ public record OffsiteCopies(Map<VmId, Copy> copies, Set<VmId> notOwned) {
     }
     return new OffsiteCopies(
         copies,
+        claims.values().stream()
+            .filter(claim -> !copies.containsKey(claim.vmid()))
+            .collect(Collectors.toMap(GuestOwnership.Claim::vmid, GuestOwnership.Claim::remote)),
         claims.values().stream()
             .filter(claim -> claim.role() != GuestOwnership.Role.OWNER)
             .map(GuestOwnership.Claim::vmid)

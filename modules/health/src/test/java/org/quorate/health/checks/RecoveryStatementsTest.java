@@ -92,6 +92,7 @@ class RecoveryStatementsTest {
                     Optional.of(cluster.now.minusSeconds(ageSeconds)),
                     Optional.of(plan),
                     runs)),
+            Map.of(),
             Set.of());
   }
 
@@ -150,13 +151,23 @@ class RecoveryStatementsTest {
     assertThat(cost(Loss.DELETION).downtime()).isEmpty();
     replicated(9000);
     assertThat(cost(Loss.DELETION).dataLoss()).contains(7200L);
-    replicated(60);
+    replicated(60, GuestResult.State.READY);
     assertThat(cost(Loss.DELETION).dataLoss()).contains(60L);
+    assertThat(cost(Loss.DELETION).downtime()).as("a test omits the way back").isEmpty();
+  }
+
+  @Test
+  void whatARemoteStillHasIsUnknownWithoutAJob() throws Exception {
+    cluster.offsite = new OffsiteCopies(Map.of(), Map.of(WEB, new RemoteName("lyon")), Set.of());
+    for (Loss loss : List.of(Loss.SITE, Loss.DELETION)) {
+      assertThat(cost(loss).recovery()).isEqualTo(RecoveryCost.Recovery.UNKNOWN);
+      assertThat(cost(loss).how().text()).contains("'lyon' may have older recovery points");
+    }
   }
 
   @Test
   void aGuestThatAnotherClusterOwnsHasNoStatement() throws Exception {
-    cluster.offsite = new OffsiteCopies(Map.of(), Set.of(WEB));
+    cluster.offsite = new OffsiteCopies(Map.of(), Map.of(), Set.of(WEB));
     assertThat(cluster.module.protection().of(_ -> true)).isEmpty();
   }
 
