@@ -38,6 +38,7 @@ class RemoteGuestsTest {
       assertThat(east.run("quorate remote guests")).contains("superseded", "old disks are kept");
       assertThat(east.refusal("qm start 100")).contains("taken over by remote 'west'");
       await().until(() -> east.attempt("quorate doctor").toString().contains("ran both here and"));
+      assertThat(east.attempt("quorate doctor").toString()).contains("The remote owns the guest");
       assertThat(east.run("pvenode startall --force")).contains("VM 100: not started");
       assertThat(east.json("pvesh get /nodes/east1/remote-guests/witness").path("witness").asInt())
           .isEqualTo(1);

@@ -40,6 +40,13 @@ final class ClaimMessages {
   }
 
   static Message role(StoredClaim claim) {
+    if (claim.state().isPassive() && claim.state().confirmation().ownerless()) {
+      return Message.of(
+          "ownership.ownerless",
+          "neither this cluster nor remote '{remote}' owns guest {vmid}. In the cluster that has its newest disks, run 'quorate remote resolve VMID --keep here', or 'quorate recovery failover' for a replica",
+          claim.remote(),
+          claim.vmid());
+    }
     return switch (claim.state().role()) {
       case OWNER ->
           Message.of(

@@ -289,6 +289,18 @@ class StoredOwnershipTest {
   }
 
   @Test
+  void anOwnerThatGivesItsCopyUpBesideAStandbyIsToldHowToUndoThat() throws Exception {
+    a.control.keepThere(GUEST);
+    pass(STEP.multipliedBy(2), a, b);
+
+    assertThat(a.status().state()).isEqualTo(State.OWNERLESS);
+    assertThat(a.obstacle(GUEST)).contains("neither this cluster nor", "--keep here");
+    assertThat(b.obstacle(THERE)).contains("neither this cluster nor");
+    a.control.keepHere(GUEST);
+    assertThat(a.obstacle(GUEST)).isEmpty();
+  }
+
+  @Test
   void anUnreadableClaimBlocksOnlyItsGuest() throws Exception {
     VmId damaged = new VmId(101);
     a.tree.write(ClaimFiles.of(damaged), "role=owner\n");

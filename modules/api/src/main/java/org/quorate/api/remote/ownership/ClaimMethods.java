@@ -65,7 +65,10 @@ public record ClaimMethods(ClaimControl control, Remotes remotes) implements Met
             ALL + "/{vmid}/resolve",
             "Decide which cluster's copy of a guest counts.",
             Parameters.builder()
-                .required("keep", Type.oneOf("here", "there"), "The cluster that keeps the guest")
+                .required(
+                    "keep",
+                    Type.oneOf("here", "there"),
+                    "The cluster that keeps the guest: 'here' supersedes the remote's copy, and 'there' gives up this cluster's")
                 .build(),
             DECIDE,
             this::resolve),

@@ -39,6 +39,7 @@ final class OwnershipCommands {
             .example("quorate remote start-guests lyon"),
         ApiCommand.of("resolve", Verb.POST, ALL + "/{vmid}/resolve")
             .arguments("vmid")
+            .example("quorate remote resolve 100 --keep here")
             .example("quorate remote resolve 100 --keep there"),
         ApiCommand.of("forget", Verb.DELETE, ALL + "/{vmid}")
             .arguments("vmid")
