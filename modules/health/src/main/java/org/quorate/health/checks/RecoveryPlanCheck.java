@@ -33,6 +33,7 @@ public record RecoveryPlanCheck(Callable<List<PlanStatus>> plans) {
     }
     long tested =
         all.stream()
+            .filter(plan -> plan.error().isEmpty())
             .filter(plan -> plan.last(RunKind.TEST).filter(RunResult::passed).isPresent())
             .count();
     Message summary =
@@ -41,8 +42,14 @@ public record RecoveryPlanCheck(Callable<List<PlanStatus>> plans) {
             "{count} of {all} recovery {all|plan|plans} passed {all|its|their} last test",
             tested,
             all.size());
-    return CheckOutcome.of(summary, findings)
-        .with(tested < all.size() ? CheckOutcome.Coverage.PARTIAL : CheckOutcome.Coverage.COUNTED);
+    // The count says nothing about most findings, so it must not stand in for them.
+    return !findings.isEmpty()
+        ? CheckOutcome.of(summary, findings)
+        : CheckOutcome.ok(summary)
+            .with(
+                tested < all.size()
+                    ? CheckOutcome.Coverage.PARTIAL
+                    : CheckOutcome.Coverage.COUNTED);
   }
 
   private static void addProtection(PlanStatus plan, List<Finding> findings) {
@@ -57,7 +64,7 @@ public record RecoveryPlanCheck(Callable<List<PlanStatus>> plans) {
                       plan.plan()),
                   Message.of(
                       "remedy.recovery-plans.undelivered",
-                      "It is sent again until it arrives. `quorate recovery show {plan}` has the last error.",
+                      "It is sent again until it arrives. 'quorate recovery show {plan}' has the last error.",
                       plan.plan()))
               .notifiedAfter(SETUP));
     }
@@ -73,7 +80,7 @@ public record RecoveryPlanCheck(Callable<List<PlanStatus>> plans) {
                   plan.plan()),
               Message.of(
                   "remedy.recovery-plans.withdrawn",
-                  "A failover still starts them. If the change is intended, run `quorate recovery set {plan} --delete withdrawn`, or remove their replicas.",
+                  "A failover still starts them. If the change is intended, run 'quorate recovery set {plan} --delete withdrawn', or remove their replicas.",
                   plan.plan())));
     }
     List<String> guests =
@@ -90,7 +97,7 @@ public record RecoveryPlanCheck(Callable<List<PlanStatus>> plans) {
                       guests),
                   Message.of(
                       "remedy.recovery-plans.unprotected",
-                      "In the cluster that runs them, check `quorate remote jobs`, or create a job with `quorate remote replicate`."))
+                      "In the cluster that runs them, check 'quorate remote jobs', or create a job with 'quorate remote replicate'."))
               .notifiedAfter(SETUP));
     }
   }
@@ -110,7 +117,7 @@ public record RecoveryPlanCheck(Callable<List<PlanStatus>> plans) {
                             run.node()),
                         Message.of(
                             "remedy.recovery-plans.interrupted",
-                            "It is completed or rolled back when the node returns. To complete it now, run `quorate recovery {command} {plan}`.",
+                            "It is completed or rolled back when the node returns. To complete it now, run 'quorate recovery {command} {plan}'.",
                             run.completedBy(),
                             plan.plan()))));
     plan.last(RunKind.TEST)
@@ -127,7 +134,7 @@ public record RecoveryPlanCheck(Callable<List<PlanStatus>> plans) {
                             test.error().orElse(Message.EMPTY)),
                         Message.of(
                             "remedy.recovery-plans.test-failed",
-                            "See `quorate recovery show {plan}`. To inspect the copies, repeat the test with `--keep`.",
+                            "See 'quorate recovery show {plan}'. To inspect the copies, repeat the test with '--keep'.",
                             plan.plan()))));
     if (plan.testOverdue().isPresent()) {
       findings.add(
@@ -139,7 +146,7 @@ public record RecoveryPlanCheck(Callable<List<PlanStatus>> plans) {
                   plan.plan()),
               Message.of(
                   "remedy.recovery-plans.test-overdue",
-                  "Run `quorate recovery test {plan}` in the cluster that has the replicas.",
+                  "Run 'quorate recovery test {plan}' in the cluster that has the replicas.",
                   plan.plan())));
     }
     if (plan.leftOver()) {
@@ -152,7 +159,7 @@ public record RecoveryPlanCheck(Callable<List<PlanStatus>> plans) {
                       plan.plan()),
                   Message.of(
                       "remedy.recovery-plans.left-over",
-                      "The cleanup is repeated. `quorate recovery test {plan} --cleanup` shows what prevents it.",
+                      "The cleanup is repeated. 'quorate recovery test {plan} --cleanup' shows what prevents it.",
                       plan.plan()))
               .notifiedAfter(SETUP));
     }

@@ -90,8 +90,8 @@ public final class RunningPlans {
   }
 
   /**
-   * Reserves the plan and its guests. It displaces the run of a failed node, and a failover
-   * displaces a test.
+   * Reserves the plan and its guests. It displaces the run of a failed node. One that takes guests
+   * over also displaces a test, which may have begun after the other cluster has shut them down.
    */
   public void add(Running run) throws IOException {
     file()
@@ -131,8 +131,7 @@ public final class RunningPlans {
                         || !Collections.disjoint(run.guests(), next.guests()))
             .toList();
     for (Running run : conflicts) {
-      if (members.get().contains(run.node())
-          && (run.kind() != RunKind.TEST || next.kind() != RunKind.FAILOVER)) {
+      if (members.get().contains(run.node()) && (run.kind() != RunKind.TEST || !next.takesOver())) {
         throw busy(run);
       }
     }

@@ -17,6 +17,7 @@ import org.quorate.cli.output.TextStyle;
 import org.quorate.cli.output.Units;
 import org.quorate.health.Words;
 import org.quorate.model.json.JsonData;
+import org.quorate.remote.plan.GuestResult;
 import org.quorate.remote.plan.PlanStatus;
 import org.quorate.remote.plan.RunKind;
 import org.quorate.remote.plan.RunResult;
@@ -70,8 +71,12 @@ final class RecoveryText {
       return "replicas missing";
     } else if (!plan.withdrawn().isEmpty()) {
       return "guests withdrawn";
+    } else if (!plan.delivered()) {
+      return "not delivered";
     }
-    return plan.delivered() ? "ok" : "not delivered";
+    return plan.last(RunKind.TEST).filter(test -> !test.passed()).isPresent()
+        ? "test failed"
+        : "ok";
   }
 
   static int show(CommandSession session, @Nullable Object answer, ParseResult parsed) {
@@ -152,6 +157,10 @@ final class RecoveryText {
                               guest.vmid(), guest.name(), age(guest.pointAge()), guest.summary()))
                   .toList(),
               session.columns()));
+      // The table cuts long reasons off.
+      for (GuestResult guest : result.guests()) {
+        guest.error().ifPresent(why -> lines.add("Guest " + guest.vmid() + ": " + why));
+      }
     }
     lines.forEach(session.out()::println);
     return 0;

@@ -16,6 +16,7 @@ import org.quorate.model.io.ErrorText;
 import org.quorate.model.io.ExplainedIOException;
 import org.quorate.model.json.StoredJson;
 import org.quorate.model.remote.GuestIdentity;
+import org.quorate.model.remote.GuestOwnership;
 import org.quorate.operations.journal.Journal;
 import org.quorate.operations.journal.Operation;
 import org.quorate.operations.journal.OperationKind;
@@ -291,8 +292,21 @@ final class RunDriver {
       context.results().add(run.state().plan, result);
       for (RunGuest guest : run.state().guests) {
         run.log().line(guest + ": " + guest.result().summary());
+        if (result.kind() != RunKind.TEST && !result.passed()) {
+          run.claim(guest).ifPresent(claim -> run.log().line(guest + " " + location(claim)));
+        }
       }
       context.running().remove(run.state().id);
+    }
+
+    /** A run also fails if a guest has moved, and has not become ready. */
+    private static String location(GuestOwnership.Claim claim) {
+      return switch (claim.role()) {
+        case OWNER -> "belongs to this cluster";
+        case STANDBY, SUPERSEDED -> "belongs to remote '" + claim.remote() + "'";
+        case RELEASED ->
+            "waits until remote '" + claim.remote() + "' says whether it has accepted it";
+      };
     }
 
     void requirePassed() throws IOException {

@@ -31,9 +31,7 @@ final class TakeoverSteps {
   }
 
   void acquire() throws IOException, InterruptedException {
-    if (state.kind == RunKind.FAILOVER) {
-      expireTestCopies();
-    }
+    expireTestCopies();
     Map<RunGuest, Message> errors = run.attempt(state.pending(), Run.PARALLEL, this::acquire);
     for (var error : errors.entrySet()) {
       // A write that has failed may have taken effect.

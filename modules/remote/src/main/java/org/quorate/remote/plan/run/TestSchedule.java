@@ -6,7 +6,9 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.quorate.model.UserId;
+import org.quorate.model.remote.GuestIdentity;
 import org.quorate.model.tree.JsonFile;
 import org.quorate.operations.tasks.Tasks;
 import org.quorate.remote.plan.PlanContext;
@@ -44,9 +46,7 @@ public record TestSchedule(PlanContext context, PlanRuns runs, Tasks tasks) {
                   plan, context.results().of(plan.name()), seen.getOrDefault(name, 0L))
               .filter(time -> !time.isAfter(now))
               .isPresent();
-      if (due
-          && context.guestsOf(plan).stream().anyMatch(member -> !member.isHere())
-          && !runs.isKept(plan.name())) {
+      if (due && hasPoints(plan) && !runs.isKept(plan.name())) {
         file()
             .edit(
                 context.files().lock(),
@@ -65,6 +65,13 @@ public record TestSchedule(PlanContext context, PlanRuns runs, Tasks tasks) {
         return;
       }
     }
+  }
+
+  /** A cluster that has just lost its guests has none until the first sync. */
+  private boolean hasPoints(StoredPlan plan) throws IOException {
+    Set<GuestIdentity> replicas = context.replicasFrom(plan.remote()).keySet();
+    return context.guestsOf(plan).stream()
+        .anyMatch(member -> !member.isHere() && replicas.contains(member.identity()));
   }
 
   private JsonFile<Stored> file() {

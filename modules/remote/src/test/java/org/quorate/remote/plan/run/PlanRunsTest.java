@@ -18,6 +18,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
@@ -233,6 +235,19 @@ class PlanRunsTest {
   }
 
   @Test
+  void aScheduledTestWaitsForTheFirstRecoveryPoint() throws Exception {
+    new PlanEditor(east.context).change(SHOP, Map.of("test-schedule", "daily"), List.of());
+    sites.exchange();
+    sites.pass(Duration.ofDays(3));
+    west.points.clear();
+
+    new TestSchedule(west.context, west.runs, west.requester().tasks()).startDue();
+
+    assertThat(status(west).results()).isEmpty();
+    assertThat(status(west).testOverdue()).isPresent();
+  }
+
+  @Test
   void aFailoverNeedsNoSourceAndItsRepetitionOverwritesNothing() throws Exception {
     east.crashed = true;
     west.allowsNetworkChecks = false;
@@ -279,8 +294,9 @@ class PlanRunsTest {
     assertThat(status(west).location()).isEqualTo(PlanStatus.Location.SPLIT);
   }
 
-  @Test
-  void aGuestIsInOneRunAndOnlyAFailoverDisplacesATest() throws Exception {
+  @ParameterizedTest
+  @EnumSource(names = {"SWITCHOVER", "FAILOVER"})
+  void aGuestIsInOneRunAndOnlyATakeoverDisplacesATest(RunKind kind) throws Exception {
     west.context
         .running()
         .add(
@@ -295,10 +311,14 @@ class PlanRunsTest {
                 Map.of()));
 
     assertThatThrownBy(() -> sites.test(0)).hasMessageContaining("plan 'other' is running");
-    Sites.handOver(east, RunKind.SWITCHOVER);
-    assertThat(east.taskError).contains("plan 'other' is running");
-    sites.failover(PointChoice.NEWEST);
+    if (kind == RunKind.FAILOVER) {
+      sites.failover(PointChoice.NEWEST);
+    } else {
+      Sites.handOver(east, kind);
+    }
+    assertThat(east.taskError).isEmpty();
     assertThat(west.taskError).isEmpty();
+    assertThat(status(west).location()).isEqualTo(PlanStatus.Location.HERE);
     assertThat(west.context.running().all()).isEmpty();
   }
 
