@@ -190,7 +190,15 @@ class PairingTest {
             .formatted(token.path("value").asString(), west.link().address().split(":", 2)[1]);
     Fingerprint leaf = Fingerprint.of(new ClusterKeys(west.etcPve()).readCertificate(west.node()));
 
-    assertThat(east.refusal("quorate remote add west " + endpoint)).contains("is not trusted");
+    assertThat(east.refusal("quorate remote add west " + endpoint))
+        .contains("is not trusted", "no CA of this host", "'fingerprint='");
+    assertThat(
+            east.refusal(
+                "quorate remote add west "
+                    + endpoint.replace("!migration=", "!other=")
+                    + ",fingerprint="
+                    + leaf))
+        .contains("rejected the token: check 'apitoken='");
     assertThat(
             east.refusal(
                 "quorate remote add west " + endpoint + ",fingerprint=" + "AB:".repeat(31) + "AB"))

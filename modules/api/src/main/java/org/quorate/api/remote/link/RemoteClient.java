@@ -13,6 +13,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.nio.channels.UnresolvedAddressException;
 import java.nio.charset.StandardCharsets;
+import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,6 +43,7 @@ import org.quorate.model.remote.RemoteName;
 import org.quorate.model.remote.Tunnel;
 import org.quorate.remote.pairing.Address;
 import org.quorate.remote.pairing.Endpoint;
+import org.quorate.remote.pairing.Pin;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -157,7 +159,13 @@ public final class RemoteClient implements RemoteApi, AutoCloseable {
       }
     }
     Message causes = Message.joined("; ", failures);
-    if (onlyUntrusted) {
+    if (onlyUntrusted && endpoint.pin().kind() != Pin.Kind.AUTHORITY) {
+      throw new Refused(
+          Message.of(
+              "remote.untrusted-endpoint",
+              "the endpoint is not trusted, so the token was not sent ({causes}). Check its host, and set 'fingerprint=' to the fingerprint that 'pvenode cert info' shows on that node",
+              causes));
+    } else if (onlyUntrusted) {
       throw new Refused(
           Message.of(
               "remote.untrusted",
@@ -200,7 +208,13 @@ public final class RemoteClient implements RemoteApi, AutoCloseable {
 
   /** Never {@link Refused.Reason#UNAUTHENTICATED}, which would log out this cluster's user. */
   private Refused refusal(ApiException error) {
-    if (error.status() == 401) {
+    if (error.status() == 401 && endpoint.pin().kind() != Pin.Kind.AUTHORITY) {
+      return new Refused(
+          Message.of(
+              "remote.endpoint-token-rejected",
+              "endpoint {address} rejected the token: check 'apitoken=', and that 'pveum user token list' shows it there as not expired",
+              endpoint.addresses().getFirst()));
+    } else if (error.status() == 401) {
       return new Refused(
           Message.of(
               "remote.token-rejected",
@@ -238,6 +252,8 @@ public final class RemoteClient implements RemoteApi, AutoCloseable {
       return Message.of("remote.unknown-host", "unknown host name");
     } else if (cause(failure, ConnectException.class).isPresent()) {
       return Message.of("remote.cannot-connect", "connection refused, or no route to the host");
+    } else if (cause(failure, CertPathBuilderException.class).isPresent()) {
+      return Message.of("remote.unknown-issuer", "no CA of this host has issued its certificate");
     }
     Throwable shown =
         failure instanceof NotSent ? Objects.requireNonNull(failure.getCause()) : failure;
