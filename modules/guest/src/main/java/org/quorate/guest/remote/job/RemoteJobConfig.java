@@ -10,6 +10,7 @@ import org.quorate.guest.GuestConfig;
 import org.quorate.guest.files.ReplicaCatalogs;
 import org.quorate.guest.remote.source.RemoteSyncSource;
 import org.quorate.guest.replication.job.ReplicationConfig;
+import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.ObjectKind;
@@ -47,6 +48,9 @@ public record RemoteJobConfig(RemoteCoverage coverage, Remotes remotes, RemoteSy
    */
   public String create(Optional<String> id, Map<String, String> options) throws IOException {
     Section job = changed(Section.of(RemoteJob.TYPE, id.orElse("new")), options, List.of());
+    if (job.get(RemoteJob.GUESTS).isPresent() == job.get(RemoteJob.POOL).isPresent()) {
+      throw new InvalidInput(Message.of("remote.job.no-guests", "give either guests or a pool"));
+    }
     RemoteJob read = RemoteJob.of(job);
     String name =
         id.orElseGet(

@@ -170,7 +170,7 @@ final class IncomingMigration<C extends EditableConfig<C>> {
     return new Refused(
         Message.of(
             "remote-migration.id-taken",
-            "the ID {vmid} is in use in the target cluster: choose another target VMID",
+            "the ID {vmid} is in use in the target cluster, by a guest or by a replica (see 'quorate remote replicas' there): choose another target VMID",
             vmid));
   }
 

@@ -125,8 +125,9 @@ final class OutgoingMigration<C extends EditableConfig<C>> {
       reason =
           Message.of(
               "remote-migration.claimed",
-              "it is replicated to remote '{remote}', or its last migration has not ended. Move it with 'quorate recovery switchover', or see 'quorate remote guests'",
-              claim.get().remote());
+              "it is replicated to remote '{remote}', or its last migration has not ended. Move it with 'quorate recovery switchover', or end its replication: remove its job, and run 'quorate remote forget {vmid}'",
+              claim.get().remote(),
+              vmid);
     } else if (request.delete() && !uncopied(config).isEmpty()) {
       reason =
           Message.of(
