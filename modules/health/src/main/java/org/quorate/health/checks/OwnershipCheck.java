@@ -75,27 +75,30 @@ public record OwnershipCheck(ClusterFacts cluster) {
                 "guest {vmid} ran both here and in remote '{remote}' after a takeover, so each copy has changes that the other lacks",
                 claim.vmid(),
                 claim.remote()),
-            bothRanRemedy(claim))
+            Message.of(
+                    "remedy.ownership.both-ran",
+                    "The disks of both are kept. Stop the copy that you do not want, and save what you need from it.")
+                .then(" ", decision(claim)))
         .notifiedAfter(Duration.ZERO);
   }
 
   /** The owner may have changed since, so it names the decision that keeps the present one. */
-  private static Message bothRanRemedy(ClaimStatus claim) {
+  private static Message decision(ClaimStatus claim) {
     return switch (claim.state()) {
       case OWNER, WAITING, UNCONFIRMED ->
           Message.of(
-              "remedy.ownership.both-ran-owner",
-              "This cluster owns the guest now, and the disks of both copies are kept. Stop the remote's copy if it runs, and save what you need. Then run 'quorate remote resolve {vmid} --keep here'.",
+              "remedy.ownership.both-ran.owner",
+              "This cluster owns the guest; to confirm that, run 'quorate remote resolve {vmid} --keep here'.",
               claim.vmid());
       case STANDBY, SUPERSEDED, RELEASED ->
           Message.of(
-              "remedy.ownership.both-ran-former",
-              "The remote owns the guest now, and the disks of both copies are kept. Stop this cluster's copy if it runs, and save what you need. Then run 'quorate remote resolve {vmid} --keep there'.",
+              "remedy.ownership.both-ran.former",
+              "The remote owns the guest; to confirm that, run 'quorate remote resolve {vmid} --keep there'.",
               claim.vmid());
       case CONTESTED, OWNERLESS, UNREADABLE ->
           Message.of(
-              "remedy.ownership.both-ran",
-              "Nothing was stopped, and the old disks are kept. Stop the copy that you do not want, and save what you need from it. Then run 'quorate remote resolve VMID --keep here' in the cluster of the other copy.");
+              "remedy.ownership.both-ran.undecided",
+              "Run 'quorate remote resolve VMID --keep here' in the cluster that is to keep it.");
     };
   }
 

@@ -134,7 +134,7 @@ public record RecoveryPlanCheck(Callable<List<PlanStatus>> plans) {
                             test.error().orElse(Message.EMPTY)),
                         Message.of(
                             "remedy.recovery-plans.test-failed",
-                            "See 'quorate recovery show {plan}'. To inspect the copies, repeat the test with '--keep'.",
+                            "See 'quorate recovery show {plan}'. To inspect the copies, repeat the test with --keep.",
                             plan.plan()))));
     if (plan.testOverdue().isPresent()) {
       findings.add(
