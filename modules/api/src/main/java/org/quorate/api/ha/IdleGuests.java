@@ -2,6 +2,7 @@ package org.quorate.api.ha;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import org.quorate.guest.GuestDriver;
@@ -41,9 +42,17 @@ public record IdleGuests(Guests guests, Journal journal, TaskList tasks)
   }
 
   @Override
+  public void interruptSync(ServiceId sid) throws IOException, InterruptedException {
+    GuestLocks.Held lock = guests.locks().takeUnlessBusy(VmId.parse(sid.name()));
+    if (lock != null) {
+      lock.close();
+    }
+  }
+
+  @Override
   public Optional<Closeable> lockIfIdle(ServiceId sid) throws IOException, InterruptedException {
     GuestLocks.Held lock =
-        isBusy(sid) ? null : guests.locks().takeUnlessBusy(VmId.parse(sid.name()));
+        isBusy(sid) ? null : guests.locks().take(VmId.parse(sid.name()), Duration.ZERO);
     return lock == null ? Optional.empty() : Optional.of(lock::close);
   }
 

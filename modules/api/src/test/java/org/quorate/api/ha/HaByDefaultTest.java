@@ -54,13 +54,21 @@ class HaByDefaultTest extends HaStory implements Enrolment.Local {
 
   private final Set<String> running = new HashSet<>();
   private final Set<String> busy = new HashSet<>();
+  private final Set<String> syncing = new HashSet<>();
   private Runnable whenLocked = () -> {};
   private Enrolment job;
 
   @Override
+  public void interruptSync(ServiceId sid) {
+    syncing.remove(sid.name());
+  }
+
+  @Override
   public Optional<Closeable> lockIfIdle(ServiceId sid) {
     whenLocked.run();
-    return busy.contains(sid.name()) ? Optional.empty() : Optional.of(() -> {});
+    return busy.contains(sid.name()) || syncing.contains(sid.name())
+        ? Optional.empty()
+        : Optional.of(() -> {});
   }
 
   @Override
@@ -182,6 +190,13 @@ class HaByDefaultTest extends HaStory implements Enrolment.Local {
     busy.clear();
     whenLocked = running::clear;
     assertThat(enrolled()).containsExactly("vm:100 stopped");
+  }
+
+  @Test
+  void aLongSyncDoesNotDeferTheEnrolment() throws Exception {
+    syncing.add("100");
+    enable();
+    assertThat(enrolled()).hasSize(1);
   }
 
   @Test

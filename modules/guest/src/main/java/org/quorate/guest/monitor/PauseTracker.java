@@ -53,6 +53,9 @@ public final class PauseTracker {
   /** Between two attempts where no probe shows the cause, as for a quota or a thin LUN. */
   private static final Duration RETRY = Duration.ofSeconds(10);
 
+  /** The same while a sync runs, which each attempt interrupts. It may be saving a failing disk. */
+  private static final Duration RETRY_BESIDE_SYNC = Duration.ofMinutes(5);
+
   /** Receives the findings of {@link #poll}. */
   public interface Listener {
     /** A fault has paused the guest; called once per fault. */
@@ -252,7 +255,7 @@ public final class PauseTracker {
         return;
       }
       report(vmid, new Observation(process.pid(), found.get().standstill()), listener);
-      if (found.get().usable() && isDue(vmid)) {
+      if (found.get().usable() && isDue(vmid, RETRY)) {
         resume(vmid);
       }
     } catch (IOException | InvalidInput unknown) {
@@ -273,9 +276,9 @@ public final class PauseTracker {
     }
   }
 
-  private boolean isDue(VmId vmid) {
+  private boolean isDue(VmId vmid, Duration interval) {
     Long last = resumedNanos.get(vmid);
-    return last == null || System.nanoTime() - last >= RETRY.toNanos();
+    return last == null || System.nanoTime() - last >= interval.toNanos();
   }
 
   private Optional<Diagnosis> diagnose(VmId vmid, QemuProcess process, Runnable ifExecuting)
@@ -411,7 +414,10 @@ public final class PauseTracker {
         || ownership.claims().obstacle(vmid, true).isPresent()) {
       return;
     }
-    try (GuestLocks.@Nullable Held held = locks.takeUnlessBusy(vmid)) {
+    try (GuestLocks.@Nullable Held held =
+        isDue(vmid, RETRY_BESIDE_SYNC)
+            ? locks.takeUnlessBusy(vmid)
+            : locks.take(vmid, Duration.ZERO)) {
       Optional<VmConfig> config = store.read(vmid);
       Optional<String> lock = config.flatMap(present -> present.get("lock"));
       boolean free = lock.map(ConfigLock.BACKUP::equals).orElse(held != null);

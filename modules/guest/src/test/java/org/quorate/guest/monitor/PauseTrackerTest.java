@@ -167,9 +167,15 @@ class PauseTrackerTest implements PauseTracker.Listener {
 
   /** One write of the guest fails, which pauses it; nothing has polled it yet. */
   private void pausedByAFailedWrite() throws Exception {
+    pausedByFailedWrites(/* once= */ true);
+  }
+
+  private void pausedByFailedWrites(boolean once) throws Exception {
     Path rules = dir.resolve("rules");
     Files.writeString(
-        rules, "[inject-error]\nevent = \"write_aio\"\nerrno = \"5\"\nonce = \"on\"\n");
+        rules,
+        "[inject-error]\nevent = \"write_aio\"\nerrno = \"5\"\nonce = \"%s\"\n"
+            .formatted(once ? "on" : "off"));
     Path disk = Files.write(dir.resolve("failing.raw"), new byte[1 << 20]);
     BootSector.write(disk, WRITER);
     String args =
@@ -205,6 +211,31 @@ class PauseTrackerTest implements PauseTracker.Listener {
     Thread.ofPlatform().start(sync);
     await().atMost(LIMIT).until(() -> node.guests.locks().holder(VM).isPresent());
     awaitState("");
+    assertThat(sync.get()).isTrue();
+  }
+
+  @Test
+  @Tag(Suite.GUESTS)
+  void anErrorThatPersistsDoesNotStarveASync() throws Exception {
+    pausedByFailedWrites(/* once= */ false);
+    Duration overARetry = Duration.ofSeconds(13);
+    await().during(Duration.ofSeconds(2)).atMost(LIMIT).until(() -> polled().equals("io-error"));
+    FutureTask<Boolean> sync =
+        new FutureTask<>(
+            () -> {
+              try (var held = node.guests.replication().lockToRead(VM, LIMIT, Progress.SILENT)) {
+                await()
+                    .during(overARetry)
+                    .atMost(overARetry.plus(LIMIT))
+                    .failFast(() -> node.runtime().lockWaiters.isWanted(VM))
+                    .until(() -> held != null);
+                return true;
+              }
+            });
+    Thread.ofPlatform().start(sync);
+    await()
+        .atMost(overARetry.plus(LIMIT))
+        .until(() -> polled().equals("io-error") && sync.isDone());
     assertThat(sync.get()).isTrue();
   }
 

@@ -53,7 +53,10 @@ public final class Enrolment {
     /** Whether a task or a recovery may start, stop or move the guest. */
     boolean isBusy(ServiceId sid) throws IOException;
 
-    /** Locks a guest, waiting only for a sync to yield; empty if it is locked or busy. */
+    /** Makes a sync give up the guest's lock, which can take seconds. */
+    void interruptSync(ServiceId sid) throws IOException, InterruptedException;
+
+    /** Locks a guest without waiting; empty if it is locked or busy. */
     Optional<Closeable> lockIfIdle(ServiceId sid) throws IOException, InterruptedException;
 
     boolean running(ServiceId sid) throws IOException;
@@ -193,12 +196,13 @@ public final class Enrolment {
 
   /**
    * The guests are locked after the configuration, so that no start or stop waits for another
-   * node's edit.
+   * node's edit. Syncs are interrupted before that, so that no edit waits for them.
    */
-  private void enrol(List<ServiceId> ready) throws IOException {
+  private void enrol(List<ServiceId> ready) throws IOException, InterruptedException {
     List<ServiceId> idle = new ArrayList<>();
     for (ServiceId sid : ready) {
       if (defaults.gate().isQuiet(sid) && !local.isBusy(sid)) {
+        local.interruptSync(sid);
         idle.add(sid);
       }
     }
