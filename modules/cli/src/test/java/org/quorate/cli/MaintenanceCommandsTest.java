@@ -53,7 +53,7 @@ class MaintenanceCommandsTest {
     Datastore.create(Files.createDirectory(dir.resolve("copy")));
     for (String type : List.of("vm", "host")) {
       try (BackupWriter writer = store("main").begin()) {
-        writer.addBlob("a.blob", new byte[1]);
+        writer.addBlob(type.equals("vm") ? "qemu-server.conf.blob" : "a.blob", new byte[1]);
         writer.commit(new BackupId(type, "100", Instant.EPOCH));
       }
     }

@@ -406,7 +406,7 @@ class PvesmDatastoreTest {
         .write(store, newest);
     assertThat(pruned("")).containsExactly(untested);
     new BootTest(BootTest.State.FAILED, 1, 1, Message.verbatim("no agent")).write(store, newest);
-    assertThat(Verification.all(store, _ -> {}).ok()).isTrue();
+    assertThat(Verification.all(store, _ -> {}, _ -> {}).ok()).isTrue();
 
     assertThat(pruned("")).containsExactly(untested);
     assertThat(ok("list store --output-format json").replace('"', '|'))
@@ -450,14 +450,14 @@ class PvesmDatastoreTest {
             log.add(text);
           }
         };
-    StoredVerification.of(storages, backup).run(progress);
+    StoredVerification.of(storages, backup).run(_ -> {}, progress);
     assertThat(log).isEmpty();
     Files.delete(pve.resolve(KeyRing.keyFile(fingerprint())));
-    StoredVerification.of(storages, backup).run(progress);
+    StoredVerification.of(storages, backup).run(_ -> {}, progress);
     assertThat(log).singleElement().asString().contains("not verified");
     Files.delete(storages.path(backup).resolve("a.blob"));
 
-    assertThatThrownBy(() -> StoredVerification.of(storages, backup).run(progress))
+    assertThatThrownBy(() -> StoredVerification.of(storages, backup).run(_ -> {}, progress))
         .hasMessageContaining("a.blob");
     assertThat(ok("list store --output-format json")).contains("failed");
     Terminal listing = terminal();

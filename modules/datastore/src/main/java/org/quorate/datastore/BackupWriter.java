@@ -226,6 +226,17 @@ public final class BackupWriter implements AutoCloseable {
     }
   }
 
+  /** Commits a guest's backup, unless a restore would refuse what was written. */
+  public BackupId commit(BackupId wanted, RestoreCheck.OfStored check) throws IOException {
+    try {
+      RestoreCheck.beforeCommit(
+          () -> check.run(new StagedBackup(store, wanted, staged, List.copyOf(files))));
+    } catch (IOException failed) {
+      throw explained(failed);
+    }
+    return commit(wanted);
+  }
+
   /** False if the name is taken. */
   boolean commitAs(BackupId id, Manifest manifest) throws IOException {
     try {

@@ -33,6 +33,12 @@ public final class Verification {
   private static final String JOB = "verify";
   private static final String ANNOTATION = "verification";
 
+  /**
+   * The result of the {@link RestoreCheck}. It has its own file, because a node with an earlier
+   * version replaces {@link #ANNOTATION} after it has compared only the checksums.
+   */
+  private static final String RESTORE_CHECK = "restore-check";
+
   /** Beyond these, a damaged chunk is reported without its cause, to limit the memory. */
   private static final int CAUSES_MAX = 1000;
 
@@ -78,6 +84,7 @@ public final class Verification {
   private final Datastore store;
   private final Progress progress;
   private final BlobCodec codec;
+  private final RestoreCheck.OfStored restoreCheck;
   private final boolean writable;
 
   /** The chunks that had a marker at the start, or have got one for an I/O error. */
@@ -98,7 +105,10 @@ public final class Verification {
   /** Set once a damaged chunk could not be given a marker. */
   private boolean unmarked;
 
-  private Verification(Datastore store, Progress progress, BlobCodec codec) throws IOException {
+  private Verification(
+      Datastore store, RestoreCheck.OfStored restoreCheck, Progress progress, BlobCodec codec)
+      throws IOException {
+    this.restoreCheck = restoreCheck;
     this.store = store;
     this.progress = progress;
     this.codec = codec;
@@ -107,29 +117,78 @@ public final class Verification {
   }
 
   /** Verifies all backups, and stores the result for {@link #last}. */
-  public static Result all(Datastore store, Consumer<String> log) throws IOException {
-    Result result = run(store, store.list(), log);
+  public static Result all(Datastore store, RestoreCheck.OfStored check, Consumer<String> log)
+      throws IOException {
+    Result result = run(store, store.list(), check, log);
     if (!store.isForeign()) {
       store.saveResult(JOB, result, log);
     }
     return result;
   }
 
-  public static Result of(Datastore store, List<BackupId> backups, Consumer<String> log)
+  public static Result of(
+      Datastore store, List<BackupId> backups, RestoreCheck.OfStored check, Consumer<String> log)
       throws IOException {
     for (BackupId id : backups) {
       store.require(id);
     }
-    return run(store, backups, log);
+    return run(store, backups, check, log);
+  }
+
+  /** For backups that are no guest's, and thus have nothing to check but their data. */
+  static Result all(Datastore store, Consumer<String> log) throws IOException {
+    return all(store, _ -> {}, log);
+  }
+
+  static Result of(Datastore store, List<BackupId> backups, Consumer<String> log)
+      throws IOException {
+    return of(store, backups, _ -> {}, log);
   }
 
   public static Optional<Result> last(Datastore store) throws IOException {
     return store.jobRecord(JOB, Result.class);
   }
 
-  /** Empty if the backup was never verified. */
+  /**
+   * Empty if the backup was never verified, or passed a verification without a restore's checks.
+   */
   public static Optional<Status> status(Datastore store, BackupId id) throws IOException {
-    return store.annotation(id, ANNOTATION).flatMap(text -> JsonRecords.parse(text, Status.class));
+    Optional<Status> data = recorded(store, id, ANNOTATION);
+    if (data.filter(known -> known.state() == State.DAMAGED).isPresent()) {
+      return data;
+    }
+    Optional<Status> check = recorded(store, id, RESTORE_CHECK);
+    return check
+        .filter(known -> known.state() == State.DAMAGED)
+        .or(() -> data.filter(known -> known.state() != State.OK || check.isPresent()));
+  }
+
+  private static Optional<Status> recorded(Datastore store, BackupId id, String annotation)
+      throws IOException {
+    return store.annotation(id, annotation).flatMap(text -> JsonRecords.parse(text, Status.class));
+  }
+
+  /**
+   * Runs only the checks of a restore. A failure marks the backup as damaged, if the datastore is
+   * writable.
+   *
+   * @throws DamagedData if they fail; a missing key is no damage
+   */
+  public static void requireRestorable(StoredBackup backup, RestoreCheck.OfStored check)
+      throws IOException {
+    var authenticated = backup.requireKey();
+    try {
+      RestoreCheck.require(() -> check.run(BackupContents.of(backup)));
+    } catch (DamagedData damage) {
+      Directories.attempt(
+          () -> {
+            if (!backup.store().isReadOnly()) {
+              saveStatus(
+                  backup.store(), backup.id(), RESTORE_CHECK, State.DAMAGED, damage.message());
+            }
+          });
+      throw damage;
+    }
   }
 
   /**
@@ -147,16 +206,17 @@ public final class Verification {
             store.chunks().markDamaged(chunk);
           }
           if (status(store, id).filter(known -> known.state() == State.DAMAGED).isEmpty()) {
-            saveStatus(store, id, State.DAMAGED, damage.message());
+            saveStatus(store, id, ANNOTATION, State.DAMAGED, damage.message());
           }
         });
   }
 
   /** Skips the backups that are removed meanwhile. */
-  private static Result run(Datastore store, List<BackupId> backups, Consumer<String> log)
+  private static Result run(
+      Datastore store, List<BackupId> backups, RestoreCheck.OfStored check, Consumer<String> log)
       throws IOException {
     try (BlobCodec codec = new BlobCodec(store.key())) {
-      return new Verification(store, new Progress(log), codec).verify(backups);
+      return new Verification(store, check, new Progress(log), codec).verify(backups);
     }
   }
 
@@ -230,6 +290,7 @@ public final class Verification {
       throw failure;
     }
     if (decode) {
+      requireRestorable(backup, restoreCheck);
       record(backup.id(), State.OK, Message.EMPTY);
       return;
     }
@@ -352,15 +413,20 @@ public final class Verification {
       return;
     }
     try {
-      saveStatus(store, id, state, reason);
+      saveStatus(store, id, ANNOTATION, state, reason);
+      if (state == State.OK
+          && recorded(store, id, RESTORE_CHECK).filter(known -> known.state() == state).isEmpty()) {
+        saveStatus(store, id, RESTORE_CHECK, state, reason);
+      }
     } catch (IOException failed) {
       progress.line(id + ": cannot store its status: " + ErrorText.describe(failed));
     }
   }
 
-  private static void saveStatus(Datastore store, BackupId id, State state, Message reason)
+  private static void saveStatus(
+      Datastore store, BackupId id, String annotation, State state, Message reason)
       throws IOException {
-    Path file = store.directory(id).resolve("." + ANNOTATION);
+    Path file = store.directory(id).resolve("." + annotation);
     String json = JsonRecords.encode(new Status(state, Instant.now().getEpochSecond(), reason));
     try {
       Directories.replace(file, json);

@@ -26,6 +26,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.datastore.InterceptedFiles.Call;
 import org.quorate.datastore.format.Manifest;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 
 /** What a verification finds, records and has repaired. */
 class VerificationTest {
@@ -55,6 +57,60 @@ class VerificationTest {
 
   private Path chunk(int number) {
     return store.chunkFile(digest(store, number));
+  }
+
+  private void refuse(BackupContents backup) {
+    if (backup.id().equals(id(1))) {
+      throw new InvalidInput(Message.verbatim("it lacks a disk"));
+    }
+  }
+
+  @Test
+  void aBackupThatARestoreRefusesIsDamagedUntilARestoreAcceptsIt() throws IOException {
+    var result = Verification.all(store, this::refuse, _ -> {});
+    assertThat(result.damaged())
+        .singleElement()
+        .satisfies(failure -> assertThat(failure.reason().text()).contains("it lacks a disk"));
+    assertThat(states()).containsExactly("OK", "DAMAGED", "OK");
+
+    verify(store);
+    assertThat(states()).containsOnly("OK");
+  }
+
+  @Test
+  void aVerificationByAnEarlierVersionProvesNothingAboutARestore() throws IOException {
+    Verification.of(store, List.of(id(0), id(1)), this::refuse, _ -> {});
+    Optional<String> ok = store.annotation(id(0), "verification");
+    for (BackupId id : store.list()) {
+      store.annotate(id, "verification", ok);
+    }
+    assertThat(states()).containsExactly("OK", "DAMAGED", "none");
+  }
+
+  @Test
+  void aMissingKeyIsNotTakenForARefusal() throws IOException {
+    Datastore keyless = Datastore.open(root, Optional.empty());
+    assertThat(Verification.all(keyless, this::refuse, _ -> {}).ok()).isTrue();
+    assertThatThrownBy(() -> Verification.requireRestorable(keyless.backup(id(1)), this::refuse))
+        .isInstanceOf(InvalidInput.class);
+    assertThat(states()).containsOnly("CHECKSUMS_ONLY");
+  }
+
+  @Test
+  void aBackupIsCheckedAsItWasWrittenAndBeforeItIsListed() throws IOException {
+    try (BackupWriter writer = store.begin()) {
+      writer.addBlob("a.blob", new byte[] {7});
+      RestoreCheck.OfStored check =
+          staged -> {
+            assertThat(staged.blob("a.blob")).containsExactly(7);
+            assertThat(store.list()).hasSize(3);
+            staged.blob("b.blob");
+          };
+      assertThatThrownBy(() -> writer.commit(id(3), check))
+          .hasMessageContainingAll("discarded", "b.blob");
+    }
+    assertThat(store.list()).hasSize(3);
+    assertThat(store.writers()).isEmpty();
   }
 
   @Test

@@ -13,9 +13,8 @@ import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.rights.StorageRights;
-import org.quorate.guest.backup.VmBackup;
 import org.quorate.guest.backup.job.VzdumpProgress;
-import org.quorate.guest.lxc.backup.ContainerArchive;
+import org.quorate.guest.verify.RestoreChecks;
 import org.quorate.model.Message;
 import org.quorate.model.VmId;
 import org.quorate.storage.BackupName;
@@ -25,8 +24,9 @@ import org.quorate.storage.node.Storages;
 import org.quorate.storage.node.StoredVerification;
 
 /**
- * Verifies a backup in a task. The task ends with OK only if every digest matches, with a warning
- * if the archive has no digests, and with an error if it is damaged or cannot be read.
+ * Verifies a backup in a task. The task ends with OK only if every digest matches and the checks of
+ * a restore pass, with a warning if the archive has no digests, and with an error if it is damaged
+ * or cannot be read.
  */
 public final class VerifyMethods implements MethodSet {
   private final Storages storages;
@@ -78,7 +78,9 @@ public final class VerifyMethods implements MethodSet {
     if (volume.backupId().isPresent()) {
       StoredVerification stored = StoredVerification.of(storages, volume);
       String guest = BackupName.parse(volume.name()).map(name -> name.vmid().toString()).orElse("");
-      return call.tasks().start("verifybackup", guest, call.user(), stored::run).toString();
+      return call.tasks()
+          .start("verifybackup", guest, call.user(), log -> stored.run(RestoreChecks::run, log))
+          .toString();
     }
     VmId vmid = BackupName.parse(volume.name()).orElseThrow().vmid();
     return start(call, vmid.toString(), volume.toString(), storages.path(volume));
@@ -107,10 +109,7 @@ public final class VerifyMethods implements MethodSet {
             taskId,
             call.user(),
             log -> {
-              Verification result =
-                  ContainerArchive.isOne(archive)
-                      ? ContainerArchive.verify(archive, new VzdumpProgress(log))
-                      : VmBackup.of(archive).verify(new VzdumpProgress(log));
+              Verification result = RestoreChecks.verify(archive, new VzdumpProgress(log));
               switch (result) {
                 case VERIFIED -> log.line("'" + name + "': " + result.text());
                 case NO_DIGESTS -> log.warn("'" + name + "': " + result.text());

@@ -11,7 +11,9 @@ import java.util.SequencedMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.IntConsumer;
+import org.quorate.datastore.BackupContents;
 import org.quorate.datastore.BackupId;
+import org.quorate.datastore.RestoreCheck;
 import org.quorate.datastore.StoredBackup;
 import org.quorate.datastore.format.Index;
 import org.quorate.datastore.format.Manifest;
@@ -38,12 +40,17 @@ public final class DatastoreBackup implements VmBackup {
 
   private final StoredBackup stored;
   private final byte[] configFile;
-  private final List<VmaDevice> devices = new ArrayList<>();
+  private final List<VmaDevice> devices;
 
   private DatastoreBackup(StoredBackup stored) throws IOException {
     this.stored = stored;
     configFile = stored.blob(CONFIG);
-    for (Manifest.Entry file : stored.manifest().files()) {
+    devices = devices(stored.manifest().files());
+  }
+
+  private static List<VmaDevice> devices(List<Manifest.Entry> files) {
+    List<VmaDevice> devices = new ArrayList<>();
+    for (Manifest.Entry file : files) {
       String name = file.filename();
       if (name.endsWith(INDEX)) {
         devices.add(
@@ -53,6 +60,30 @@ public final class DatastoreBackup implements VmBackup {
                 file.size()));
       }
     }
+    return devices;
+  }
+
+  /** The {@link RestoreCheck} of a VM's backup in a datastore. */
+  public static void requireRestorable(BackupContents backup) throws IOException {
+    var restorable = saved(backup);
+  }
+
+  /** As {@link #requireRestorable}, for a backup that was just written. */
+  static void requireComplete(BackupContents backup) throws IOException {
+    saved(backup).requireComplete();
+  }
+
+  /** The indexes confirm the manifest's sizes before a volume is allocated. */
+  private static SavedVm saved(BackupContents backup) throws IOException {
+    VmaConfig parsed =
+        VmaConfig.parse(backup.id().toString(), backup.blob(CONFIG), devices(backup.files()));
+    for (VmaDevice disk : parsed.disks().values()) {
+      var intact = backup.index(disk.name() + INDEX);
+    }
+    if (backup.has(FIREWALL)) {
+      var intact = backup.blob(FIREWALL);
+    }
+    return new SavedVm(parsed.config(), parsed.sizes());
   }
 
   /** Reads the configuration; refuses a backup of anything but a VM. */
@@ -107,21 +138,22 @@ public final class DatastoreBackup implements VmBackup {
   }
 
   @Override
+  public void requireRestorable() throws IOException {
+    requireRestorable(BackupContents.of(stored));
+  }
+
+  @Override
   public BackupArchive.Verification verify(Progress progress)
       throws IOException, InterruptedException {
-    var intact = firewallRules();
+    requireRestorable();
     for (VmaDevice device : devices) {
       copy(device, VmaVolumes.DISCARD, "verifying " + device.name(), progress);
     }
     return BackupArchive.Verification.VERIFIED;
   }
 
-  /** The indexes confirm the manifest's sizes before a volume is allocated. */
   @Override
-  public void prepareRestore(Progress progress) throws IOException {
-    for (String name : indexNames().values()) {
-      var intact = stored.index(name);
-    }
+  public void prepareRestore(Progress progress) {
     parsed().warnOfOmissions(devices, progress);
   }
 

@@ -43,7 +43,7 @@ record DatastoreOutput(
   public void write(String config, List<Source> sources) throws IOException, InterruptedException {
     Map<String, Volume> volumes = new LinkedHashMap<>();
     sources.forEach(disk -> volumes.put(disk.key(), disk.volume()));
-    backup.addBlob(DatastoreBackup.CONFIG, VmaConfig.file(config, volumes));
+    backup.addBlob(DatastoreBackup.CONFIG, VmaConfig.file(config, volumes, key -> "drive-" + key));
     Optional<FileText> rules = firewall.read();
     if (rules.isPresent()) {
       backup.addBlob(DatastoreBackup.FIREWALL, rules.get().bytes());

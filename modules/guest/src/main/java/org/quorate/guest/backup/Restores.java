@@ -130,8 +130,7 @@ public final class Restores extends GuestRestores<VmConfig> {
   }
 
   private ReplacedGuest check(VmBackup backup, VmId vmid, Request request) throws IOException {
-    var readable = backup.config();
-    var valid = backup.disks();
+    backup.requireRestorable();
     if (request.storage().isPresent()) {
       storages.requireImages(request.storage().get());
     }
@@ -291,7 +290,7 @@ public final class Restores extends GuestRestores<VmConfig> {
     generation.ifPresent(
         id ->
             values.put("vmgenid", Flag.parse(id).orElse(true) ? UUID.randomUUID().toString() : id));
-    VmConfig restored = VmConfig.empty().withValues(values).withDescription(saved.description());
+    VmConfig restored = SavedVm.plain(saved, values);
     for (VolumeId volume : doubtful) {
       restored = GuestDisks.withUnused(restored, volume);
     }

@@ -78,7 +78,7 @@ record TarBackup(Path archive) implements VmBackup {
   public BackupArchive.Verification verify(Progress progress) throws IOException {
     BackupArchive.Verification result =
         BackupArchive.verify(archive, reporting("verifying", progress));
-    var valid = disks();
+    requireRestorable();
     return result;
   }
 

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
+import org.quorate.datastore.RestoreCheck;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
@@ -52,6 +53,22 @@ public sealed interface VmBackup permits DatastoreBackup, TarBackup, VmaBackup {
 
   /** The archived disks by option, as scsi0. Reads only headers. */
   Map<String, DiskSize> disks() throws IOException;
+
+  /** Reads the headers and the small files. */
+  private SavedVm saved() throws IOException {
+    var intact = firewallRules();
+    return new SavedVm(config(), disks());
+  }
+
+  /** The {@link RestoreCheck} of this backup. */
+  default void requireRestorable() throws IOException {
+    var restorable = saved();
+  }
+
+  /** Refuses an archive that was just written, unless a restore would find all its disks. */
+  static void requireComplete(Path archive) throws IOException {
+    RestoreCheck.beforeCommit(() -> of(archive).saved().requireComplete());
+  }
 
   /** Reads the whole archive. Takes time in proportion to its size. */
   Verification verify(Progress progress) throws IOException, InterruptedException;

@@ -98,7 +98,7 @@ record VmaBackup(Path archive, VmaHeader header) implements VmBackup {
 
   @Override
   public Verification verify(Progress progress) throws IOException, InterruptedException {
-    var valid = disks();
+    requireRestorable();
     try (VmaInput input = VmaInput.open(archive)) {
       input.writeTo(VmaVolumes.DISCARD, DiskCopy.percent("verifying the archive", progress));
     }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.guest.config.Drive;
@@ -36,6 +37,7 @@ import org.quorate.storage.vma.VmaReader;
  */
 record VmaConfig(VmConfig config, Map<String, VmaDevice> disks, List<String> skipped) {
   private static final String HINT = "#qmdump#";
+  private static final String COPY_SUFFIX = "-backup";
   private static final Pattern MAP =
       Pattern.compile("#qmdump#map:([^:]+):([^:]+):([^:]*):([^:]*):?");
   private static final Pattern DEVICE = Pattern.compile("drive-([a-z]+[0-9]+)(?:-backup)?");
@@ -65,17 +67,18 @@ record VmaConfig(VmConfig config, Map<String, VmaDevice> disks, List<String> ski
     }
   }
 
-  /** The name of an option's device. */
+  /** The name of an option's device in an archive. */
   static String deviceName(String key) {
-    return "drive-" + key + (key.startsWith("tpmstate") ? "-backup" : "");
+    return "drive-" + key + (key.startsWith("tpmstate") ? COPY_SUFFIX : "");
   }
 
   /**
    * The file to archive.
    *
    * @param disks by option
+   * @param deviceName under which an option's disk is stored
    */
-  static byte[] file(String config, Map<String, Volume> disks) {
+  static byte[] file(String config, Map<String, Volume> disks, UnaryOperator<String> deviceName) {
     // A line of the notes must not pass for a hint; the escape reads back as the same note.
     StringBuilder text = new StringBuilder(config.replaceAll("(?m)^" + HINT, "#qmdump%23"));
     disks.forEach(
@@ -85,7 +88,7 @@ record VmaConfig(VmConfig config, Map<String, VmaDevice> disks, List<String> ski
                     .formatted(
                         HINT,
                         key,
-                        deviceName(key),
+                        deviceName.apply(key),
                         volume.id().storage(),
                         volume.format().word())));
     return text.toString().getBytes(StandardCharsets.UTF_8);
@@ -160,9 +163,7 @@ record VmaConfig(VmConfig config, Map<String, VmaDevice> disks, List<String> ski
               "vma.line.invalid", "the line '{line}' of its configuration is invalid", quoted));
     }
     VmaDevice device =
-        devices.stream()
-            .filter(one -> one.name().equals(fields.group(2)) && !one.isMemory())
-            .findAny()
+        device(fields.group(2), devices)
             .orElseThrow(
                 () ->
                     VmaReader.damaged(
@@ -180,6 +181,15 @@ record VmaConfig(VmConfig config, Map<String, VmaDevice> disks, List<String> ski
               quoted));
     }
     hints.put(fields.group(1), new Hint(device, fields.group(3), fields.group(4)));
+  }
+
+  /** Some datastores have hints with the suffix of a TPM state's device, and indexes without it. */
+  private static Optional<VmaDevice> device(String name, List<VmaDevice> devices) {
+    List<VmaDevice> disks = devices.stream().filter(one -> !one.isMemory()).toList();
+    return disks.stream()
+        .filter(one -> one.name().equals(name))
+        .findAny()
+        .or(() -> disks.stream().filter(one -> name.equals(one.name() + COPY_SUFFIX)).findAny());
   }
 
   private static boolean isAssigned(VmaDevice device, Map<String, Hint> hints) {

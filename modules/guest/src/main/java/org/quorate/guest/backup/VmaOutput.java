@@ -59,7 +59,7 @@ record VmaOutput(
       volumes.put(disk.key(), disk.volume());
     }
     SequencedMap<String, byte[]> files = new LinkedHashMap<>();
-    files.put(BackupArchive.CONFIG, VmaConfig.file(config, volumes));
+    files.put(BackupArchive.CONFIG, VmaConfig.file(config, volumes, VmaConfig::deviceName));
     firewall.read().ifPresent(rules -> files.put(BackupArchive.FIREWALL, rules.bytes()));
     return new VmaHeader(UUID.randomUUID(), createdSeconds, files, devices);
   }

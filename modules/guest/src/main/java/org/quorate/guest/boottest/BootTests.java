@@ -12,6 +12,7 @@ import org.quorate.datastore.BootTest;
 import org.quorate.datastore.BootTest.State;
 import org.quorate.datastore.Datastore;
 import org.quorate.datastore.StoredBackup;
+import org.quorate.datastore.Verification;
 import org.quorate.datastore.format.DamagedData;
 import org.quorate.guest.backup.DatastoreBackup;
 import org.quorate.guest.config.Memory;
@@ -32,8 +33,9 @@ import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
 
 /**
- * Runs a node's boot tests, one at a time. A test fails only for a reason that lies in the backup;
- * any obstacle on the node leaves the backup "not tested".
+ * Runs a node's boot tests, one at a time. A test fails only for a reason that lies in the backup,
+ * which includes one that a restore would refuse; any obstacle on the node leaves the backup "not
+ * tested".
  */
 public final class BootTests {
   /** Allows for a file system check, and for services that wait for the absent network. */
@@ -126,6 +128,7 @@ public final class BootTests {
       throws InterruptedException {
     try {
       StoredBackup backup = store.backup(id);
+      Verification.requireRestorable(backup, DatastoreBackup::requireRestorable);
       SortedMap<String, String> original =
           VmConfig.parse(DatastoreBackup.of(backup).configFile()).values();
       IsolatedConfig.requireTestable(original);

@@ -95,8 +95,31 @@ class BootTestsTest {
   @Test
   void aUefiGuestWithATpmPasses() throws Exception {
     VolumeId volume =
-        host.backUp(
-            UEFI, Map.of("virtio0", "boots.img", "efidisk0", "efi.img", "tpmstate0", "tpm.img"));
+        host.backUpVm(
+            UEFI
+                + """
+                ide0: disks:100/vm-100-disk-3.raw
+                ide1: none,media=cdrom
+                ide2: disks:100/vm-100-cloudinit.raw,media=cdrom
+                sata0: disks:100/vm-100-disk-4.raw
+                scsi0: disks:100/vm-100-disk-5.raw
+                scsi1: disks:100/vm-100-disk-6.raw,backup=0
+                unused0: disks:100/vm-100-disk-7.raw
+                boot: order=virtio0
+                """,
+            Map.of(
+                "virtio0",
+                "boots.img",
+                "efidisk0",
+                "efi.img",
+                "tpmstate0",
+                "tpm.img",
+                "ide0",
+                "blank.img",
+                "sata0",
+                "blank.img",
+                "scsi0",
+                "blank.img"));
     assertThat(expect(volume, 300, State.PASSED, "").time()).isPositive();
   }
 
@@ -108,6 +131,19 @@ class BootTestsTest {
             Map.of("virtio0", "blank.img"));
     assertThat(expect(volume, 1, State.FAILED, "did not answer within 1 s").reason().text())
         .endsWith("does not include scsi1");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"agent: 1", "agent: 0"})
+  void aBackupThatARestoreRefusesFailsAndIsDamaged(String agent) throws Exception {
+    VolumeId volume =
+        host.backUp(
+            agent + "\n" + DISK + "#qmdump#map:scsi1:drive-scsi1:disks:raw:\n",
+            Map.of("virtio0", "blank.img"));
+    expect(volume, 1, State.FAILED, "names a disk that it lacks");
+    assertThat(
+            host.storages.stored(volume.storage()).find(volume).orElseThrow().details().isDamaged())
+        .isTrue();
   }
 
   @Test

@@ -67,7 +67,7 @@ class ContainerFileRestoreTest {
           0,
           () -> {},
           Progress.SILENT);
-      return VolumeId.of(new StorageId("ds"), tree.commit());
+      return VolumeId.of(new StorageId("ds"), tree.commit(_ -> {}));
     }
   }
 }

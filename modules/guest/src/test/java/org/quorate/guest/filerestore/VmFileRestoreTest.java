@@ -43,10 +43,31 @@ class VmFileRestoreTest {
     try (InputStream script = VmFileRestoreTest.class.getResourceAsStream("disks.bash")) {
       host.bash(new String(script.readAllBytes(), UTF_8));
     }
+    host.bash("truncate -s 4M firmware.img");
     volume =
-        host.backUp(
-            "sata1: a:vm-100-disk-1\nscsi0: a:vm-100-disk-0\nvirtio2: a:vm-100-disk-2\n",
-            Map.of("scsi0", "parts.img", "sata1", "lvm.img", "virtio2", "whole.img"));
+        host.backUpVm(
+            """
+            efidisk0: disks:100/vm-100-disk-3.raw,efitype=4m
+            ide1: none,media=cdrom
+            ide2: disks:100/vm-100-cloudinit.raw,media=cdrom
+            sata1: disks:100/vm-100-disk-1.raw
+            scsi0: disks:100/vm-100-disk-0.raw
+            scsi1: disks:100/vm-100-disk-5.raw,backup=0
+            tpmstate0: disks:100/vm-100-disk-4.raw,version=v2.0
+            unused0: disks:100/vm-100-disk-6.raw
+            virtio2: disks:100/vm-100-disk-2.raw
+            """,
+            Map.of(
+                "scsi0",
+                "parts.img",
+                "sata1",
+                "lvm.img",
+                "virtio2",
+                "whole.img",
+                "efidisk0",
+                "firmware.img",
+                "tpmstate0",
+                "firmware.img"));
     lostChunk = host.chunkAt(volume, "virtio2", 10 << 20);
     restore = new BackupBrowser(host.settings, host.storages, host.scratch);
   }

@@ -88,7 +88,10 @@ final class RestoringNode {
     Files.writeString(dir.resolve("pve/storage.cfg"), section + "\n\n", StandardOpenOption.APPEND);
   }
 
-  /** Stores a backup with new content for each drive in these lines. */
+  /**
+   * Stores a backup with new content for each drive in these lines, under the names that Proxmox VE
+   * uses.
+   */
   StoredBackup backUp(String lines) throws IOException {
     byte[] config =
         ("memory: 16\nscsihw: virtio-scsi-single\nvga: none\n" + lines)

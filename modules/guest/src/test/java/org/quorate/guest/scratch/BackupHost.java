@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDateTime;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -19,10 +20,16 @@ import org.quorate.datastore.BackupId;
 import org.quorate.datastore.BackupWriter;
 import org.quorate.datastore.Datastore;
 import org.quorate.datastore.format.Index;
+import org.quorate.guest.BackupOptions;
+import org.quorate.guest.config.Drive;
+import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.process.HostProbe;
+import org.quorate.guest.vm.Guests;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
+import org.quorate.model.VmId;
 import org.quorate.model.process.Program;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
@@ -85,6 +92,32 @@ public final class BackupHost {
               new BackupId(
                   "vm", "100", Instant.ofEpochSecond(1_700_000_000L + store.list().size()))));
     }
+  }
+
+  /**
+   * Backs up a real VM, as vzdump does.
+   *
+   * @param config with volumes on the storage {@code disks}
+   * @param images the names of the files to copy into them, by drive key
+   */
+  public VolumeId backUpVm(String config, Map<String, String> images)
+      throws IOException, InterruptedException {
+    Files.createDirectories(root.resolve("disks/images/100"));
+    for (Drive drive : Drive.in(VmConfig.parse(config.getBytes(UTF_8)).values())) {
+      if (images.containsKey(drive.key())) {
+        Path volume = storages.path(drive.volume().orElseThrow());
+        bash("cp " + images.get(drive.key()) + " " + volume);
+      }
+    }
+    Path configs = Files.createDirectories(root.resolve("pve/nodes/node1/qemu-server"));
+    Files.writeString(configs.resolve("100.conf"), config);
+    return new Guests(settings, storages)
+        .backups()
+        .take(
+            new VmId(100),
+            new BackupOptions(new StorageId("ds"), "", 0),
+            LocalDateTime.of(2026, 12, 19, 18, 0),
+            Progress.SILENT);
   }
 
   public Path chunkAt(VolumeId volume, String key, long offset) throws IOException {

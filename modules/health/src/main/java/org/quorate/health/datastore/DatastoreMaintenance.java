@@ -11,6 +11,7 @@ import java.util.function.UnaryOperator;
 import org.quorate.datastore.Datastore;
 import org.quorate.datastore.GarbageCollection;
 import org.quorate.datastore.Verification;
+import org.quorate.guest.verify.RestoreChecks;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
@@ -97,7 +98,9 @@ public final class DatastoreMaintenance {
         new Slot(id, MaintenanceJob.VERIFY),
         log ->
             VerificationVerdict.of(
-                Verification.all(storages.datastores().openForVerification(id), log::line), log));
+                Verification.all(
+                    storages.datastores().openForVerification(id), RestoreChecks::run, log::line),
+                log));
   }
 
   public Upid sync(Tasks tasks, UserId user, DatastoreSync sync) throws IOException {

@@ -213,6 +213,7 @@ class DatastoreMaintenanceTest {
       Index.Dynamic index = new Index.Dynamic();
       index.add(writer.put(ByteBuffer.allocate(4096).putInt(0, changes)), 4096);
       writer.addIndex("data.didx", index.build());
+      writer.addBlob("qemu-server.conf.blob", new byte[0]);
       Stream.of(attributes).forEach(name -> writer.attribute(name, "scsi0"));
       return writer.commit(
           new BackupId(

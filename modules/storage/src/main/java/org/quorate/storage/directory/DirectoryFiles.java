@@ -19,6 +19,7 @@ import org.quorate.model.StorageId;
 import org.quorate.model.config.FileNotice;
 import org.quorate.model.io.DurableFile;
 import org.quorate.model.process.Fsync;
+import org.quorate.storage.BackupDetails;
 import org.quorate.storage.BackupName;
 import org.quorate.storage.Content;
 import org.quorate.storage.DirectoryLayout;
@@ -139,7 +140,8 @@ public final class DirectoryFiles implements StoredFiles {
               file.size(),
               file.lastModifiedTime().toMillis() / 1000,
               backup ? BackupNotes.read(beside(path, NOTES)) : "",
-              backup && Files.exists(beside(path, KEPT))));
+              backup && Files.exists(beside(path, KEPT)),
+              backup ? ArchiveDamage.details(path) : BackupDetails.NONE));
     } catch (NoSuchFileException none) {
       return Optional.empty();
     }
@@ -211,7 +213,7 @@ public final class DirectoryFiles implements StoredFiles {
    * Other nodes may write the same file on a shared storage, so the temporary name is unique. Some
    * network file systems cannot sync a directory, which {@link Fsync} tolerates.
    */
-  private static void replace(Path file, byte[] content) throws IOException {
+  static void replace(Path file, byte[] content) throws IOException {
     Path temporary = PartialFile.hiddenSibling(file);
     try (DurableFile.Staged staged = DurableFile.stageUnsynced(file, temporary, content)) {
       Fsync.sync(temporary);
@@ -254,6 +256,7 @@ public final class DirectoryFiles implements StoredFiles {
     if (content(id) == Content.BACKUP) {
       Files.deleteIfExists(beside(path, NOTES));
       Files.deleteIfExists(beside(path, LOG));
+      ArchiveDamage.clear(path);
       // Proxmox VE's log has this ending in place of the archive's.
       Optional<BackupName> name = BackupName.parse(id.name());
       if (name.isPresent() && id.name().matches("[^.]*\\.(tar|vma|tgz)(\\.[a-z]+)?")) {

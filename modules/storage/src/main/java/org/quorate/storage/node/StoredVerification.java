@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 import org.quorate.datastore.BackupFailure;
 import org.quorate.datastore.BackupId;
 import org.quorate.datastore.Datastore;
+import org.quorate.datastore.RestoreCheck;
 import org.quorate.datastore.Verification;
 import org.quorate.model.ObjectKind;
 import org.quorate.model.Progress;
@@ -35,13 +36,14 @@ public record StoredVerification(Datastore store, BackupId backup) {
   /**
    * @throws IOException if it is damaged or unreadable
    */
-  public void run(Progress log) throws IOException {
+  public void run(RestoreCheck.OfStored check, Progress log) throws IOException {
     String name = backup.toString();
     // Backups that share a damaged chunk are marked too, but may belong to other users.
     Verification.Result result =
         Verification.of(
             store,
             List.of(backup),
+            check,
             line -> {
               if (BackupId.parse(line.split(": ", 2)[0]).map(backup::equals).orElse(true)) {
                 log.line(line);

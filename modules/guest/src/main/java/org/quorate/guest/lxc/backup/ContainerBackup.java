@@ -5,6 +5,8 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.quorate.datastore.BackupContents;
+import org.quorate.datastore.RestoreCheck;
 import org.quorate.datastore.StoredBackup;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.stored.StoredTree;
@@ -27,8 +29,25 @@ public sealed interface ContainerBackup {
       return new Archive(path);
     }
     StoredBackup backup = storages.datastores().backup(volume.get()).orElseThrow();
-    StoredTree.requireReadable(backup);
+    StoredTree.requireReadable(BackupContents.of(backup));
     return new Stored(backup);
+  }
+
+  /** The {@link RestoreCheck} of a backup in a datastore. It reads the whole catalog. */
+  static void requireRestorable(BackupContents backup) throws IOException {
+    try (StoredTree tree = StoredTree.open(backup)) {
+      RestorePlan.requireRestorable(ContainerConfig.parse(backup.blob(Stored.CONFIG)));
+      if (backup.has(Stored.FIREWALL)) {
+        var intact = backup.blob(Stored.FIREWALL);
+      }
+      var readable = tree.estimateTarBytes();
+    }
+  }
+
+  /** The {@link RestoreCheck} of an archive. It reads only its beginning. */
+  static void requireRestorable(Path archive) throws IOException {
+    RestorePlan.requireRestorable(ContainerArchive.config(archive));
+    var readable = ContainerArchive.firewallRules(archive);
   }
 
   ContainerConfig config() throws IOException;

@@ -15,6 +15,7 @@ import java.util.TreeMap;
 import org.quorate.datastore.BackupId;
 import org.quorate.datastore.BackupWriter;
 import org.quorate.datastore.Datastore;
+import org.quorate.datastore.RestoreCheck;
 import org.quorate.datastore.StallGuard;
 import org.quorate.guest.BackupOptions;
 import org.quorate.guest.ConfigLock;
@@ -110,6 +111,7 @@ public record ContainerBackups(
                 + files.label(file.id())
                 + "'");
       }
+      RestoreCheck.beforeCommit(() -> ContainerBackup.requireRestorable(file.path()));
       file.keep();
       // Older backups may be pruned next, so the new name has to be durable too.
       Path archive = files.path(file.id());
@@ -146,7 +148,8 @@ public record ContainerBackups(
             return new ChunkOutput(saved, options, tree, Instant.now());
           },
           progress);
-      VolumeId volume = VolumeId.of(options.storage(), tree.commit());
+      VolumeId volume =
+          VolumeId.of(options.storage(), tree.commit(ContainerBackup::requireRestorable));
       options.addedBytes().accept(writer.storedBytes());
       progress.line("added to the datastore: " + ByteSize.text(writer.storedBytes()));
       return volume;

@@ -141,14 +141,7 @@ public final class ContainerRestores extends GuestRestores<ContainerConfig> {
                       usable,
                       progress);
             });
-    List<Message> invalid = config.invalidOptions();
-    if (!invalid.isEmpty()) {
-      throw new InvalidInput(
-          Message.of(
-              "ct.restore.invalid",
-              "the configuration in the backup is invalid: {reason}. Override the option on the command line",
-              invalid.getFirst()));
-    }
+
     for (MountPoint mount : config.mountPoints()) {
       MountPoint.NewVolume wanted = mount.newVolume().orElse(null);
       try {

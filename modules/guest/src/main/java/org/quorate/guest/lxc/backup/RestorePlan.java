@@ -40,6 +40,9 @@ record RestorePlan(
   /** For a volume whose size the archive does not state. */
   static final DiskSize DEFAULT_SIZE = DiskSize.parse("4G");
 
+  /** A new container owns no volume, so its ID does not matter. */
+  private static final VmId ANY_ID = new VmId(100);
+
   private static final BigDecimal GIB = BigDecimal.valueOf(1L << 30);
 
   /** The digits that {@code STORAGE:SIZE} takes; it rounds up to whole MiB. */
@@ -58,6 +61,13 @@ record RestorePlan(
                 options.containsKey(key)
                     || (options.containsKey(MountPoint.ROOTFS) && MountPoint.isKey(key)));
     return config.withValues(values);
+  }
+
+  /** Refuses a configuration that cannot be restored to a new container without further options. */
+  static void requireRestorable(ContainerConfig saved) throws IOException {
+    var planned =
+        new RestorePlan(ANY_ID, saved, ContainerConfig.empty(), Map.of())
+            .config((_, original) -> original);
   }
 
   /** Refuses what only root@pam may take from an archive. */
@@ -128,6 +138,14 @@ record RestorePlan(
       }
     }
     requireDistinctPaths(config);
+    List<Message> invalid = config.invalidOptions();
+    if (!invalid.isEmpty()) {
+      throw new InvalidInput(
+          Message.of(
+              "ct.restore.invalid",
+              "the configuration in the backup is invalid: {reason}. Override the option on the command line",
+              invalid.getFirst()));
+    }
     return config;
   }
 

@@ -10,6 +10,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.quorate.datastore.BackupContents;
 import org.quorate.datastore.IndexReader;
 import org.quorate.datastore.StoredBackup;
 import org.quorate.datastore.format.Index;
@@ -46,7 +47,7 @@ public final class StoredTree implements AutoCloseable {
   /** Where the last search ended; the next one is usually near. */
   private @Nullable CatalogCursor searched;
 
-  private StoredTree(StoredBackup backup) throws IOException {
+  private StoredTree(BackupContents backup) throws IOException {
     offsets = ByteBuffer.wrap(backup.blob(OFFSETS)).asLongBuffer();
     Index dataIndex = backup.index(DATA);
     catalog = backup.reader(backup.index(CATALOG));
@@ -55,21 +56,29 @@ public final class StoredTree implements AutoCloseable {
   }
 
   public static StoredTree open(StoredBackup backup) throws IOException {
+    return open(BackupContents.of(backup));
+  }
+
+  public static StoredTree open(BackupContents backup) throws IOException {
     requireReadable(backup);
     return new StoredTree(backup);
   }
 
+  /** Whether only Proxmox's own client can restore it. */
+  public static boolean isPxar(BackupContents backup) {
+    return backup.files().stream().anyMatch(file -> file.filename().endsWith("pxar.didx"));
+  }
+
   /** Refuses all but Quorate's backups of containers. */
-  public static void requireReadable(StoredBackup backup) {
-    if (backup.manifest().files().stream()
-        .anyMatch(file -> file.filename().endsWith("pxar.didx"))) {
+  public static void requireReadable(BackupContents backup) {
+    if (isPxar(backup)) {
       throw new InvalidInput(
           Message.of(
               "ct.stored.pxar",
               "backup '{backup}' is in Proxmox's pxar format, which is not supported: extract it with proxmox-backup-client, or use a vzdump archive",
               backup.id()));
     }
-    if (backup.file(CATALOG).isEmpty()) {
+    if (!backup.has(CATALOG)) {
       throw new InvalidInput(
           Message.of(
               "ct.stored.wrong-type",

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.datastore.BackupId;
 import org.quorate.datastore.BackupWriter;
 import org.quorate.datastore.Datastore;
+import org.quorate.datastore.RestoreCheck;
 import org.quorate.datastore.StallGuard;
 import org.quorate.datastore.StoredBackup;
 import org.quorate.datastore.format.DamagedData;
@@ -147,10 +148,10 @@ public final class TreeBackup {
   }
 
   /** Makes the last pass the backup. This cannot be given up, so release the container first. */
-  public BackupId commit() throws IOException {
+  public BackupId commit(RestoreCheck.OfStored check) throws IOException {
     Pass pass = Objects.requireNonNull(last);
     guard.run(() -> pass.tree().addTo(writer));
     writer.attribute(SETTLED, pass.settled().toString());
-    return writer.commit(name);
+    return writer.commit(name, check);
   }
 }

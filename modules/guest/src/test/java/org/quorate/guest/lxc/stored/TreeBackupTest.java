@@ -101,7 +101,7 @@ class TreeBackupTest {
         sh(script);
         tree.pass(scope, now, 0, () -> {}, progress);
       }
-      StoredBackup backup = store.backup(tree.commit());
+      StoredBackup backup = store.backup(tree.commit(_ -> {}));
       added = writer.storedBytes();
       return backup;
     }
