@@ -147,7 +147,8 @@ public final class Backups {
       } finally {
         backup.end();
       }
-      return chunks.commit(now.atZone(ZoneId.systemDefault()).toInstant());
+      return chunks.commit(
+          now.atZone(ZoneId.systemDefault()).toInstant(), DatastoreBackup::requireComplete);
     }
   }
 
@@ -170,6 +171,7 @@ public final class Backups {
             new Target(output, new FleecingFiles.BesideArchive(files, name, archive.path())),
             progress);
         output.finish();
+        VmBackup.requireComplete(archive.path());
         archive.keep();
         // Older backups may be pruned next, so the new name has to be durable too.
         try (DurableWrites named = DurableWrites.toNew(files.path(archive.id()).toString())) {

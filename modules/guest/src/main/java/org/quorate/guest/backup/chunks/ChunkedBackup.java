@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.datastore.BackupId;
 import org.quorate.datastore.BackupWriter;
 import org.quorate.datastore.Datastore;
+import org.quorate.datastore.RestoreCheck;
 import org.quorate.datastore.StoredBackup;
 import org.quorate.datastore.format.Manifest;
 import org.quorate.guest.BackupOptions;
@@ -300,7 +301,7 @@ public final class ChunkedBackup implements AutoCloseable {
   }
 
   /** Makes the backup visible. This cannot be stopped, so release the guest first. */
-  public VolumeId commit(Instant time) throws IOException {
+  public VolumeId commit(Instant time, RestoreCheck.OfStored check) throws IOException {
     if (!mismatches.isEmpty()) {
       to().writer().attribute(MISMATCH, String.join(",", mismatches));
     }
@@ -309,7 +310,8 @@ public final class ChunkedBackup implements AutoCloseable {
     VolumeId id =
         VolumeId.of(
             options.storage(),
-            Uninterruptible.get(Thread.ofPlatform().daemon(), () -> to().writer().commit(wanted)));
+            Uninterruptible.get(
+                Thread.ofPlatform().daemon(), () -> to().writer().commit(wanted, check)));
     options.addedBytes().accept(to().writer().storedBytes());
     progress.line("created backup '" + id + "'");
     return id;
