@@ -522,9 +522,9 @@ class BackupMethodsTest {
 
   @Test
   void aContainersArchiveIsReadAndChecked() throws Exception {
+    String config = "hostname: web\nrootfs: local:200/vm-200-disk-0.raw,size=1G\n";
     Files.writeString(
-        Files.createDirectories(dir.resolve("tree/etc/vzdump")).resolve("pct.conf"),
-        "hostname: web\n");
+        Files.createDirectories(dir.resolve("tree/etc/vzdump")).resolve("pct.conf"), config);
     String name = "vzdump-lxc-200-2026_12_19-18_00_07.tar.gz";
     Path archive = Files.createDirectories(dir.resolve("store/dump")).resolve(name);
     List<String> tar =
@@ -533,7 +533,7 @@ class BackupMethodsTest {
     Map<String, String> volume = Map.of("volume", "local:backup/" + name);
     String verify = "/nodes/node1/storage/local/quorate/verify-backup";
 
-    assertThat(call(Verb.GET, VZDUMP + "/extractconfig", volume)).isEqualTo("hostname: web\n");
+    assertThat(call(Verb.GET, VZDUMP + "/extractconfig", volume)).isEqualTo(config);
     call(Verb.POST, verify, volume);
     assertThat(log).anyMatch(line -> line.contains("no digests"));
     byte[] bytes = Files.readAllBytes(archive);
