@@ -18,6 +18,7 @@ public record DiskSize(long bytes) implements Comparable<DiskSize> {
   public static final long MAX_BYTES = 128L << 40;
 
   private static final int SECTOR_BYTES = 512;
+  private static final int BLOCK_BYTES = 4096;
   private static final long MEBI = 1L << 20;
   private static final Pattern FORM = Pattern.compile("([0-9]{1,15}(?:\\.[0-9]{1,9})?)([KMGT]?)");
   private static final String UNITS = "KMGT";
@@ -61,6 +62,14 @@ public record DiskSize(long bytes) implements Comparable<DiskSize> {
   /** Rounds up to whole sectors, as QEMU does. */
   public static DiskSize inSectors(long bytes) {
     return of(BigDecimal.valueOf(bytes), SECTOR_BYTES);
+  }
+
+  /**
+   * Whether it is a multiple of 4 KiB. QEMU refuses direct writes to a raw file of another size,
+   * unless it detects that the file system has smaller blocks.
+   */
+  public boolean isBlockAligned() {
+    return bytes % BLOCK_BYTES == 0;
   }
 
   private static DiskSize of(BigDecimal bytes, long step) {

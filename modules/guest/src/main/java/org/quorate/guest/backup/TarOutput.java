@@ -49,7 +49,7 @@ final class TarOutput implements BackupOutput {
       new CompressedCopy(disk.blocks(), file, options.compression(), options.bytesPerSecond())
           .write(
               disk.node(),
-              disk.volume().size().bytes(),
+              disk.blocks().size(disk.node()),
               writer.begin(),
               DiskCopy.percent(disk.key(), progress));
       writer.end(disk.key());

@@ -64,7 +64,9 @@ final class Appliance implements Closeable {
   synchronized List<String> fileSystems() throws IOException, InterruptedException {
     if (devices == null) {
       try {
-        devices = scan(launch());
+        // libguestfs does not start without a drive.
+        devices =
+            disks.keys().stream().allMatch(Drive::isFirmwareKey) ? new TreeMap<>() : scan(launch());
       } catch (IOException | InterruptedException | RuntimeException failed) {
         fish.end(ErrorText.message(failed));
         throw failed;

@@ -65,11 +65,9 @@ record RestoreSetup(
     SortedMap<String, VolumeId> overlays = new TreeMap<>();
     long totalBytes = 0;
     for (Drive drive : Drive.seen(config.values())) {
-      Volume disk =
-          drive.discardsWrites() || drive.properties().flag("ro", false)
-              ? null
-              : disks.remove(drive.key());
-      if (disk != null) {
+      Volume disk = disks.get(drive.key());
+      if (disk != null && canDefer(drive, disk)) {
+        disks.remove(drive.key());
         VolumeId overlay = overlayFor(disk, allocated);
         progress.line(
             drive.key() + ": the VM writes to '" + overlay + "' until the restore has finished");
@@ -94,6 +92,13 @@ record RestoreSetup(
             whole.replaced().stream().sorted().toList());
     new BackupPins(node.storages(), node.journal()).add(vmid, restore);
     return new Restored<>(restore.in(config), Set.of(), whole.rules());
+  }
+
+  /** The restore could never finish if QEMU refused to write to the volume. */
+  private static boolean canDefer(Drive drive, Volume disk) {
+    return !drive.discardsWrites()
+        && !drive.properties().flag("ro", false)
+        && (disk.format() != DiskFormat.RAW || disk.size().isBlockAligned());
   }
 
   /** A raw volume with an empty qcow2 image, which every type of storage can hold. */

@@ -27,6 +27,10 @@ record DiskFile(VolumeId id, Path path) {
       case RAW -> {
         try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
           file.setLength(size.bytes());
+          if (!size.isBlockAligned()) {
+            // QEMU probes the alignment of direct I/O in the first block, and cannot in a hole.
+            file.write(0);
+          }
         }
       }
       case SUBVOL -> throw new IllegalArgumentException(id + " is not a file");

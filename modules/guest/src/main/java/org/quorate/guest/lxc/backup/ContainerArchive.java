@@ -3,6 +3,7 @@ package org.quorate.guest.lxc.backup;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -12,14 +13,17 @@ import org.quorate.guest.compression.Decompression;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.config.MountPoint;
 import org.quorate.guest.lxc.rootfs.ArchiveBudget;
+import org.quorate.guest.lxc.rootfs.RootArchive;
 import org.quorate.guest.lxc.rootfs.TarEntry;
 import org.quorate.guest.lxc.rootfs.TarReader;
+import org.quorate.guest.lxc.rootfs.TreeFile;
 import org.quorate.guest.lxc.rootfs.UnpackOptions;
 import org.quorate.guest.volume.DiskCopy;
 import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.Progress;
+import org.quorate.model.Quoted;
 import org.quorate.model.config.FileText;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.io.ReadLimit;
@@ -45,6 +49,9 @@ public final class ContainerArchive {
   private static final int LEADING_ENTRIES = 8;
 
   private static final int PERCENT = 100;
+
+  /** The type flag of tar(5). */
+  private static final char HARD_LINK = '1';
 
   private ContainerArchive() {}
 
@@ -120,8 +127,14 @@ public final class ContainerArchive {
         InputStream expanded = Decompression.of(reporting(file, Files.size(archive), percent));
         SealedTar.Reader sealed = new SealedTar.Reader(expanded);
         TarReader entries = new TarReader(sealed, new ArchiveBudget(UnpackOptions.BACKUP))) {
-      while (entries.next().isPresent()) {
-        // Reading an entry checks it.
+      long skipped = 0;
+      for (Optional<TarEntry> next = entries.next(); next.isPresent(); next = entries.next()) {
+        RootArchive.requireInside(next.get());
+        if (!canUnpack(next.get()) && skipped++ == 0) {
+          progress.warn(
+              "a restore skips '%s' and all other paths of more than %d bytes: shorten them"
+                  .formatted(Quoted.of(next.get().path()), TreeFile.MAX_PATH));
+        }
       }
       return sealed
           .result()
@@ -135,6 +148,17 @@ public final class ContainerArchive {
     } catch (IOException failed) {
       throw unreadable(archive, failed);
     }
+  }
+
+  /** tar archives paths that are too long for it to extract. They must not fail the restore. */
+  static boolean canUnpack(TarEntry entry) {
+    return fits(entry.path())
+        && (entry.type() != HARD_LINK || fits(entry.linkTarget().replaceFirst("^\\.", "")));
+  }
+
+  /** A byte that is no UTF-8 was read as the replacement character. */
+  private static boolean fits(String path) {
+    return path.replace('\uFFFD', '?').getBytes(StandardCharsets.UTF_8).length <= TreeFile.MAX_PATH;
   }
 
   private static InvalidInput unreadable(Path archive, IOException failed) throws IOException {

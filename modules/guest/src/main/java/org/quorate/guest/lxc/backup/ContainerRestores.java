@@ -15,7 +15,9 @@ import org.quorate.guest.lxc.config.ContainerOption;
 import org.quorate.guest.lxc.config.MountPoint;
 import org.quorate.guest.lxc.config.RootOnly;
 import org.quorate.guest.lxc.edit.LxcVolumes;
+import org.quorate.guest.lxc.rootfs.ArchiveBudget;
 import org.quorate.guest.lxc.rootfs.RootArchive;
+import org.quorate.guest.lxc.rootfs.TarReader;
 import org.quorate.guest.lxc.rootfs.UnpackOptions;
 import org.quorate.guest.lxc.setup.Credentials;
 import org.quorate.guest.lxc.setup.GuestSetup;
@@ -251,7 +253,14 @@ public final class ContainerRestores extends GuestRestores<ContainerConfig> {
     try (MountedTree tree =
         node.mounts().mount(vmid, "restore", config.idMap(), fresh, Access.WRITE, progress)) {
       ContainerConfig complete = config;
-      backup.read(tar -> RootArchive.unpack(tar, tree.root(), complete, how, progress), progress);
+      backup.read(
+          tar -> {
+            try (TarReader entries = new TarReader(tar, new ArchiveBudget(how))) {
+              RootArchive.unpack(
+                  entries, ContainerArchive::canUnpack, tree.root(), complete, how, progress);
+            }
+          },
+          progress);
       GuestSetup.afterRestore(tree.root(), vmid, config, request.credentials(), progress);
     }
     return config;

@@ -232,7 +232,7 @@ public final class RootArchive {
     }
   }
 
-  private static void requireInside(TarEntry entry) throws IOException {
+  public static void requireInside(TarEntry entry) throws IOException {
     if (entry.leavesRoot()) {
       throw new IOException(
           "the archive is refused: entry '%s' leads out of the root directory with '..'"

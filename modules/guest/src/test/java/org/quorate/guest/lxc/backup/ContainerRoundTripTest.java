@@ -93,10 +93,9 @@ class ContainerRoundTripTest extends WithCopyNode {
       Path path = node.storages.path(backup);
       node.restore(path, OTHER, false, Map.of());
       assertThat(node.notes(OTHER)).as(format).isEqualTo("first first");
-      assertThat(node.inTree(OTHER, "find . -name secret -o -name junk -o -name kept -printf %f"))
+      assertThat(node.inTree(OTHER, "find . -name secret -o -name junk -o -name kept"))
           .as(format)
-          .isEqualTo("kept");
-      assertThat(node.inTree(OTHER, "find . -name secret -o -name junk")).as(format).isEmpty();
+          .isEqualTo("./excluded/a b/é/kept");
       assertThat(node.config(OTHER).description()).isEqualTo(node.config(CT).description());
       assertThat(node.config(OTHER).text())
           .contains("future: option", "A=b", "mp=/host", "mp=/fixed")
@@ -109,6 +108,30 @@ class ContainerRoundTripTest extends WithCopyNode {
         assertThat(filesIn(backup, "/data")).containsExactly("note");
         assertThat(filesIn(backup, "/excluded")).containsExactly("a b");
       }
+    }
+  }
+
+  @Test
+  void unusualFilesDoNotFailTheRestore() throws Exception {
+    node.container("pool", "32M", "");
+    node.inTree(
+        CT,
+        """
+        mknod data/null c 1 3; mkfifo data/fifo; mkdir -m 0 closed; ln -s ../../.. up
+        touch "$(printf 'a\\nb')" ./-x; touch -d 1960-01-01 old
+        mkdir -p etc/vzdump; echo x >etc/vzdump/pct.conf; ln etc/vzdump/pct.conf link
+        bash -c 'for level in {1..30}; do name=$(printf é%.0s {1..100}); mkdir $name; cd $name; done; touch deep'
+        chown -hR 100000:100000 .
+        """);
+    for (String format : List.of("0", "datastore")) {
+      node.log.clear();
+      Path backup = node.storages.path(backUp(format));
+      assertThat(node.log).anyMatch(line -> line.matches("WARN: .*more than 4093 bytes.*"));
+      node.restore(backup, OTHER, true, Map.of());
+      assertThat(node.notes(OTHER)).as(format).isEqualTo("first first");
+      assertThat(node.inTree(OTHER, "cat link; find é* -printf . | wc -c"))
+          .as(format)
+          .isEqualTo("x\n20");
     }
   }
 
