@@ -55,6 +55,9 @@ class ImpairmentsLabTest {
 
   private OutageCluster cluster;
 
+  /** Whether {@link #startOnFiler} has created the storage and its guest. */
+  private boolean hasFiler;
+
   /** Cleared while the cluster is being restored; if that fails, the other steps are skipped. */
   private boolean usable = true;
 
@@ -69,6 +72,8 @@ class ImpairmentsLabTest {
         step("failing hardware", this::failingHardware),
         step("lasting pressure", this::lastingPressure),
         step("repeated failures", this::repeatedFailures),
+        step("held guest waits for its storage", this::heldGuestWaits),
+        step("held guest leaves its storage", this::heldGuestLeaves),
         step("queued write", this::queuedWrite));
   }
 
@@ -216,19 +221,86 @@ class ImpairmentsLabTest {
     type("ha-manager rules remove home");
   }
 
+  /** Starts a VM on {@link OutageCluster#HOST} whose disk is on a FUSE mount. */
+  private HeartbeatGuest startOnFiler(String policy) throws IOException {
+    HeartbeatGuest guest = HeartbeatGuest.ofNode(LAB.plan, LAB.paths, HOST);
+    if (!hasFiler) {
+      hasFiler = true;
+      for (LabNode node : cluster.members) {
+        LAB.run(node, "bash", "-ec", MOUNT_FILER);
+      }
+      type("pvesm add dir filer --path /srv/filer --shared 1 --is_mountpoint 1 --content images");
+      guest.create(HOST, "filer");
+      guest.makeHighlyAvailable(HOST);
+      var unused = guest.firstBeat(HOST);
+    }
+    type("ha-manager set " + guest.service() + " --impaired-storage " + policy);
+    cluster.place(guest.service(), "migrate", HOST);
+    LAB.awaitBeats(guest, HOST);
+    return guest;
+  }
+
+  private static void signalFiler(String signal) {
+    LAB.run(HOST, "sh", "-c", "kill -" + signal + " $(cat /run/filer.pid)");
+  }
+
+  /** All links fail until the guests have drained; the host then returns without the filer. */
+  private void loseFilerInAHold(OutageEffects effects, HeartbeatGuest guest) {
+    LAB.cuts.add(cluster.members, cluster.votingNetworks());
+    effects.awaitHeld();
+    signalFiler("STOP");
+    LAB.cuts.heal(Optional.empty());
+    effects.awaitResumed(OutageCluster.SERVICES);
+    for (String line :
+        List.of("ha-manager why " + guest.service(), "ha-manager status", "quorate doctor")) {
+      awaitOutput(line, "a new HA lease, but its storage does not respond");
+    }
+  }
+
+  /** After the resume, the sensor reports the fault until its next check. */
+  private void heldGuestWaits(OutageEffects effects) throws IOException {
+    HeartbeatGuest guest = startOnFiler("tell");
+    String boot = LAB.record(guest).boot();
+    try {
+      loseFilerInAHold(effects, guest);
+      effects.await(
+          "the report about the held guest",
+          () -> LAB.logged(HOST, "is still held, because its node cannot reach") > 0);
+    } finally {
+      signalFiler("CONT");
+    }
+    assertThat(effects.awaitEnd(guest.service()).resumed()).isTrue();
+    type("ha-manager set " + guest.service() + " --impaired-storage relocate");
+    awaitOutput("ha-manager impairments", "recovering");
+    LAB.awaitBeats(guest, HOST);
+    assertThat(LAB.logged(HOST, "relocating " + guest.service())).isZero();
+    assertThat(LAB.record(guest).boot()).isEqualTo(boot);
+    effects.assertRebootedOnly(List.of());
+  }
+
+  /** The working container forbids a reset, and a guest that has drained needs none. */
+  private void heldGuestLeaves(OutageEffects effects) throws IOException {
+    HeartbeatGuest guest = startOnFiler("relocate");
+    String boot = LAB.record(guest).boot();
+    try {
+      loseFilerInAHold(effects, guest);
+      effects.await("a new instance", () -> !LAB.record(guest).boot().equals(boot));
+    } finally {
+      signalFiler("CONT");
+    }
+    assertThat(effects.awaitEnd(guest.service()).reason()).contains("could not resume");
+    LAB.awaitBeats(guest, PEER);
+    assertThat(LAB.record(guest).violations()).as("foreign writes").isZero();
+    effects.assertRebootedOnly(List.of());
+  }
+
   /** A stopped FUSE daemon keeps a write in the kernel, as a hard NFS mount does. */
   private void queuedWrite(OutageEffects effects) throws IOException {
-    for (LabNode node : cluster.members) {
-      LAB.run(node, "bash", "-ec", MOUNT_FILER);
-    }
-    type("pvesm add dir filer --path /srv/filer --shared 1 --is_mountpoint 1 --content images");
-    HeartbeatGuest guest = HeartbeatGuest.ofNode(LAB.plan, LAB.paths, HOST);
-    guest.create(HOST, "filer");
-    guest.makeHighlyAvailable(HOST);
-    String boot = guest.firstBeat(HOST);
+    HeartbeatGuest guest = startOnFiler("relocate");
+    String boot = LAB.record(guest).boot();
     String working = VM.boot();
 
-    LAB.run(HOST, "sh", "-c", "kill -STOP $(cat /run/filer.pid)");
+    signalFiler("STOP");
     awaitOutput("ha-manager why " + guest.service(), "is not reset: ct:200 cannot migrate live");
     effects.assertHostsUp();
 

@@ -173,7 +173,8 @@ final class OutageCluster {
     return lab.run(PEER, "ha-manager", "status").contains("service " + service + " ");
   }
 
-  private void place(String service, String move, LabNode node) {
+  /** Has HA run a guest on that node, and waits for that. */
+  void place(String service, String move, LabNode node) {
     lab.run(PEER, "ha-manager", isManaged(service) ? "set" : "add", service, "--state", "started");
     awaitState(service, "started");
     String there = "service " + service + " (" + node.name() + ", started)";

@@ -35,15 +35,22 @@ final class Connections {
 
   private static final Pattern CLOSED = Pattern.compile("^(FIN-WAIT-1|CLOSING|LAST-ACK) .* ino:0 ");
   private static final Pattern BACKED_OFF = Pattern.compile("timer:\\((on|persist),[^,]*,[1-9]");
+  private static final Pattern ACKNOWLEDGED = Pattern.compile(" bytes_acked:(\\d{1,18})");
 
   /**
    * @param ofRoot also true for the kernel's sockets, which ss does not tell apart
    * @param queued whether a packet of it is between TCP and the wire
    * @param backedOff whether its last retransmission or probe is unanswered
    * @param closed whether its owner has closed it, and the kernel is still sending
+   * @param acknowledgedBytes by its peer, since it was opened
    */
   private record Connection(
-      Flow flow, boolean ofRoot, boolean queued, boolean backedOff, boolean closed) {
+      Flow flow,
+      boolean ofRoot,
+      boolean queued,
+      boolean backedOff,
+      boolean closed,
+      long acknowledgedBytes) {
     boolean mayBeIn(Set<Traffic> traffic) {
       return traffic.contains(flow)
           || traffic.stream().anyMatch(one -> one instanceof Ports ports && mayBeIn(ports));
@@ -51,6 +58,27 @@ final class Connections {
 
     boolean mayBeIn(Ports ports) {
       return ports.includes(flow) && (ofRoot || ports.sender() == Sender.ANY);
+    }
+  }
+
+  /** Counts what peers have acknowledged. One listing serves all guests that ask together. */
+  static final class Acknowledgements {
+    private static final Duration VALID = Duration.ofMillis(200);
+
+    /** Replaced when it is no longer valid. */
+    private List<Connection> listed = List.of();
+
+    private long validUntilNanos = System.nanoTime();
+
+    synchronized long of(Set<Traffic> traffic) throws IOException, InterruptedException {
+      if (System.nanoTime() - validUntilNanos >= 0) {
+        listed = list();
+        validUntilNanos = System.nanoTime() + VALID.toNanos();
+      }
+      return listed.stream()
+          .filter(one -> one.mayBeIn(traffic))
+          .mapToLong(Connection::acknowledgedBytes)
+          .sum();
     }
   }
 
@@ -152,7 +180,15 @@ final class Connections {
 
   private static List<Connection> list() throws IOException, InterruptedException {
     List<String> argv =
-        List.of("ss", "--tcp", "--numeric", "--no-header", "--oneline", "--extended", "--memory");
+        List.of(
+            "ss",
+            "--tcp",
+            "--numeric",
+            "--no-header",
+            "--oneline",
+            "--extended",
+            "--memory",
+            "--info");
     List<Connection> connections = new ArrayList<>();
     for (String line : NetworkTools.output(argv, "").lines().toList()) {
       Matcher ends = ADDRESSES.matcher(line);
@@ -163,13 +199,15 @@ final class Connections {
                 Integer.parseInt(ends.group(2)),
                 Traffic.literal(ends.group(3)),
                 Integer.parseInt(ends.group(4)));
+        Matcher acknowledged = ACKNOWLEDGED.matcher(line);
         connections.add(
             new Connection(
                 flow,
                 !line.contains(" uid:"),
                 QUEUED.matcher(line).find(),
                 BACKED_OFF.matcher(line).find(),
-                CLOSED.matcher(line).find()));
+                CLOSED.matcher(line).find(),
+                acknowledged.find() ? Long.parseLong(acknowledged.group(1)) : 0));
       }
     }
     return connections;

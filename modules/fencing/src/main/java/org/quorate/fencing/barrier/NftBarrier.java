@@ -30,6 +30,7 @@ public final class NftBarrier implements StorageBarrier {
   private final HoldRecords records;
   private final RouteResolver resolver;
   private final NftTables tables;
+  private final Connections.Acknowledgements acknowledgements = new Connections.Acknowledgements();
 
   /** Lists what the kernel may be dropping, so that a new daemon can remove it. */
   private final Path applied;
@@ -67,10 +68,7 @@ public final class NftBarrier implements StorageBarrier {
   @Override
   public void block(ServiceId guest, Set<WriteRoute> routes)
       throws IOException, InterruptedException {
-    Set<Traffic> traffic = new HashSet<>();
-    for (WriteRoute route : routes) {
-      traffic.addAll(resolver.resolve(route));
-    }
+    Set<Traffic> traffic = resolve(routes);
     synchronized (this) {
       traffic.addAll(read(recordOf(guest)));
       write(recordOf(guest), traffic);
@@ -84,6 +82,19 @@ public final class NftBarrier implements StorageBarrier {
     } finally {
       lock.unlock();
     }
+  }
+
+  private Set<Traffic> resolve(Set<WriteRoute> routes) throws IOException {
+    Set<Traffic> traffic = new HashSet<>();
+    for (WriteRoute route : routes) {
+      traffic.addAll(resolver.resolve(route));
+    }
+    return traffic;
+  }
+
+  @Override
+  public long acknowledgedBytes(Set<WriteRoute> routes) throws IOException, InterruptedException {
+    return acknowledgements.of(resolve(routes));
   }
 
   @Override

@@ -2,6 +2,7 @@ package org.quorate.fencing.barrier;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -284,5 +285,15 @@ class NftBarrierTest {
     links.getLast().isBlocked();
     barrier.unblock(records.all().getLast().guest());
     links.forEach(Link::wasAborted);
+  }
+
+  @Test
+  void onlyWhatTheRoutesStorageAcknowledgesIsCounted() throws Exception {
+    Link storage = link("127.0.0.1", 10809);
+    Link foreign = link("127.0.0.1", 10810);
+    long before = barrier.acknowledgedBytes(storage.route());
+    foreign.client.getOutputStream().write(new byte[3_000]);
+    storage.client.getOutputStream().write(new byte[5_000]);
+    await().until(() -> barrier.acknowledgedBytes(storage.route()) == before + 5_000);
   }
 }

@@ -67,6 +67,7 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
   private final Rounds storagePreparations;
   private final HealthRounds health;
   private final Rounds healthRounds;
+  private final DisturbanceWatch disturbances;
   private final ImpairmentRounds impairments;
   private final StorageRounds lostStorages;
   private final Rounds storageRounds;
@@ -139,7 +140,9 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
                 self, files, cluster, guard::stopAll, agents, HaNode::monotonicMs, this::rejoined),
             HaNode::monotonicMs);
     this.crm = new CrmRounds(node, settings, this::leasesCount, this::wakeCrm);
-    RemedyQueue remedies = new RemedyQueue();
+    this.disturbances = new DisturbanceWatch(node, guard.holds()::disturbances);
+    guests.heldBy(guard.holds());
+    RemedyQueue remedies = new RemedyQueue(disturbances);
     this.lrm =
         new LrmRounds(
             node,
@@ -165,13 +168,21 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
             lrm::lastRound,
             new ProbeRunner(look, guests::isPaused, this::wakeHealth),
             remedies,
-            this::wakeLrm);
+            this::wakeLrm,
+            disturbances);
     this.healthRounds = new Rounds("health", settings.period(), health);
 
     this.lostStorages =
         new StorageRounds(
-            node, storages, lrm::lastRound, remedies, this::wakeLrm, lrm::leasesCount);
-    this.impairments = new ImpairmentRounds(node, storages.sensors(), lostStorages::notes);
+            node,
+            storages,
+            new StorageRounds.Own(guard.holds(), disturbances, this::confirmsStorageFault),
+            lrm::lastRound,
+            remedies,
+            this::wakeLrm,
+            lrm::leasesCount);
+    this.impairments =
+        new ImpairmentRounds(node, storages.sensors(), lostStorages::notes, disturbances);
     this.storageRounds = new Rounds("lost-storages", settings.period(), lostStorages);
     this.watchRounds = new Rounds("nodes", settings.period(), crm.watched());
     this.haltedRounds =
@@ -358,6 +369,10 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
     return lrm.leasesCount();
   }
 
+  private boolean confirmsStorageFault() {
+    return impairments.confirmsStorageFault();
+  }
+
   private void wakeFencer() {
     fencerRounds.wake();
   }
@@ -436,6 +451,7 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
     wakeCrm();
     wakeLrm();
     cephRounds.wake();
+    disturbances.observe();
   }
 
   @Override

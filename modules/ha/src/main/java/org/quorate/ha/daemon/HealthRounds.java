@@ -13,6 +13,7 @@ import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.ha.HaEvent;
 import org.quorate.ha.files.HealthJson;
+import org.quorate.ha.impairment.Disturbances;
 import org.quorate.ha.probe.Health;
 import org.quorate.ha.probe.HealthAction;
 import org.quorate.ha.probe.HealthCheck;
@@ -50,6 +51,7 @@ final class HealthRounds implements Rounds.Round {
   private final ProbeRunner looks;
   private final RemedyQueue remedies;
   private final Runnable wakeLrm;
+  private final Supplier<Disturbances> disturbances;
   private final LogOnce once = new LogOnce(LOG);
 
   /** The file as last read; kept while it cannot be read. */
@@ -66,6 +68,9 @@ final class HealthRounds implements Rounds.Round {
 
   private final RemoteActions elsewhere = new RemoteActions();
 
+  /** As of the last step; a new one begins each guest's grace time again. */
+  private Disturbances past = Disturbances.NONE;
+
   /** Guests' states as last published. */
   private List<String> shown = List.of();
 
@@ -77,7 +82,9 @@ final class HealthRounds implements Rounds.Round {
       Supplier<Optional<LrmRounds.LastRound>> lrm,
       ProbeRunner looks,
       RemedyQueue remedies,
-      Runnable wakeLrm) {
+      Runnable wakeLrm,
+      Supplier<Disturbances> disturbances) {
+    this.disturbances = disturbances;
     this.node = node;
     this.lrm = lrm;
     this.looks = looks;
@@ -105,10 +112,12 @@ final class HealthRounds implements Rounds.Round {
       takeOver(now);
       tookOver = true;
     }
+    Disturbances before = past;
+    past = disturbances.get();
     HealthReading reading =
         new HealthReading(
             probes.checks(),
-            node.quorate() && node.synced() ? steady() : Map.of(),
+            past.equals(before) && node.quorate() && node.synced() ? steady() : Map.of(),
             looks.takeAnswers(),
             remedies.takeTaken(RemedyQueue.Watch.HEALTH),
             anySilent() ? elsewhere(info.get(), now) : List.of());
@@ -176,9 +185,12 @@ final class HealthRounds implements Rounds.Round {
 
   private void carryOut(HealthCommand command) {
     switch (command) {
-      case HealthCommand.Look(var check) -> looks.begin(check);
+      case HealthCommand.Look(var check) -> {
+        long beganMs = node.monotonicMs().getAsLong();
+        looks.begin(check, () -> disturbances.get().precede(beganMs));
+      }
       case HealthCommand.Apply(ServiceId sid, var remedy, String reason) -> {
-        remedies.give(RemedyQueue.Watch.HEALTH, sid, remedy);
+        remedies.give(RemedyQueue.Watch.HEALTH, sid, remedy, past);
         report(
             HaEvent.of("health_order", "service", sid, "order", remedy.text(), "reason", reason),
             "%s on %s is unhealthy, %s requested: %s"

@@ -99,7 +99,7 @@ final class HoldRounds implements Rounds.Round {
   @Override
   public Duration run() throws InterruptedException {
     try {
-      decide();
+      decideOrReport();
       stamp();
       once.over("round");
     } catch (IOException | InvalidInput failed) {
@@ -147,6 +147,15 @@ final class HoldRounds implements Rounds.Round {
         stampedInputs = inputs;
         stampedMs = nowMs;
       }
+    }
+  }
+
+  private void decideOrReport() throws IOException, InterruptedException {
+    try {
+      decide();
+    } catch (IOException | InvalidInput unreadable) {
+      holds.cannotDecide(node.watchdog().lease().orElse(0));
+      throw unreadable;
     }
   }
 

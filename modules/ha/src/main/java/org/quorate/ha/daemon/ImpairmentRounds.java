@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ha.files.ImpairmentFiles;
 import org.quorate.ha.files.ImpairmentJson;
+import org.quorate.ha.impairment.Disturbances;
 import org.quorate.ha.impairment.Facility;
 import org.quorate.ha.impairment.Impairment;
 import org.quorate.ha.impairment.ImpairmentKind;
@@ -48,6 +49,10 @@ final class ImpairmentRounds implements Rounds.Round {
   private final Rounds own = new Rounds("impairments", IDLE, this);
   private final List<Rounds> rounds;
   private final Supplier<SensorReading> notes;
+  private final Supplier<Disturbances> disturbances;
+
+  /** Those before the last round, if it has confirmed a storage fault; replaced by each round. */
+  private volatile Optional<Disturbances> storageConfirmedAfter = Optional.empty();
 
   /** As last read; kept while the file cannot be read. */
   private volatile Optional<ImpairmentSettings> settings = Optional.empty();
@@ -76,7 +81,12 @@ final class ImpairmentRounds implements Rounds.Round {
   /** The impairments that the cluster log has announced; removed when their fault ends. */
   private final Set<Facility> announced = new HashSet<>();
 
-  ImpairmentRounds(Node node, List<Sensor> sensors, Supplier<SensorReading> notes) {
+  ImpairmentRounds(
+      Node node,
+      List<Sensor> sensors,
+      Supplier<SensorReading> notes,
+      Supplier<Disturbances> disturbances) {
+    this.disturbances = disturbances;
     this.node = node;
     this.notes = notes;
     this.startingUntilMs = node.monotonicMs().getAsLong() + STARTING_MAX_MS;
@@ -100,6 +110,11 @@ final class ImpairmentRounds implements Rounds.Round {
     return sensors;
   }
 
+  /** Whether a storage fault is confirmed, by readings that no disturbance has followed. */
+  boolean confirmsStorageFault() {
+    return storageConfirmedAfter.filter(then -> then.equals(disturbances.get())).isPresent();
+  }
+
   /** Starts a round that reads the settings and publishes. */
   void refresh() {
     outdated.set(true);
@@ -119,7 +134,8 @@ final class ImpairmentRounds implements Rounds.Round {
           .ifPresent(this::resume);
     }
     boolean allHaveRun = sensors.stream().allMatch(SensorRounds::hasRun);
-    SensorReading reading = read();
+    Disturbances past = disturbances.get();
+    SensorReading reading = read(past);
     long nowMs = node.monotonicMs().getAsLong();
     watch = watch.step(reading, settings.orElse(ImpairmentSettings.REPORT_ONLY), nowMs);
     ImpairmentReport report = watch.report(reading, nowMs);
@@ -138,6 +154,7 @@ final class ImpairmentRounds implements Rounds.Round {
       resumed |= shown != null;
       report.impairments().forEach(this::announce);
     }
+    storageConfirmedAfter = Optional.of(past).filter(_ -> watch.confirms(ImpairmentKind.STORAGE));
     boolean healthy =
         reading.faults().isEmpty() && reading.unknown().isEmpty() && report.impairments().isEmpty();
     return healthy && allHaveRun && shown != null && !outdated.get()
@@ -166,10 +183,12 @@ final class ImpairmentRounds implements Rounds.Round {
   }
 
   /** Never has a new uplink fault beside a storage that was verified before it. */
-  private SensorReading read() {
+  private SensorReading read(Disturbances past) {
     while (true) {
       SensorReading reading =
-          sensors.stream().map(SensorRounds::latest).reduce(notes.get(), SensorReading::and);
+          sensors.stream()
+              .map(sensor -> sensor.latest(past))
+              .reduce(notes.get(), SensorReading::and);
       List<Facility> before = lostUplinks;
       lostUplinks =
           reading.faults().keySet().stream()

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.quorate.ha.guestcalls.LocalApi;
 import org.quorate.ha.probe.HealthCheck;
@@ -52,16 +53,20 @@ final class ProbeRunner {
     this.wake = wake;
   }
 
-  void begin(HealthCheck check) {
-    Thread.ofVirtual().name("probe " + check.service()).start(() -> run(check));
+  /**
+   * @param undisturbed asked at the end of the probe; if false, a missing response is inconclusive
+   */
+  void begin(HealthCheck check, BooleanSupplier undisturbed) {
+    Thread.ofVirtual().name("probe " + check.service()).start(() -> run(check, undisturbed));
   }
 
-  private void run(HealthCheck check) {
+  private void run(HealthCheck check, BooleanSupplier undisturbed) {
     Answer answer = Answer.UNKNOWN;
     try {
       turns.acquire();
       try {
-        answer = look(check);
+        Answer found = look(check);
+        answer = found == Answer.SILENT && !undisturbed.getAsBoolean() ? Answer.UNKNOWN : found;
       } finally {
         turns.release();
       }

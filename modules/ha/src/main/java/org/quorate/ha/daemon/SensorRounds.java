@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.quorate.ha.impairment.Disturbances;
 import org.quorate.ha.impairment.Facility;
 import org.quorate.ha.impairment.Impairment;
 import org.quorate.ha.impairment.ImpairmentSettings;
@@ -23,7 +24,7 @@ import org.quorate.model.io.ErrorText;
 
 /** Runs one sensor, and keeps its latest reading. */
 final class SensorRounds implements Rounds.Round {
-  private record Taken(SensorReading reading, long atMs, int uplinkLosses) {}
+  private record Taken(SensorReading reading, long beganMs, long atMs, int uplinkLosses) {}
 
   private final Sensor sensor;
   private final Supplier<Optional<ImpairmentSettings>> settings;
@@ -55,7 +56,7 @@ final class SensorRounds implements Rounds.Round {
     this.sensor = sensor;
     this.settings = settings;
     this.monotonicMs = monotonicMs;
-    this.last = new Taken(SensorReading.NOTHING, monotonicMs.getAsLong(), 0);
+    this.last = new Taken(SensorReading.NOTHING, Long.MIN_VALUE, monotonicMs.getAsLong(), 0);
     this.rounds = new Rounds(sensor.name(), pause(ImpairmentSettings.REPORT_ONLY), this);
   }
 
@@ -92,15 +93,16 @@ final class SensorRounds implements Rounds.Round {
     if (resumes) {
       sensor.resume(inherited);
     }
+    long beganMs = monotonicMs.getAsLong() - sensor.lag().toMillis();
     try {
       SensorReading reading = sensor.read(real.orElse(ImpairmentSettings.REPORT_ONLY));
-      last = new Taken(reading, monotonicMs.getAsLong(), losses);
+      last = new Taken(reading, beganMs, monotonicMs.getAsLong(), losses);
       if (resumes) {
         inherited = Set.of();
       }
     } catch (IOException | InvalidInput failed) {
       SensorReading reading = last.reading().outdated(note(ErrorText.describe(failed)));
-      last = new Taken(reading, monotonicMs.getAsLong(), losses);
+      last = new Taken(reading, beganMs, monotonicMs.getAsLong(), losses);
     }
     hasRun = true;
     if (!last.reading().equals(before)) {
@@ -137,7 +139,7 @@ final class SensorRounds implements Rounds.Round {
   }
 
   /** Never waits for the sensor. */
-  SensorReading latest() {
+  SensorReading latest(Disturbances disturbances) {
     Set<Facility> unknown = new HashSet<>(inherited); // first, since a round clears it last
     Taken taken = last;
     if (taken.uplinkLosses() != uplinkLosses.get()) {
@@ -146,7 +148,7 @@ final class SensorRounds implements Rounds.Round {
     SensorReading reading =
         monotonicMs.getAsLong() > validUntilMs(taken)
             ? taken.reading().outdated(note(SensorTexts.TIMED_OUT.text()))
-            : taken.reading();
+            : disturbances.filter(taken.reading(), taken.beganMs());
     return reading.and(new SensorReading(Map.of(), Set.of(), unknown, false, List.of()));
   }
 

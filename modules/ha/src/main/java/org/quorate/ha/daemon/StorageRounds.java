@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -20,6 +21,8 @@ import org.quorate.ha.crm.PlacementReading;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.ImpairmentJson;
 import org.quorate.ha.files.PlacementFiles;
+import org.quorate.ha.hold.driver.GuestHolds;
+import org.quorate.ha.impairment.Disturbances;
 import org.quorate.ha.impairment.Impairment;
 import org.quorate.ha.impairment.ImpairmentKind;
 import org.quorate.ha.impairment.ResetTexts;
@@ -67,6 +70,14 @@ final class StorageRounds implements Rounds.Round {
     }
   }
 
+  /**
+   * What this daemon knows about its own node.
+   *
+   * @param confirmed see {@link ImpairmentRounds#confirmsStorageFault}; the published report may be
+   *     older
+   */
+  record Own(GuestHolds holds, Supplier<Disturbances> disturbances, BooleanSupplier confirmed) {}
+
   /** One reading of the cluster, and the guests that are impaired according to it. */
   private record Input(
       PlacementReading placement,
@@ -83,6 +94,7 @@ final class StorageRounds implements Rounds.Round {
 
   private final Node node;
   private final Look look;
+  private final Own own;
   private final Supplier<Optional<LrmRounds.LastRound>> lrm;
   private final RemedyQueue remedies;
   private final Runnable wakeLrm;
@@ -103,12 +115,14 @@ final class StorageRounds implements Rounds.Round {
   StorageRounds(
       Node node,
       Look look,
+      Own own,
       Supplier<Optional<LrmRounds.LastRound>> lrm,
       RemedyQueue remedies,
       Runnable wakeLrm,
       BooleanSupplier leasesCount) {
     this.node = node;
     this.look = look;
+    this.own = own;
     this.lrm = lrm;
     this.remedies = remedies;
     this.wakeLrm = wakeLrm;
@@ -122,12 +136,15 @@ final class StorageRounds implements Rounds.Round {
     if (node.watchdog().state().over()) {
       return PERIOD;
     }
-    Set<ServiceId> asked = read().map(Input::impaired).orElse(Map.of()).keySet();
-    Set<ServiceId> unprovable = unprovable(asked);
+    Optional<Input> first = read();
+    Set<ServiceId> asked = first.map(Input::impaired).orElse(Map.of()).keySet();
+    Set<ServiceId> unprovable = unprovable(first.map(this::needProof).orElse(Set.of()));
+    Disturbances past = asked.isEmpty() ? Disturbances.NONE : own.disturbances().get();
     Optional<Input> now = asked.isEmpty() ? Optional.empty() : read(); // seconds may have passed
     Map<ServiceId, StorageWatch.Impaired> impaired =
         new TreeMap<>(now.map(Input::impaired).orElse(Map.of()));
     impaired.keySet().retainAll(asked);
+    impaired.replaceAll((sid, how) -> own.holds().contains(sid) ? how.asHeld() : how);
     long nowMs = node.monotonicMs().getAsLong();
     BlockedGuests.Stepped checked =
         blocked.step(impaired, unprovable, () -> mayReset(now.orElseThrow()), nowMs);
@@ -142,7 +159,7 @@ final class StorageRounds implements Rounds.Round {
     StorageWatch.Stepped stepped =
         StorageWatch.step(memory, running, remedies.takeTaken(RemedyQueue.Watch.STORAGES), nowMs);
     memory = stepped.memory();
-    stepped.commands().forEach(command -> carryOut(command, impaired));
+    stepped.commands().forEach(command -> carryOut(command, impaired, past));
     for (var migration : checked.migrations().entrySet()) {
       migrate(migration.getKey(), migration.getValue(), causeOfReset(impaired, unprovable));
     }
@@ -153,6 +170,14 @@ final class StorageRounds implements Rounds.Round {
   SensorReading notes() {
     return new SensorReading(
         Map.of(), Set.of(), Set.of(), false, note.map(SensorNote::blockedGuests).stream().toList());
+  }
+
+  /** A held guest whose writes have drained has its proof, but the LRM stops no locked guest. */
+  private Set<ServiceId> needProof(Input read) {
+    Set<ServiceId> guests = new TreeSet<>(read.impaired().keySet());
+    guests.removeIf(
+        sid -> own.holds().canAbandon(sid) && !read.lrm().reading().locked().contains(sid));
+    return guests;
   }
 
   private Set<ServiceId> unprovable(Set<ServiceId> guests) throws InterruptedException {
@@ -247,15 +272,17 @@ final class StorageRounds implements Rounds.Round {
   }
 
   private boolean lacksStorage() {
-    return node
-        .cluster()
-        .published(node.self(), ImpairmentJson.KEY)
-        .flatMap(ImpairmentJson::parse)
-        .stream()
-        .flatMap(report -> report.impairments().stream())
-        .anyMatch(
-            one ->
-                one.kind() == ImpairmentKind.STORAGE && one.stage() == Impairment.Stage.CONFIRMED);
+    return own.confirmed().getAsBoolean()
+        && node
+            .cluster()
+            .published(node.self(), ImpairmentJson.KEY)
+            .flatMap(ImpairmentJson::parse)
+            .stream()
+            .flatMap(report -> report.impairments().stream())
+            .anyMatch(
+                one ->
+                    one.kind() == ImpairmentKind.STORAGE
+                        && one.stage() == Impairment.Stage.CONFIRMED);
   }
 
   /** Empty unless this node has a confirmed storage fault, and may act on it. */
@@ -279,10 +306,12 @@ final class StorageRounds implements Rounds.Round {
   }
 
   private void carryOut(
-      StorageWatch.Command command, Map<ServiceId, StorageWatch.Impaired> impaired) {
+      StorageWatch.Command command,
+      Map<ServiceId, StorageWatch.Impaired> impaired,
+      Disturbances past) {
     switch (command) {
       case StorageWatch.Command.Relocate(ServiceId sid, String reason) -> {
-        remedies.give(RemedyQueue.Watch.STORAGES, sid, Remedy.RELOCATE);
+        remedies.give(RemedyQueue.Watch.STORAGES, sid, Remedy.RELOCATE, past);
         report(
             order(sid, "relocate", reason, Objects.requireNonNull(impaired.get(sid))),
             "relocating %s from %s: %s".formatted(sid, node.self(), reason));

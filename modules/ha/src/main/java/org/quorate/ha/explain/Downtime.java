@@ -13,6 +13,7 @@ import org.quorate.ha.text.TextFormats;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
+import org.quorate.model.hold.HoldObstacle;
 import org.quorate.model.hold.HoldText;
 
 /**
@@ -31,6 +32,9 @@ public record Downtime(String state, Message why) {
 
   static {
     var unused = PUBLISHED.add(values -> HoldText.since(values[0]));
+    for (HoldObstacle obstacle : HoldObstacle.values()) {
+      unused = PUBLISHED.add(values -> HoldText.since(values[0], obstacle));
+    }
   }
 
   /**

@@ -31,6 +31,7 @@ import org.quorate.model.GuestType;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
+import org.quorate.model.hold.HoldObstacle;
 
 /** Explains a service: where it is and why, what it waits for, what comes next and when. */
 public final class Explainer {
@@ -233,8 +234,15 @@ public final class Explainer {
     Optional<Downtime> hold = facts.downtime().filter(down -> down.state().equals(Downtime.HELD));
     if (hold.isPresent()) {
       because.add(Phrases.it(hold.get().why()));
-      waitsFor.add(Message.of("why.awaits-lease", "quorum and a new HA lease on {node}", node));
-      return;
+      HeldText held = new HeldText(sid, node, HoldObstacle.in(hold.get().why().text()));
+      if (!held.awaitsRecovery()) {
+        waitsFor.add(held.awaited());
+        if (held.obstacle().isPresent()) {
+          new EvacuationText(situation, sid, record).departure(obstacles).ifPresent(this::add);
+          held.remedy().ifPresent(next::add);
+        }
+        return;
+      }
     }
     Optional<Downtime> shortage = Downtime.ofMemory(sid, situation.status(), config);
     if (shortage.isPresent()) {

@@ -18,6 +18,7 @@ import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ha.files.PublishedGuests;
+import org.quorate.ha.hold.driver.GuestHolds;
 import org.quorate.ha.status.RecoveryProof;
 import org.quorate.model.GuestType;
 import org.quorate.model.Message;
@@ -97,6 +98,9 @@ public final class ApiGuests implements Guests {
   /** When each guest's last start ended. */
   private final Map<ServiceId, Long> startedNs = new ConcurrentHashMap<>();
 
+  /** Set once, when the daemon is wired. */
+  private volatile Optional<GuestHolds> guestHolds = Optional.empty();
+
   /** Moves a stopped guest without quorate-api; false when that is not possible. */
   private final BiPredicate<ServiceId, NodeName> directMove;
 
@@ -156,9 +160,32 @@ public final class ApiGuests implements Guests {
   }
 
   @Override
+  public void heldBy(GuestHolds held) {
+    guestHolds = Optional.of(held);
+  }
+
+  private boolean isAbandoned(ServiceId sid) {
+    return guestHolds.filter(held -> held.isAbandoned(sid)).isPresent();
+  }
+
+  /** Ends a held guest without its storage, for which quorate-api would wait. */
+  private boolean abandon(ServiceId sid) {
+    try {
+      GuestHolds held = guestHolds.orElse(null);
+      return held != null && held.abandon(sid);
+    } catch (IOException failed) {
+      LOG.warn("{}: cannot end its hold: {}", sid, ErrorText.describe(failed));
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+    }
+    return false;
+  }
+
+  @Override
   public Set<ServiceId> running(Set<ServiceId> services) {
     Set<ServiceId> running = new HashSet<>(processes.running(services));
     services.stream().filter(sid -> isContainer(sid) && runs(sid)).forEach(running::add);
+    running.removeIf(this::isAbandoned);
     return running;
   }
 
@@ -166,6 +193,7 @@ public final class ApiGuests implements Guests {
   public Set<ServiceId> attached(Set<ServiceId> services) {
     Set<ServiceId> attached = new HashSet<>(processes.writing(services));
     services.stream().filter(sid -> isContainer(sid) && mayWrite(sid)).forEach(attached::add);
+    attached.removeIf(this::isAbandoned);
     return attached;
   }
 
@@ -304,6 +332,9 @@ public final class ApiGuests implements Guests {
 
   @Override
   public boolean stop(ServiceId sid, @Nullable Integer timeoutSeconds) {
+    if (abandon(sid)) {
+      return true;
+    }
     boolean onlyVolumes = !runs(sid) && (isContainer(sid) || mayWrite(sid));
     if (onlyVolumes && !apiResponds()) {
       return isContainer(sid)
@@ -381,6 +412,9 @@ public final class ApiGuests implements Guests {
 
   @Override
   public boolean move(ServiceId sid, NodeName target, boolean live) {
+    if ((!live || isAbandoned(sid) || !runs(sid)) && abandon(sid)) {
+      return moveAbandoned(sid, target);
+    }
     if (tasks.isUnanswered(sid) && movedDirectly(sid, target)) {
       return true;
     }
@@ -405,6 +439,18 @@ public final class ApiGuests implements Guests {
     return acceptsMove(sid)
         && (!runs(sid) || stop(sid, null))
         && task(sid, MIGRATE, there, MOVE_MAX);
+  }
+
+  /**
+   * As in a failover, without the guest's lock: its cleanup may hold that while it waits for the
+   * storage, and the record of the hold keeps quorate-api from any other operation.
+   */
+  private boolean moveAbandoned(ServiceId sid, NodeName target) {
+    boolean moved = directMove.test(sid, target);
+    if (!moved) {
+      tell(sid, MIGRATE, "the guest is locked, or its configuration cannot move to " + target);
+    }
+    return moved;
   }
 
   @Override

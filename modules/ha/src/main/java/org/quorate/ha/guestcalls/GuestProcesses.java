@@ -51,7 +51,9 @@ public final class GuestProcesses implements AutoCloseable {
   private final SystemCalls kernel = new SystemCalls();
 
   /** Open handles of killed processes by pid; each is closed when its process is proven gone. */
-  private final Map<Long, Integer> held = new TreeMap<>();
+  private final Map<Long, Killed> held = new TreeMap<>();
+
+  private record Killed(ServiceId guest, int fd) {}
 
   /** VMs that were last killed with unknown disks, so that their end cannot be proven. */
   private final Set<VmId> unrecorded = new HashSet<>();
@@ -94,7 +96,7 @@ public final class GuestProcesses implements AutoCloseable {
     try {
       for (Map.Entry<Long, ServiceId> guest : running(guests).entrySet()) {
         record(guest.getValue(), guest.getKey());
-        kill(guest.getKey());
+        kill(guest.getValue(), guest.getKey());
       }
       for (VmId vmid : writes.recorded()) {
         if (guests.contains(new ServiceId(GuestType.VM.serviceType(), vmid.toString()))) {
@@ -102,11 +104,15 @@ public final class GuestProcesses implements AutoCloseable {
         }
       }
       boolean exited = true;
-      for (int fd : List.copyOf(held.values())) {
-        exited = exited && kernel.ended(fd, waitMs);
-      }
-      if (exited) {
-        forget();
+      for (Killed one : List.copyOf(held.values())) {
+        // Another guest's process may hang in its exit for as long as its storage does.
+        boolean asked = guests.contains(one.guest());
+        if (kernel.ended(one.fd(), asked && exited ? waitMs : 0)) {
+          held.values().remove(one);
+          kernel.close(one.fd());
+        } else if (asked) {
+          exited = false;
+        }
       }
       // Also while one hangs, so that the proofs of the others are not left until after it.
       boolean drained = drained(guests, exited ? waitMs : 0);
@@ -180,16 +186,16 @@ public final class GuestProcesses implements AutoCloseable {
     return vms;
   }
 
-  private void kill(long pid) throws IOException {
-    Integer known = held.get(pid);
-    int fd = known != null ? known : kernel.openProcess(pid);
+  private void kill(ServiceId guest, long pid) throws IOException {
+    Killed known = held.get(pid);
+    int fd = known != null ? known.fd() : kernel.openProcess(pid);
     if (fd == -NO_SUCH_PROCESS) {
       return;
     }
     if (fd < 0) {
       throw new IOException("cannot open process " + pid + ": errno " + -fd);
     }
-    held.put(pid, fd);
+    held.put(pid, new Killed(guest, fd));
     if (known == null) {
       LOG.warn("killing guest process {}", pid);
     }
@@ -197,11 +203,6 @@ public final class GuestProcesses implements AutoCloseable {
     if (sent < 0 && sent != -NO_SUCH_PROCESS) {
       throw new IOException("cannot kill process " + pid + ": errno " + -sent);
     }
-  }
-
-  private void forget() {
-    held.values().forEach(kernel::close);
-    held.clear();
   }
 
   /** The guests' processes, by pid. */
@@ -255,6 +256,7 @@ public final class GuestProcesses implements AutoCloseable {
 
   @Override
   public synchronized void close() {
-    forget();
+    held.values().forEach(one -> kernel.close(one.fd()));
+    held.clear();
   }
 }

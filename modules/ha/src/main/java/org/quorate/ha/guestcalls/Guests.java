@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.quorate.ha.hold.driver.GuestHolds;
 import org.quorate.ha.status.RecoveryProof;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
@@ -94,6 +95,9 @@ public interface Guests {
   default boolean startUnderWay(ServiceId sid) {
     return false;
   }
+
+  /** Passes the node's holds; call once, before any job. */
+  default void heldBy(GuestHolds holds) {}
 
   /** Whether any operation that may start a guest here is not known to have finished. */
   default boolean anyStartUnderWay() {

@@ -59,6 +59,12 @@ public final class LocalStorages implements Sensor {
     return Duration.ofSeconds(30);
   }
 
+  /** The API repeats a check after at most 15 s, and reports one that hangs after 20 s. */
+  @Override
+  public Duration lag() {
+    return Duration.ofSeconds(35);
+  }
+
   @Override
   public boolean measures(Facility facility) {
     return facility.kind() == ImpairmentKind.STORAGE;

@@ -30,6 +30,12 @@ public final class DiscardReasons {
   static final TextFormats.Format TAKEN_OVER =
       ALL.add(_ -> Message.of("incident.hold.taken-over", "another cluster has taken it over"));
 
+  public static final TextFormats.Format ABANDONED =
+      ALL.add(
+          _ ->
+              Message.of(
+                  "incident.hold.abandoned", "it could not resume, and had to stop or move"));
+
   private DiscardReasons() {}
 
   public static Message parse(String text) {

@@ -3,6 +3,7 @@ package org.quorate.ha.hold;
 import java.util.Optional;
 import org.quorate.ha.status.ServiceState;
 import org.quorate.model.hold.DiskEvidence;
+import org.quorate.model.hold.HoldObstacle;
 import org.quorate.model.remote.StartPermit;
 
 /**
@@ -39,6 +40,21 @@ public final class ResumeRule {
         Optional<ServiceState> state) {
       this(leased, complete, before, now, state, StartPermit.Status.GRANTED);
     }
+
+    /** The master moves such a guest without taking this node's lock again. */
+    private boolean recovering() {
+      return state
+          .filter(one -> one == ServiceState.FENCE || one == ServiceState.RECOVERY)
+          .isPresent();
+    }
+
+    /** What the guest waits for under a lease; all steps of a resume wait for its storage. */
+    public HoldObstacle obstacle() {
+      if (recovering()) {
+        return HoldObstacle.RECOVERY;
+      }
+      return claim == StartPermit.Status.UNDECIDED ? HoldObstacle.CLAIM : HoldObstacle.STORAGE;
+    }
   }
 
   /** The decision. */
@@ -69,13 +85,7 @@ public final class ResumeRule {
     if (facts.now().isEmpty()) {
       return new Discard(DiscardReasons.MOVED_AWAY.text());
     }
-    // The master moves such a guest without taking this node's lock again.
-    boolean recovering =
-        facts
-            .state()
-            .filter(state -> state == ServiceState.FENCE || state == ServiceState.RECOVERY)
-            .isPresent();
-    if (!facts.leased() || recovering || facts.claim() == StartPermit.Status.UNDECIDED) {
+    if (!facts.leased() || facts.recovering() || facts.claim() == StartPermit.Status.UNDECIDED) {
       return new Wait();
     }
     if (facts.before().filter(facts.now().get()::continues).isEmpty()) {

@@ -15,7 +15,7 @@ import org.quorate.ha.impairment.Impairment.Stage;
  * | healthy    | suspected  | a fault is measured                                           |
  * | suspected  | confirmed  | it was measured throughout its grace period                   |
  * | suspected  | recovering | it has ended                                                  |
- * | confirmed  | suspected  | it cannot be measured, or the network is being reloaded       |
+ * | confirmed  | suspected  | it cannot be measured, or the node or network was disturbed   |
  * | confirmed  | recovering | it has ended                                                  |
  * | recovering | suspected  | it is measured again                                          |
  * | recovering | healthy    | after the hold-down time, which each confirmed fault doubles  |
@@ -104,6 +104,7 @@ public record ImpairmentWatch(Map<Facility, Tracked> tracked) {
       return fault == null ? one : new Tracked(Stage.SUSPECTED, nowMs, nowMs, count, fault);
     }
     if ((reading.reloading() && !facility.kind().concernsAllGuests())
+        || reading.provisional().contains(facility)
         || (fault == null && reading.unknown().contains(facility))) {
       return new Tracked(Stage.SUSPECTED, one.sinceMs(), nowMs, count, one.detail());
     }
@@ -116,6 +117,12 @@ public record ImpairmentWatch(Map<Facility, Tracked> tracked) {
     return confirms
         ? new Tracked(Stage.CONFIRMED, one.sinceMs(), one.measuredMs(), count + 1, fault)
         : new Tracked(one.stage(), one.sinceMs(), one.measuredMs(), count, fault);
+  }
+
+  /** Whether a fault of this kind has outlasted its grace period. */
+  public boolean confirms(ImpairmentKind kind) {
+    return tracked.entrySet().stream()
+        .anyMatch(one -> one.getKey().kind() == kind && one.getValue().stage() == Stage.CONFIRMED);
   }
 
   /** The report after a step with this reading. Pressure is normal unless it lasts. */

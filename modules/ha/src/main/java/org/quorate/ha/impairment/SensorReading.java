@@ -17,13 +17,15 @@ import java.util.stream.Stream;
  * @param reloading the node's network is being reconfigured, so faults of uplinks and storages are
  *     expected
  * @param notes for the administrator
+ * @param provisional the faults that were measured before the last of the {@link Disturbances}
  */
 public record SensorReading(
     Map<Facility, String> faults,
     Set<Facility> working,
     Set<Facility> unknown,
     boolean reloading,
-    List<SensorNote> notes) {
+    List<SensorNote> notes,
+    Set<Facility> provisional) {
   public static final SensorReading NOTHING = of(Map.of(), Set.of());
 
   public SensorReading {
@@ -31,6 +33,17 @@ public record SensorReading(
     working = Set.copyOf(working);
     unknown = Set.copyOf(unknown);
     notes = List.copyOf(notes);
+    provisional = Set.copyOf(provisional);
+  }
+
+  /** As a sensor returns it. */
+  public SensorReading(
+      Map<Facility, String> faults,
+      Set<Facility> working,
+      Set<Facility> unknown,
+      boolean reloading,
+      List<SensorNote> notes) {
+    this(faults, working, unknown, reloading, notes, Set.of());
   }
 
   public static SensorReading of(Map<Facility, String> faults, Set<Facility> working) {
@@ -59,7 +72,8 @@ public record SensorReading(
         allWorking,
         allUnknown,
         reloading || other.reloading,
-        Stream.concat(notes.stream(), other.notes.stream()).toList());
+        Stream.concat(notes.stream(), other.notes.stream()).toList(),
+        union(provisional, other.provisional));
   }
 
   private static Set<Facility> union(Set<Facility> some, Set<Facility> others) {

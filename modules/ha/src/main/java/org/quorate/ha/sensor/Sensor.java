@@ -23,6 +23,11 @@ public interface Sensor {
    */
   SensorReading read(ImpairmentSettings settings) throws IOException, InterruptedException;
 
+  /** How long before a reading the measurements that it returns may have begun. */
+  default Duration lag() {
+    return Duration.ZERO;
+  }
+
   /** False if these settings give it nothing to measure. */
   default boolean isEnabled(ImpairmentSettings settings) {
     return true;

@@ -15,8 +15,8 @@ import org.quorate.model.ServiceId;
  * is an order to the LRM, which stops the guest first: one that cannot be stopped stays.
  *
  * <p>Every legal change of a guest ({@code StorageWatchTest} reads this table). A guest that is
- * <em>served</em> is not tracked. <em>Impaired</em>: it runs here in steady state, and a storage of
- * its disks is unreachable.
+ * <em>served</em> is not tracked. <em>Impaired</em>: it runs here in steady state or is overdue in
+ * a hold, and a storage of its disks is unreachable.
  *
  * <pre>
  * | from    | to      | trigger                                                  |
@@ -72,9 +72,19 @@ public final class StorageWatch {
    * @param lack describes the unreachable storage, as {@code cannot reach storage 'filer' (for 75
    *     s)}
    * @param obstacle why it cannot be relocated, as a clause; empty if it can
+   * @param held it has not resumed from a hold
    */
   public record Impaired(
-      StoragePolicy policy, String fault, String lack, Optional<String> obstacle) {
+      StoragePolicy policy, String fault, String lack, Optional<String> obstacle, boolean held) {
+    /** Of a guest that runs. */
+    public Impaired(StoragePolicy policy, String fault, String lack, Optional<String> obstacle) {
+      this(policy, fault, lack, obstacle, false);
+    }
+
+    public Impaired asHeld() {
+      return new Impaired(policy, fault, lack, obstacle, true);
+    }
+
     /** Whether it is to be relocated, and can be. */
     public boolean leaves() {
       return policy == StoragePolicy.RELOCATE && obstacle.isEmpty();
@@ -82,7 +92,7 @@ public final class StorageWatch {
 
     /** The same guest with this obstacle. */
     public Impaired stays(String because) {
-      return new Impaired(policy, fault, lack, Optional.of(because));
+      return new Impaired(policy, fault, lack, Optional.of(because), held);
     }
   }
 
@@ -135,17 +145,20 @@ public final class StorageWatch {
     StorageWatch watch = new StorageWatch(memory, nowMs);
     for (ServiceId sid : memory.guests().keySet()) {
       if (!impaired.containsKey(sid)) {
-        watch.forget(sid);
+        watch.forget(sid, taken.contains(sid));
       }
     }
     new TreeMap<>(impaired).forEach((sid, how) -> watch.change(sid, how, taken.contains(sid)));
     return new Stepped(new Memory(watch.guests, watch.orderedMs), watch.commands);
   }
 
-  private void forget(ServiceId sid) {
+  private void forget(ServiceId sid, boolean taken) {
     Watched left = guests.remove(sid);
     if (left != null && left.state() == State.ORDERED) {
       commands.add(new Command.Withdraw(sid));
+      if (!taken) {
+        orderedMs.remove(sid); // no relocation has failed
+      }
     }
   }
 
@@ -199,8 +212,8 @@ public final class StorageWatch {
         || (!before.told().equals(consequence) && nowMs - before.sinceMs() >= TOLD_AGAIN_MS)) {
       guests.put(sid, new Watched(State.TOLD, nowMs, consequence));
       if (!consequence.isEmpty()) {
-        commands.add(
-            new Command.Tell(sid, "is running, but its node " + how.lack() + ": " + consequence));
+        String state = how.held() ? "is still held, because" : "is running, but";
+        commands.add(new Command.Tell(sid, state + " its node " + how.lack() + ": " + consequence));
       }
     }
   }

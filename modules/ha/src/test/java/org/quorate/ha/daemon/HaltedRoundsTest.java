@@ -12,6 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.ha.files.PublishedGuests;
 import org.quorate.ha.guestcalls.Guests;
+import org.quorate.ha.impairment.Disturbances;
 import org.quorate.ha.lrm.Remedy;
 import org.quorate.ha.watch.Cluster;
 import org.quorate.model.NodeName;
@@ -21,7 +22,7 @@ import org.quorate.model.ServiceId;
 class HaltedRoundsTest {
   private static final ServiceId GUEST = ServiceId.parse("vm:100");
 
-  private final RemedyQueue remedies = new RemedyQueue();
+  private final RemedyQueue remedies = new RemedyQueue(() -> Disturbances.NONE);
   private String shown = "running";
   private String actual = "running";
 

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorate.ha.NodeReading;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.ImpairmentJson;
+import org.quorate.ha.impairment.Disturbances;
 import org.quorate.ha.impairment.Facility;
 import org.quorate.ha.impairment.Impairment;
 import org.quorate.ha.impairment.Impairment.Stage;
@@ -40,6 +41,7 @@ class ImpairmentRoundsTest {
   private FakeCluster cluster;
   private Node node;
   private long nowMs;
+  private Disturbances past = Disturbances.NONE;
   private ImpairmentRounds rounds;
 
   private record FakeSensor(Facility own, Set<Facility> broken) implements Sensor {
@@ -56,6 +58,11 @@ class ImpairmentRoundsTest {
     @Override
     public Duration timeout() {
       return Duration.ofSeconds(5);
+    }
+
+    @Override
+    public Duration lag() {
+      return Duration.ofSeconds(own.equals(NAS) ? 10 : 0);
     }
 
     @Override
@@ -103,7 +110,8 @@ class ImpairmentRoundsTest {
         new ImpairmentRounds(
             node,
             List.of(new FakeSensor(LAN, broken), new FakeSensor(NAS, broken)),
-            () -> SensorReading.NOTHING);
+            () -> SensorReading.NOTHING,
+            () -> past);
   }
 
   private ImpairmentReport after(int sensor) throws InterruptedException {
@@ -193,5 +201,50 @@ class ImpairmentRoundsTest {
     broken.add(LAN);
     sensor.run();
     assertThat(wakes).hasValue(2);
+  }
+
+  private List<Stage> stagesAfter(int seconds, int sensor) throws InterruptedException {
+    for (int second = 1; second < seconds; second++) {
+      nowMs += 1_000;
+      after(sensor);
+    }
+    nowMs += 1_000;
+    return after(sensor).impairments().stream().map(Impairment::stage).toList();
+  }
+
+  @Test
+  void aFaultIsConfirmedAgainOnlyByReadingsThatBeganAfterAResume() throws Exception {
+    broken.add(NAS);
+    assertThat(stagesAfter(121, STORAGES)).containsExactly(Stage.CONFIRMED);
+    assertThat(rounds.confirmsStorageFault()).isTrue();
+
+    past = past.at(nowMs);
+    assertThat(rounds.confirmsStorageFault()).as("before the next report").isFalse();
+    assertThat(stagesAfter(129, STORAGES)).containsExactly(Stage.SUSPECTED);
+    assertThat(rounds.confirmsStorageFault()).isFalse();
+    assertThat(stagesAfter(1, STORAGES)).containsExactly(Stage.CONFIRMED);
+    assertThat(rounds.confirmsStorageFault()).isTrue();
+  }
+
+  @Test
+  void aStorageBehindTheNodesOwnBarrierIsUnknown() throws Exception {
+    broken.add(NAS);
+    for (int second = 0; second < 200; second++) {
+      past = past.barrierAt(nowMs + 1_000);
+      assertThat(stagesAfter(1, STORAGES)).isEmpty();
+    }
+    assertThat(after(STORAGES).working()).isEmpty();
+    assertThat(stagesAfter(10, STORAGES)).isEmpty();
+    assertThat(stagesAfter(1, STORAGES)).containsExactly(Stage.SUSPECTED);
+  }
+
+  @Test
+  void anUplinkFaultIsShownButNotConfirmedWhileTheNodeIsDisturbed() throws Exception {
+    broken.add(LAN);
+    for (int second = 0; second < 60; second++) {
+      past = past.barrierAt(nowMs + 1_000);
+      assertThat(stagesAfter(1, UPLINKS)).containsExactly(Stage.SUSPECTED);
+    }
+    assertThat(stagesAfter(10, UPLINKS)).containsExactly(Stage.CONFIRMED);
   }
 }

@@ -25,6 +25,10 @@ class ProbeRunnerTest {
   }
 
   private static Answer answer(IOException thrown, boolean paused) {
+    return answer(thrown, paused, true);
+  }
+
+  private static Answer answer(IOException thrown, boolean paused, boolean undisturbed) {
     ProbeRunner looks =
         new ProbeRunner(
             (guest, probe, limit) -> {
@@ -32,7 +36,7 @@ class ProbeRunnerTest {
             },
             guest -> paused,
             () -> {});
-    looks.begin(CHECK);
+    looks.begin(CHECK, () -> undisturbed);
     Map<ServiceId, Answer> answers = new HashMap<>();
     await()
         .until(
@@ -61,5 +65,11 @@ class ProbeRunnerTest {
     assertThat(answer(new LocalApi.Refused(503, "another program is using the guest agent")))
         .isEqualTo(Answer.UNKNOWN);
     assertThat(answer(new IOException("no answer"))).isEqualTo(Answer.UNKNOWN);
+  }
+
+  @Test
+  void aProbeThatBeganBeforeADisturbanceIsNoStrike() {
+    var silent = new LocalApi.Refused(500, "QEMU guest agent is not running");
+    assertThat(answer(silent, false, false)).isEqualTo(Answer.UNKNOWN);
   }
 }

@@ -109,4 +109,20 @@ class StorageWatchTest {
     }
     assertThat(changes).isEqualTo(TransitionTable.in("storage/StorageWatch.java"));
   }
+
+  @Test
+  void anOrderThatWasNeverTakenDoesNotDelayTheNext() {
+    Impaired how = impaired(StoragePolicy.RELOCATE, true);
+    seconds(5, how, false);
+    assertThat(seconds(5, null, false)).containsExactly(new Command.Withdraw(SID));
+    assertThat(seconds(5, how, false)).singleElement().isInstanceOf(Command.Relocate.class);
+  }
+
+  @Test
+  void aHeldGuestThatStaysIsNotReportedAsRunning() {
+    assertThat(seconds(5, impaired(StoragePolicy.TELL, true).asHeld(), false))
+        .singleElement()
+        .asString()
+        .contains("is still held, because its node " + LACK);
+  }
 }

@@ -40,6 +40,7 @@ import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.model.VmId;
+import org.quorate.model.hold.HoldObstacle;
 import org.quorate.model.writes.PendingWrites;
 
 /**
@@ -332,14 +333,14 @@ public record HaChecks(
   public CheckOutcome guests() {
     Set<NodeName> reporting = cluster.publishing(PublishedStatus.GUESTS);
     List<Finding> findings = new ArrayList<>();
-    Map<NodeName, List<AffectedGuests.Guest>> held = new TreeMap<>();
+    Map<NodeName, List<ReportedGuest>> held = new TreeMap<>();
     int running = 0;
     for (ReportedGuest row : cluster.guests()) {
       NodeName node = row.node();
       if (reporting.contains(node) && row.isRunning()) {
         running++;
         if (row.isHeld()) {
-          held.computeIfAbsent(node, _ -> new ArrayList<>()).add(AffectedGuests.Guest.of(row));
+          held.computeIfAbsent(node, _ -> new ArrayList<>()).add(row);
         }
         Message problem = STUCK.get(row.qmpStatus());
         if (problem != null) {
@@ -392,16 +393,35 @@ public record HaChecks(
   }
 
   /** A shorter hold is notified by its incident. */
-  private Finding held(NodeName node, List<AffectedGuests.Guest> guests) {
-    return Finding.critical(
-            "guests/held:" + node,
+  private Finding held(NodeName node, List<ReportedGuest> rows) {
+    List<AffectedGuests.Guest> guests = rows.stream().map(AffectedGuests.Guest::of).toList();
+    Message text =
+        Message.of(
+            "finding.guests.held",
+            "node {node} holds its HA guests, because its lease has expired",
+            node);
+    Message remedy =
+        Message.of(
+            "remedy.guests.held",
+            "They resume when it has a new lease. See 'journalctl -u quorate-ha' on that node.");
+    for (ReportedGuest row : rows.reversed()) {
+      HoldObstacle obstacle = HoldObstacle.in(row.reason()).orElse(null);
+      if (obstacle != null) {
+        text =
             Message.of(
-                "finding.guests.held",
-                "node {node} holds its HA guests, because its lease has expired",
-                node),
+                "finding.guests.still-held",
+                "guest {vmid} is still held on node {node}: {obstacle}",
+                row.vmid(),
+                node,
+                obstacle.message());
+        remedy =
             Message.of(
-                "remedy.guests.held",
-                "They resume when it has a new lease. See 'journalctl -u quorate-ha' on that node."))
+                "remedy.guests.still-held",
+                "Run 'ha-manager why {sid}' for what HA does next, and for the remedy.",
+                row.type().service(row.vmid()));
+      }
+    }
+    return Finding.critical("guests/held:" + node, text, remedy)
         .about(Finding.NODE, node)
         .affecting(Message.of("health.guests.held", "HA guests that are held on this node"), guests)
         .causedBy(QuorumChecks.sick(cluster.info(), node.value()))

@@ -73,6 +73,8 @@ import org.quorate.model.Progress;
 import org.quorate.model.ServiceId;
 import org.quorate.model.VmId;
 import org.quorate.model.config.FileNotice;
+import org.quorate.model.hold.HoldObstacle;
+import org.quorate.model.hold.HoldText;
 import org.quorate.model.json.JsonData;
 import org.quorate.model.replication.ReplicaTimes;
 import org.quorate.notifications.EventType;
@@ -904,6 +906,29 @@ class ChecksTest {
               assertThat(incident.guests()).hasSize(1);
             });
     assertThat(cluster.tree.list("priv/health/quorum-loss")).isEmpty();
+  }
+
+  @Test
+  void aGuestThatIsHeldUnderALeaseIsShownWithItsObstacle() throws Exception {
+    String held =
+        "{\"100\":{\"status\":\"running\",\"qmpstatus\":\"paused\",\"status-reason\":\"%s\",\"held\":42}}";
+    cluster.publish(
+        2,
+        PublishedStatus.GUESTS,
+        held.formatted(HoldText.since("noon", HoldObstacle.STORAGE).text()));
+    assertThat(cluster.check("ha", "guests").findings())
+        .singleElement()
+        .asString()
+        .contains("its storage does not respond", "ha-manager why vm:100")
+        .doesNotContain("lease has expired");
+
+    var evacuation = new Evacuation(cluster.files, cluster, (_, _, _) -> List.of());
+    assertThat(
+            new HaInsights(cluster.files, cluster, () -> cluster.now)
+                .why(ServiceId.parse("vm:100"), evacuation))
+        .asString()
+        .contains("a response of its storage on node2", "restore the access of node2")
+        .doesNotContain("quorum");
   }
 
   @Test

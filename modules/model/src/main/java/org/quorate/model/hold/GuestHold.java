@@ -39,6 +39,11 @@ public interface GuestHold {
    */
   void drain(VmId vmid) throws IOException, InterruptedException;
 
+  /** Whether nothing of the drained guest, such as an image lock, prevents a start elsewhere. */
+  default boolean leavesDisksFree(VmId vmid) {
+    return true;
+  }
+
   /** All routes on which writes of the suspended guest may still be queued. */
   Set<WriteRoute> routes(VmId vmid) throws IOException;
 

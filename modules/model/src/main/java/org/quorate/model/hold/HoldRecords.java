@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.quorate.model.ServiceId;
 import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.Listing;
@@ -30,14 +31,21 @@ public record HoldRecords(Path directory) {
   private static final String BEGAN = "began";
   private static final String ENDED = "ended";
   private static final String DISCARDED = "discarded";
+  private static final String OBSTACLE = "obstacle";
 
   /**
    * A hold.
    *
    * @param since for display
    * @param sinceBootMs on {@link SystemCalls#bootMs}
+   * @param obstacle empty while the guest waits for a lease, and once the hold has ended
    */
-  public record Hold(ServiceId guest, Instant since, long sinceBootMs) {
+  public record Hold(
+      ServiceId guest, Instant since, long sinceBootMs, Optional<HoldObstacle> obstacle) {
+    public Hold(ServiceId guest, Instant since, long sinceBootMs) {
+      this(guest, since, sinceBootMs, Optional.empty());
+    }
+
     public Duration age() {
       return Duration.ofMillis(SystemCalls.bootMs() - sinceBootMs);
     }
@@ -87,7 +95,8 @@ public record HoldRecords(Path directory) {
    */
   public Optional<Ended> end(ServiceId guest, String reason) throws IOException {
     Optional<Ended> ended =
-        of(guest).map(hold -> new Ended(hold, hold.age(), reason.replace('\n', ' ')));
+        read(guest, BEGAN, lines -> hold(guest, lines))
+            .map(hold -> new Ended(hold, hold.age(), reason.replace('\n', ' ')));
     if (ended.isPresent()) {
       List<String> lines = new ArrayList<>(lines(ended.get().hold()));
       lines.add(Long.toString(ended.get().duration().toMillis()));
@@ -104,7 +113,24 @@ public record HoldRecords(Path directory) {
 
   /** Empty unless the guest is held. */
   public Optional<Hold> of(ServiceId guest) throws IOException {
-    return read(guest, BEGAN, lines -> hold(guest, lines));
+    Hold hold = read(guest, BEGAN, lines -> hold(guest, lines)).orElse(null);
+    if (hold == null) {
+      return Optional.empty();
+    }
+    List<String> names = read(guest, OBSTACLE, lines -> lines).orElse(List.of());
+    Optional<HoldObstacle> obstacle =
+        Stream.of(HoldObstacle.values()).filter(one -> names.contains(one.name())).findFirst();
+    return Optional.of(new Hold(guest, hold.since(), hold.sinceBootMs(), obstacle));
+  }
+
+  /** Records what a held guest waits for; empty for a lease. */
+  public void setObstacle(ServiceId guest, Optional<HoldObstacle> obstacle) throws IOException {
+    Path file = stateOf(guest).resolve(OBSTACLE);
+    if (obstacle.isPresent()) {
+      DurableFile.writeUnsynced(file, List.of(obstacle.get().name()));
+    } else {
+      Files.deleteIfExists(file);
+    }
   }
 
   /** The guest's last hold since the boot from which it did not resume. */

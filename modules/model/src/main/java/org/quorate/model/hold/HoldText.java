@@ -11,9 +11,15 @@ public final class HoldText {
 
   private HoldText() {}
 
-  /** It stays the same during a hold, so a repeated refusal is logged only once. */
+  /** It changes only with the obstacle, so a repeated refusal is logged only once. */
   public static Message of(Hold hold) {
-    return since(hold.since().truncatedTo(ChronoUnit.SECONDS).toString());
+    String time = hold.since().truncatedTo(ChronoUnit.SECONDS).toString();
+    return hold.obstacle().map(obstacle -> since(time, obstacle)).orElseGet(() -> since(time));
+  }
+
+  /** For a guest that no longer waits for a lease. */
+  public static Message since(String time, HoldObstacle obstacle) {
+    return Message.of("hold.obstructed", "held since {time}; {obstacle}", time, obstacle.message());
   }
 
   /** As {@link #of}, for a time that is already text. */

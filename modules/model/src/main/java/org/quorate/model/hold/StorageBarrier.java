@@ -22,6 +22,14 @@ public interface StorageBarrier {
    */
   void unblock(ServiceId guest) throws IOException, InterruptedException;
 
+  /**
+   * A count of the bytes that the storage has acknowledged on these routes, for any user of them.
+   * It grows while the storage takes writes, and may fall when a connection ends.
+   *
+   * @throws IOException if one of them could not be blocked
+   */
+  long acknowledgedBytes(Set<WriteRoute> routes) throws IOException, InterruptedException;
+
   /** Whether routes were blocked for the guest, by this daemon or an earlier one. */
   boolean blocks(ServiceId guest);
 

@@ -1,26 +1,33 @@
 package org.quorate.ha.hold.driver;
 
+import static java.util.Objects.requireNonNull;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.quorate.ha.hold.HoldDeadlines;
+import org.quorate.ha.hold.HoldWait;
 import org.quorate.ha.hold.OwnerStamp;
 import org.quorate.ha.hold.ResumeRule;
+import org.quorate.ha.impairment.Disturbances;
 import org.quorate.model.GuestType;
 import org.quorate.model.ServiceId;
 import org.quorate.model.VmId;
 import org.quorate.model.hold.GuestHold;
+import org.quorate.model.hold.HoldObstacle;
 import org.quorate.model.hold.HoldRecords;
 import org.quorate.model.hold.StorageBarrier;
 import org.quorate.model.io.ErrorText;
@@ -37,9 +44,6 @@ public final class GuestHolds {
 
   /** How long a discarded guest may take to end before only a reset can drop its queued writes. */
   static final long DISCARD_MAX_MS = 20_000;
-
-  /** This long after the decision, the LRM takes over a guest that still waits for its storage. */
-  static final long RESUME_MAX_MS = 60_000;
 
   private static final long VERIFY_EVERY_MS = 1_000;
 
@@ -62,8 +66,18 @@ public final class GuestHolds {
   /** When each was discarded; its queued writes must never be sent. */
   private final Map<ServiceId, Long> discardedMs = new ConcurrentHashMap<>();
 
-  /** When each was last released, or found to have ended. */
-  private final Map<ServiceId, Long> releasedMs = new ConcurrentHashMap<>();
+  /** What each waits for under the current lease; removed when that ends. */
+  private final Map<ServiceId, HoldWait> waits = new ConcurrentHashMap<>();
+
+  /** Those that have ended, and whose records wait for a lease. */
+  private final Set<ServiceId> endedWithoutLease = ConcurrentHashMap.newKeySet();
+
+  /** The obstacle in each record; changed by {@link #maintain}. */
+  private final Map<ServiceId, Optional<HoldObstacle>> shown = new HashMap<>();
+
+  /** When a guest last waited for a lease, or resumed, and when a barrier was last closed. */
+  private final AtomicReference<Disturbances> disturbances =
+      new AtomicReference<>(Disturbances.NONE);
 
   /** Set once, when the node shuts down. */
   private volatile boolean shuttingDown;
@@ -115,7 +129,11 @@ public final class GuestHolds {
   }
 
   private void add(ServiceId sid, GuestHold type) {
-    held.put(sid, new HeldGuest(sid, type, barrier, records));
+    HeldGuest guest = new HeldGuest(sid, type, barrier, records);
+    if (guest.isAbandoned()) {
+      discardedMs.put(sid, bootMs.getAsLong());
+    }
+    held.put(sid, guest);
   }
 
   /**
@@ -147,7 +165,8 @@ public final class GuestHolds {
         complete = false;
       }
     }
-    releasedMs.clear();
+    waits.clear();
+    disturbed();
     return new Progress(proven, toKill, complete);
   }
 
@@ -195,12 +214,81 @@ public final class GuestHolds {
 
   /** The guests that the LRM leaves alone, and for which it needs its lock. */
   public Set<ServiceId> guests() {
-    long nowMs = bootMs.getAsLong();
     return select(
-        (sid, _) ->
-            !shuttingDown
-                && nowMs - releasedMs.getOrDefault(sid, discardedMs.getOrDefault(sid, nowMs))
-                    < RESUME_MAX_MS);
+        (sid, guest) ->
+            !shuttingDown && (endedWithoutLease.contains(sid) || !isOverdue(sid, guest)));
+  }
+
+  private boolean isOverdue(ServiceId sid, HeldGuest guest) {
+    return guest.isAbandoned()
+        || waitOf(sid).filter(wait -> wait.isOverdue(bootMs.getAsLong())).isPresent();
+  }
+
+  /** A discarded guest needs no lease to end. */
+  private Optional<HoldWait> waitOf(ServiceId sid) {
+    Long atMs = discardedMs.get(sid);
+    return Optional.ofNullable(
+        atMs == null ? waits.get(sid) : new HoldWait(0, atMs, HoldObstacle.END));
+  }
+
+  /** Whether the guest has a record, even if the LRM has taken it over. */
+  public boolean contains(ServiceId sid) {
+    return held.containsKey(sid);
+  }
+
+  /** Whether {@link #abandon} would succeed. */
+  public boolean canAbandon(ServiceId sid) {
+    HeldGuest guest = held.get(sid);
+    return guest != null && !shuttingDown && isOverdue(sid, guest) && guest.canBeAbandoned();
+  }
+
+  /**
+   * Kills an overdue guest whose writes have drained, and does not wait for its end. It never
+   * writes again, so it may start elsewhere, as after a failover from its hold.
+   *
+   * @return whether it is abandoned now; otherwise it needs an ordinary stop
+   */
+  public boolean abandon(ServiceId sid) throws IOException, InterruptedException {
+    if (!canAbandon(sid)) {
+      return false;
+    }
+    synchronized (this) {
+      HeldGuest guest = held.get(sid);
+      if (guest == null || !guest.abandon()) {
+        return false;
+      }
+      discardedMs.putIfAbsent(sid, bootMs.getAsLong());
+    }
+    var unused = kill.test(Set.of(sid));
+    return true;
+  }
+
+  /** Whether what is left of the guest on this node no longer counts: see {@link #abandon}. */
+  public boolean isAbandoned(ServiceId sid) {
+    HeldGuest guest = held.get(sid);
+    return guest != null && guest.isAbandoned();
+  }
+
+  /** What the holds have done to this node's readings, up to now. */
+  public Disturbances disturbances() {
+    if (held.keySet().stream().anyMatch(sid -> waitOf(sid).isEmpty())) {
+      disturbed();
+    }
+    noteBarriers();
+    return requireNonNull(disturbances.get());
+  }
+
+  private void disturbed() {
+    long nowMs = bootMs.getAsLong();
+    disturbances.updateAndGet(before -> before.at(nowMs));
+  }
+
+  /** Call before a barrier may open. */
+  private void noteBarriers() {
+    if (held.keySet().stream().anyMatch(barrier::blocks)) {
+      long nowMs = bootMs.getAsLong();
+      disturbances.updateAndGet(before -> before.barrierAt(nowMs));
+    }
   }
 
   /** The guests that wait for {@link #decide}. */
@@ -222,7 +310,7 @@ public final class GuestHolds {
   /**
    * Applies the {@link ResumeRule}; repeat it while the guest is undecided.
    *
-   * @param lease the number of the lease under which the facts were read
+   * @param lease the number of the lease under which the facts were read; 0 for none
    * @param fresh whether that lease is fresh enough for a start now
    */
   public synchronized void decide(
@@ -232,6 +320,7 @@ public final class GuestHolds {
     if (guest == null || discardedMs.containsKey(sid)) {
       return;
     }
+    await(sid, lease, facts.obstacle());
     ResumeRule.Verdict verdict = ResumeRule.decide(facts, Optional.empty());
     if (verdict instanceof ResumeRule.CheckDisks) {
       verdict = ResumeRule.decide(facts, guest.disks(lease));
@@ -241,18 +330,35 @@ public final class GuestHolds {
       case ResumeRule.Discard(String reason) -> discard(sid, guest, reason);
       case ResumeRule.Stop(String reason) -> {
         guest.stop(reason);
-        release(sid, guest, fresh);
+        release(guest, fresh);
       }
-      case ResumeRule.Resume _ -> release(sid, guest, fresh);
+      case ResumeRule.Resume _ -> release(guest, fresh);
     }
   }
 
-  private void release(ServiceId sid, HeldGuest guest, BooleanSupplier fresh)
+  /** Instead of {@link #decide}, if the facts cannot be read under this lease. */
+  public synchronized void cannotDecide(long lease) {
+    undecided().forEach(sid -> await(sid, lease, HoldObstacle.FAILURE));
+  }
+
+  private void await(ServiceId sid, long lease, HoldObstacle obstacle) {
+    if (lease == 0) {
+      waits.remove(sid);
+      return;
+    }
+    if (!waits.containsKey(sid)) {
+      disturbed();
+    }
+    waits.put(sid, HoldWait.after(waits.get(sid), lease, obstacle, bootMs.getAsLong()));
+  }
+
+  private void release(HeldGuest guest, BooleanSupplier fresh)
       throws IOException, InterruptedException {
     if (fresh.getAsBoolean()) {
+      noteBarriers();
       guest.release();
+      disturbed();
       verifyAtMs = Long.MIN_VALUE; // which opens its barrier
-      releasedMs.put(sid, bootMs.getAsLong());
     }
   }
 
@@ -288,6 +394,7 @@ public final class GuestHolds {
    */
   public List<HoldRecords.Ended> maintain(BooleanSupplier leased)
       throws IOException, InterruptedException {
+    noteBarriers();
     held.values().forEach(guest -> guest.advance(PAUSE_LIMIT));
     Set<ServiceId> gone = select((_, guest) -> guest.stopReason().isPresent());
     if (!gone.isEmpty() && !kill.test(gone)) {
@@ -300,7 +407,24 @@ public final class GuestHolds {
     for (HeldGuest guest : held.values()) {
       guest.removeNeedlessBarrier();
     }
+    held.forEach(this::showObstacle);
     return ended;
+  }
+
+  private void showObstacle(ServiceId sid, HeldGuest guest) {
+    Optional<HoldObstacle> obstacle =
+        waitOf(sid)
+            .filter(_ -> !endedWithoutLease.contains(sid))
+            .flatMap(wait -> wait.shown(bootMs.getAsLong()))
+            .map(one -> one == HoldObstacle.STORAGE ? guest.obstacle() : one);
+    if (!obstacle.equals(shown.put(sid, obstacle))) {
+      obstacle.ifPresent(one -> LOG.warn("{} is still held: {}", sid, one.message().text()));
+      try {
+        records.setObstacle(sid, obstacle);
+      } catch (IOException failed) {
+        LOG.warn("cannot record what {} waits for: {}", sid, ErrorText.describe(failed));
+      }
+    }
   }
 
   private synchronized Optional<HoldRecords.Ended> end(
@@ -312,14 +436,18 @@ public final class GuestHolds {
     }
     guest.unblock();
     if (gone && !leased.getAsBoolean()) {
-      releasedMs.put(sid, bootMs.getAsLong()); // so that the LRM takes its lock
-
+      endedWithoutLease.add(sid); // so that the LRM takes its lock
       return Optional.empty();
+    }
+    if (!gone) {
+      disturbed();
     }
     Optional<HoldRecords.Ended> ended = records.end(sid, guest.stopReason().orElse(""));
     held.remove(sid);
     discardedMs.remove(sid);
-    releasedMs.remove(sid);
+    waits.remove(sid);
+    endedWithoutLease.remove(sid);
+    shown.remove(sid);
     return ended;
   }
 

@@ -6,11 +6,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.quorate.ha.hold.DiscardReasons;
 import org.quorate.ha.hold.HoldDeadlines;
 import org.quorate.model.ServiceId;
 import org.quorate.model.VmId;
 import org.quorate.model.hold.DiskEvidence;
 import org.quorate.model.hold.GuestHold;
+import org.quorate.model.hold.HoldObstacle;
 import org.quorate.model.hold.HoldRecords;
 import org.quorate.model.hold.StorageBarrier;
 import org.quorate.model.io.DurableFile;
@@ -43,11 +45,14 @@ final class HeldGuest {
   private final GuestHold type;
   private final StorageBarrier barrier;
 
-  /** Exists from the proof that the writes have drained until the release. */
+  /** Exists from the proof that the writes have drained until the guest may continue. */
   private final Path drainedMark;
 
   /** Exists from the proof that all its routes are blocked until they may be opened. */
   private final Path blockedMark;
+
+  /** Exists from {@link #abandon} until the hold ends. */
+  private final Path abandonedMark;
 
   /** Suspends and blocks. */
   private final BackgroundStep control;
@@ -70,6 +75,15 @@ final class HeldGuest {
   /** The failed checks of the disks; reset by the release. */
   private int diskErrors;
 
+  /** Replaced by each release. */
+  private DrainProgress progress;
+
+  /** Whether the last attempt to release or resume it has failed. */
+  private volatile boolean resumeFails;
+
+  /** Set once, with its mark. */
+  private volatile boolean abandoned;
+
   /** Why the guest does not resume; set once. */
   private @Nullable String stopReason;
 
@@ -82,6 +96,14 @@ final class HeldGuest {
     this.blockedMark = records.stateOf(sid).resolve("blocked");
     this.control = new BackgroundStep(sid);
     this.storage = new BackgroundStep(sid);
+    this.progress = new DrainProgress(sid, this::acknowledgedBytes);
+    this.abandonedMark = records.stateOf(sid).resolve("abandoned");
+    this.abandoned = Files.exists(abandonedMark);
+    this.stopReason = abandoned ? DiscardReasons.ABANDONED.text() : null;
+  }
+
+  private long acknowledgedBytes() throws IOException, InterruptedException {
+    return barrier.acknowledgedBytes(type.routes(vmid));
   }
 
   /**
@@ -90,14 +112,17 @@ final class HeldGuest {
    * @param overdueMs since the end of the lease
    * @return whether that is proven
    */
-  synchronized boolean hold(HoldDeadlines deadlines, long overdueMs) {
+  synchronized boolean hold(HoldDeadlines usual, long overdueMs) {
     if (isReleased()) {
       phase = Phase.SUSPENDING;
     }
-    advance(Duration.ofMillis(Math.max(0, deadlines.pauseMs() - overdueMs)));
+    resumeFails = false;
+    advance(Duration.ofMillis(Math.max(0, usual.pauseMs() - overdueMs)));
     if (isProven()) {
       return true;
     }
+    HoldDeadlines deadlines =
+        phase == Phase.SUSPENDED ? progress.deadlines(usual, overdueMs) : usual;
     if (overdueMs >= deadlines.killMs()) {
       stop(
           control
@@ -161,7 +186,12 @@ final class HeldGuest {
   }
 
   private void finish(int begunAt) throws IOException, InterruptedException {
-    type.finish(vmid);
+    try {
+      type.finish(vmid);
+    } catch (IOException failed) {
+      resumeFails = true;
+      throw failed;
+    }
     synchronized (this) {
       if (releases == begunAt && phase == Phase.RELEASED) {
         phase = Phase.RESUMED;
@@ -216,18 +246,50 @@ final class HeldGuest {
       return;
     }
     releases++;
-
+    progress = new DrainProgress(sid, this::acknowledgedBytes);
     disks = null;
     diskErrors = 0;
-    Files.deleteIfExists(drainedMark);
+    resumeFails = true; // until the next steps have succeeded
+    if (stopReason == null) {
+      Files.deleteIfExists(drainedMark);
+    }
     Files.deleteIfExists(blockedMark);
     phase = Phase.SUSPENDING; // if one of the next steps fails
     barrier.unblock(sid);
     if (stopReason == null) {
       type.release(vmid);
     }
+    resumeFails = false;
     phase = Phase.RELEASED;
     advance(Duration.ZERO);
+  }
+
+  /** What keeps a guest that may resume from doing so. */
+  synchronized HoldObstacle obstacle() {
+    if (stopReason != null) {
+      return HoldObstacle.END;
+    }
+    return resumeFails || phase == Phase.SUSPENDING ? HoldObstacle.FAILURE : HoldObstacle.STORAGE;
+  }
+
+  /** Whether it could start on another node now, although this one cannot prove its end. */
+  synchronized boolean canBeAbandoned() {
+    return abandoned || (!escaped && Files.exists(drainedMark) && type.leavesDisksFree(vmid));
+  }
+
+  /** Decides, also for the next daemon, that the guest is killed; false if that gains nothing. */
+  synchronized boolean abandon() throws IOException, InterruptedException {
+    verify();
+    if (!abandoned && canBeAbandoned()) {
+      DurableFile.writeUnsynced(abandonedMark, "");
+      abandoned = true;
+      stop(DiscardReasons.ABANDONED.text());
+    }
+    return abandoned;
+  }
+
+  boolean isAbandoned() {
+    return abandoned;
   }
 
   /** Decides that the guest is to be killed. */

@@ -70,6 +70,11 @@ final class ImageLocks {
     DurableFile.writeUnsynced(done, "");
   }
 
+  /** Does not wait. */
+  boolean areDropped() {
+    return Files.exists(done);
+  }
+
   /** Repeats a {@link #drop} that has failed, was interrupted or was undone, and does not wait. */
   void keepDropped() {
     if (drained.exists() && !Files.exists(done) && dropping.compareAndSet(false, true)) {

@@ -81,6 +81,11 @@ public final class VmHold implements GuestHold {
   }
 
   @Override
+  public boolean leavesDisksFree(VmId vmid) {
+    return watch(vmid).locks().areDropped();
+  }
+
+  @Override
   public Set<WriteRoute> routes(VmId vmid) throws IOException {
     return writes(vmid).routes();
   }

@@ -19,13 +19,16 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.ha.hold.HoldDeadlines;
+import org.quorate.ha.hold.HoldWait;
 import org.quorate.ha.hold.OwnerStamp;
 import org.quorate.ha.hold.ResumeRule;
+import org.quorate.ha.status.ServiceState;
 import org.quorate.model.GuestType;
 import org.quorate.model.ServiceId;
 import org.quorate.model.VmId;
 import org.quorate.model.hold.DiskEvidence;
 import org.quorate.model.hold.GuestHold;
+import org.quorate.model.hold.HoldObstacle;
 import org.quorate.model.hold.HoldRecords;
 import org.quorate.model.hold.StorageBarrier;
 import org.quorate.model.hold.WriteRoute;
@@ -44,6 +47,7 @@ class GuestHoldsTest {
   private HoldRecords records;
   private GuestHolds holds;
   private StartPermit.Status claim = StartPermit.Status.GRANTED;
+  private Optional<ServiceState> state = Optional.empty();
 
   private static final class Host implements GuestHold, StorageBarrier {
     volatile boolean runs = true;
@@ -54,6 +58,12 @@ class GuestHoldsTest {
     volatile boolean barrierLost;
     volatile DiskEvidence evidence = DiskEvidence.UNCHANGED;
     volatile CountDownLatch storage = new CountDownLatch(0);
+    volatile CountDownLatch reads = new CountDownLatch(0);
+    volatile boolean unlocked = true;
+    volatile boolean resumes = true;
+    volatile long bytesPerLook;
+    final AtomicLong acknowledged = new AtomicLong();
+    final AtomicInteger looks = new AtomicInteger();
     final AtomicInteger drains = new AtomicInteger();
 
     @Override
@@ -82,8 +92,20 @@ class GuestHoldsTest {
     }
 
     @Override
-    public DiskEvidence disks(VmId vmid) {
+    public DiskEvidence disks(VmId vmid) throws InterruptedException {
+      reads.await();
       return evidence;
+    }
+
+    @Override
+    public boolean leavesDisksFree(VmId vmid) {
+      return unlocked;
+    }
+
+    @Override
+    public long acknowledgedBytes(Set<WriteRoute> routes) {
+      looks.incrementAndGet();
+      return acknowledged.addAndGet(bytesPerLook);
     }
 
     @Override
@@ -92,7 +114,11 @@ class GuestHoldsTest {
     }
 
     @Override
-    public void finish(VmId vmid) {}
+    public void finish(VmId vmid) throws IOException {
+      if (!resumes) {
+        throw new IOException("QMP does not answer");
+      }
+    }
 
     @Override
     public void block(ServiceId guest, Set<WriteRoute> routes) throws IOException {
@@ -121,7 +147,7 @@ class GuestHoldsTest {
 
     boolean kill(Set<ServiceId> guests) {
       runs &= guests.isEmpty();
-      return storage.getCount() == 0;
+      return storage.getCount() == 0 && reads.getCount() == 0;
     }
   }
 
@@ -165,8 +191,7 @@ class GuestHoldsTest {
   private void round(OwnerStamp now, boolean fresh) throws Exception {
     holds.decide(
         VM,
-        new ResumeRule.Facts(
-            true, true, holds.stampOf(VM), Optional.of(now), Optional.empty(), claim),
+        new ResumeRule.Facts(true, true, holds.stampOf(VM), Optional.of(now), state, claim),
         1,
         () -> fresh);
     var unused = holds.maintain(() -> fresh);
@@ -373,5 +398,190 @@ class GuestHoldsTest {
     holds.onHold(() -> emptyWhenWoken.add(holds.isEmpty()));
     holdDrained();
     assertThat(emptyWhenWoken).containsExactly(false);
+  }
+
+  private Optional<HoldObstacle> obstacle() throws IOException {
+    return records.of(VM).orElseThrow().obstacle();
+  }
+
+  /** Rounds under one lease, up to the deadline of a wait. */
+  private void outlastTheDeadline(OwnerStamp now) throws Exception {
+    round(now, true);
+    nowMs.addAndGet(HoldWait.TAKEOVER_MS - 1);
+    round(now, true);
+    assertThat(holds.guests()).containsExactly(VM);
+    assertThat(holds.abandon(VM)).isFalse();
+    nowMs.incrementAndGet();
+    round(now, true);
+  }
+
+  private void loseTheStorageAfterTheDrain() throws Exception {
+    holdDrained();
+    host.reads = new CountDownLatch(1);
+    outlastTheDeadline(STAMP);
+  }
+
+  @Test
+  void theLrmTakesOverAGuestWhoseDisksDoNotRespondAndItStillResumes() throws Exception {
+    loseTheStorageAfterTheDrain();
+    assertThat(holds.guests()).isEmpty();
+    assertThat(obstacle()).contains(HoldObstacle.STORAGE);
+    assertThat(holds.disturbances().precede(1)).as("its wait outdates no reading").isTrue();
+
+    host.reads.countDown();
+    assertThat(end(STAMP).resumed()).isTrue();
+    assertThat(holds.disturbances().precede(nowMs.get())).as("its resume does").isFalse();
+  }
+
+  @Test
+  void anOverdueGuestNeedsTheLrmsLockAgainWhenTheLeaseEnds() throws Exception {
+    loseTheStorageAfterTheDrain();
+    holdDrained();
+    var unused = holds.maintain(() -> false);
+    assertThat(holds.guests()).containsExactly(VM);
+    assertThat(obstacle()).isEmpty();
+  }
+
+  @Test
+  void aDrainedGuestIsAbandonedWithoutItsStorageAndNeverResumes() throws Exception {
+    loseTheStorageAfterTheDrain();
+    assertThat(holds.abandon(VM)).isTrue();
+    assertThat(host.runs).isFalse();
+
+    host.runs = true; // as if the daemon had died before the kill
+    startDaemon();
+    assertThat(holds.isAbandoned(VM)).isTrue();
+    assertThat(holds.guests()).isEmpty();
+    assertThat(hold(0).proven()).containsExactly(VM);
+    host.reads.countDown();
+    assertThat(end(STAMP).reason()).contains("could not resume");
+    assertThat(host.suspended).as("it was never continued").isTrue();
+  }
+
+  @Test
+  void aGuestThatKeepsItsImageLocksOrWasContinuedIsNotAbandoned() throws Exception {
+    loseTheStorageAfterTheDrain();
+    host.unlocked = false;
+    assertThat(holds.abandon(VM)).isFalse();
+    assertThat(host.runs).isTrue();
+
+    host.unlocked = true;
+    host.continued = true;
+    assertThat(holds.abandon(VM)).isFalse();
+  }
+
+  @Test
+  void aDrainedGuestThatAnAdministratorKillsKeepsItsProof() throws Exception {
+    loseTheStorageAfterTheDrain();
+    host.runs = false;
+    round(STAMP, true);
+    round(STAMP, true);
+    assertThat(obstacle()).contains(HoldObstacle.END);
+    assertThat(holds.abandon(VM)).isTrue();
+  }
+
+  @Test
+  void aGuestWithQueuedWritesIsTakenOverButNotAbandoned() throws Exception {
+    holdBlocked();
+    assertThat(holds.disturbances().barrierMs()).isEqualTo(nowMs.get());
+    until(
+        () -> {
+          round(STAMP, true);
+          return !host.blocked;
+        });
+    outlastTheDeadline(STAMP);
+    assertThat(holds.guests()).isEmpty();
+    assertThat(obstacle()).contains(HoldObstacle.STORAGE);
+    assertThat(holds.abandon(VM)).isFalse();
+    assertThat(holds.disturbances().barrierMs()).isZero();
+  }
+
+  @Test
+  void aResumeThatKeepsFailingIsNamed() throws Exception {
+    holdDrained();
+    host.resumes = false;
+    outlastTheDeadline(STAMP);
+    until(
+        () -> {
+          round(STAMP, true);
+          return obstacle().equals(Optional.of(HoldObstacle.FAILURE));
+        });
+    assertThat(holds.guests()).isEmpty();
+  }
+
+  @Test
+  void anUndecidedClaimIsNamed() throws Exception {
+    holdDrained();
+    claim = StartPermit.Status.UNDECIDED;
+    outlastTheDeadline(STAMP);
+    assertThat(obstacle()).contains(HoldObstacle.CLAIM);
+    assertThat(holds.guests()).isEmpty();
+  }
+
+  @Test
+  void aRecoveryStaysWithTheMaster() throws Exception {
+    holdDrained();
+    state = Optional.of(ServiceState.RECOVERY);
+    outlastTheDeadline(STAMP);
+    assertThat(obstacle()).contains(HoldObstacle.RECOVERY);
+    assertThat(holds.guests()).containsExactly(VM);
+  }
+
+  @Test
+  void aDiscardedGuestWhoseEndIsNotProvenIsTakenOver() throws Exception {
+    holdDrained();
+    host.reads = new CountDownLatch(1);
+    outlastTheDeadline(MOVED_BACK);
+    assertThat(obstacle()).contains(HoldObstacle.END);
+    assertThat(holds.abandon(VM)).isTrue();
+  }
+
+  /** Returns after the storage was found to take writes at this time. */
+  private void drainSlowlyAt(long overdueMs) {
+    int before = host.looks.get();
+    until(() -> !hold(overdueMs).complete() && host.looks.get() > before);
+    until(
+        () ->
+            Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> thread.getName().equals("hold " + VM))
+                .allMatch(thread -> thread.getState() == Thread.State.WAITING));
+  }
+
+  private void drainSlowlyUntil(long overdueMs) {
+    host.storage = new CountDownLatch(1);
+    host.bytesPerLook = DrainProgress.BYTES_MIN;
+    for (long atMs = DEADLINES.measureMs(); atMs <= overdueMs; atMs += 500) {
+      drainSlowlyAt(atMs);
+      assertThat(host.blocked).as("blocked at %d ms", atMs).isFalse();
+    }
+  }
+
+  @Test
+  void aDrainThatMakesProgressNeedsNoBarrier() {
+    drainSlowlyUntil(6_500);
+    host.storage.countDown();
+    until(() -> hold(DEADLINES.killMs() - 1).proven().contains(VM));
+    assertThat(host.blocked).isFalse();
+  }
+
+  @Test
+  void aDrainThatIsTooSlowIsBlockedInsteadOfKilled() {
+    drainSlowlyUntil(6_500);
+    until(() -> hold(DEADLINES.killMs()).proven().contains(VM));
+    assertThat(host.blocked).isTrue();
+  }
+
+  @Test
+  void aDrainThatStopsMakingProgressIsBlocked() {
+    drainSlowlyUntil(4_000);
+    until(() -> hold(5_500).proven().contains(VM));
+  }
+
+  @Test
+  void aSlowGuestThatCannotBeBlockedIsStillKilledBeforeTheWatchdogFires() {
+    drainSlowlyUntil(6_500);
+    host.networked = false;
+    assertThat(hold(8_499).toKill()).isEmpty();
+    assertThat(hold(8_500).toKill()).containsExactly(VM);
   }
 }
