@@ -17,6 +17,8 @@ import org.quorate.simulator.ha.Run;
 import org.quorate.simulator.ha.invariant.ExactlyOnceCommand;
 import org.quorate.simulator.ha.invariant.GuestsKeepMemory;
 import org.quorate.simulator.ha.invariant.Invariant;
+import org.quorate.simulator.ha.invariant.NoEndlessHold;
+import org.quorate.simulator.ha.invariant.NoNeedlessBarrier;
 import org.quorate.simulator.ha.invariant.NoShotWithoutNeed;
 import org.quorate.simulator.ha.invariant.NoStaleResume;
 import org.quorate.simulator.ha.invariant.NoStartBeforeProof;
@@ -75,6 +77,8 @@ public final class ClusterRun {
             new OneOwnerPerGuest(),
             new NoStartBeforeProof(),
             new NoStaleResume(),
+            new NoEndlessHold(),
+            new NoNeedlessBarrier(),
             new GuestsKeepMemory(),
             new WatchdogArmedWhileActive(),
             new ExactlyOnceCommand(),

@@ -147,6 +147,7 @@ final class Plans {
     holds
         .secondNetwork(TROUBLE_FROM_MS, plan(shape, troubles).healedAtMs())
         .ifPresent(troubles::add);
+    troubles.addAll(holds.slowStorage(troubles));
     return plan(shape, troubles);
   }
 

@@ -19,6 +19,7 @@ import org.quorate.simulator.ha.fault.FlappingUplink;
 import org.quorate.simulator.ha.fault.LastingPressure;
 import org.quorate.simulator.ha.fault.LostUplink;
 import org.quorate.simulator.ha.fault.ReloadedNetwork;
+import org.quorate.simulator.ha.fault.RollingUpgrade;
 import org.quorate.simulator.ha.fault.StorageAway;
 import org.quorate.simulator.ha.fault.SwitchRestart;
 import org.quorate.simulator.ha.fault.UnstableNode;
@@ -32,6 +33,7 @@ record DrawnImpairments(SplittableRandom random, Plan base) {
 
   private static final int TROUBLES_MAX = 5;
   private static final int OTHER_FAULTS_PERCENT = 60;
+  private static final int OUTAGE_PERCENT = 50;
   private static final int REPORT_ONLY_PERCENT = 10;
 
   /** The share of the impairments that begin together with the one before. */
@@ -65,8 +67,18 @@ record DrawnImpairments(SplittableRandom random, Plan base) {
       }
       troubles.add(trouble(atMs + random.nextInt(3_000), bridges));
     }
+    if (holdsGuests() && chance(OUTAGE_PERCENT)) {
+      troubles.addAll(
+          new DrawnHolds(random, nodes()).lostStorage(Plan.TROUBLE_FROM_MS, Plan.TROUBLE_UNTIL_MS));
+    }
     return new Plan(
         base.shape().with(base.shape().demands().with(monitoring)), troubles, HEALED_AT_MS);
+  }
+
+  private boolean holdsGuests() {
+    return base.shape().compatible().isEmpty()
+        && !base.shape().around().proxmoxVe()
+        && base.troubles().stream().noneMatch(one -> one.fault() instanceof RollingUpgrade);
   }
 
   private ImpairmentSettings settings() {

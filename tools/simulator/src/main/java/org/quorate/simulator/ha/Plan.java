@@ -239,6 +239,7 @@ public record Plan(World.Shape shape, List<Trouble> troubles, long healedAtMs) {
         DrawnHolds holds = new DrawnHolds(random, allNodes());
         troubles.addAll(holds.troubles(TROUBLE_FROM_MS, OUTAGE_UNTIL_MS));
         holds.secondNetwork(TROUBLE_FROM_MS, Run.HEALED_AT_MS).ifPresent(troubles::add);
+        troubles.addAll(holds.slowStorage(troubles));
       }
       return new Plan(shape.with(demands).within(around), troubles);
     }

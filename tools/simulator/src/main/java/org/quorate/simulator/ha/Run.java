@@ -21,10 +21,13 @@ import org.quorate.model.ServiceId;
 import org.quorate.simulator.ha.invariant.ExactlyOnceCommand;
 import org.quorate.simulator.ha.invariant.GuestsKeepMemory;
 import org.quorate.simulator.ha.invariant.Invariant;
+import org.quorate.simulator.ha.invariant.NoEndlessHold;
 import org.quorate.simulator.ha.invariant.NoFlapping;
 import org.quorate.simulator.ha.invariant.NoGuestLeftDown;
+import org.quorate.simulator.ha.invariant.NoNeedlessBarrier;
 import org.quorate.simulator.ha.invariant.NoRestartStorm;
 import org.quorate.simulator.ha.invariant.NoShotWithoutNeed;
+import org.quorate.simulator.ha.invariant.NoStaleRestart;
 import org.quorate.simulator.ha.invariant.NoStaleResume;
 import org.quorate.simulator.ha.invariant.NoStartBeforeProof;
 import org.quorate.simulator.ha.invariant.OneManager;
@@ -123,6 +126,9 @@ public final class Run {
               new OneOwnerPerGuest(),
               new NoStartBeforeProof(),
               new NoStaleResume(),
+              new NoEndlessHold(),
+              new NoNeedlessBarrier(),
+              new NoStaleRestart(),
               new GuestsKeepMemory(),
               new WatchdogArmedWhileActive(),
               new RulesHold(),

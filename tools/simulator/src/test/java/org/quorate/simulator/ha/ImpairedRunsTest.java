@@ -43,6 +43,8 @@ class ImpairedRunsTest {
             "DisruptiveGuest",
             "ReloadedNetwork",
             "StorageAway",
+            "LateSensor",
+            "SlowDrains",
             "UnstableNode",
             "FailingHardware",
             "LastingPressure");

@@ -13,8 +13,8 @@ import org.quorate.testing.Seeds;
 /** No seed violates an invariant. A failure prints the seed's command and the end of its trace. */
 class RandomRunsTest {
   private static final int SEEDS = Seeds.repetitions(300, 2000);
-  private static final int INVARIANTS = 16;
-  private static final int KINDS_OF_FAULTS = 40;
+  private static final int INVARIANTS = 19;
+  private static final int KINDS_OF_FAULTS = 41;
 
   @Test
   void consecutiveSeeds() {

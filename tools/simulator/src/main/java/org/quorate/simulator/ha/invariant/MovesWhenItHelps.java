@@ -41,10 +41,13 @@ public final class MovesWhenItHelps extends Invariant {
   /** How long a node without storage may use up the limit on nodes, without moving a guest. */
   private static final long TURN_MS = 70_000;
 
+  /** A held guest waits this long for its disks under the new lease. */
+  private static final long HELD_MS = 30_000;
+
   private static final long LOOK_EVERY_MS = 1_000;
 
   /** A guest that must leave its node, with the instance that ran there. */
-  private record Due(SimNode node, Facility cause, Lives.Life life, long sinceMs) {}
+  private record Due(SimNode node, Facility cause, Lives.Life life, long sinceMs, boolean held) {}
 
   private final Map<ServiceId, Due> due = new HashMap<>();
   private final MigrationFailures failures = new MigrationFailures();
@@ -96,8 +99,10 @@ public final class MovesWhenItHelps extends Invariant {
       for (Facility cause : world.demands.monitoring().concerns(guest)) {
         if (node.facilities.of(cause).isPresent()) {
           visit(guest, node);
-          Due next = new Due(node, cause, life, lookedMs);
-          if (Placements.bundle(rules(world), guest).stream().allMatch(node::runs)
+          boolean held = cause.equals(Facilities.STORAGE) && node.held.awaitsDisks(guest);
+          Due next = new Due(node, cause, life, lookedMs, held);
+          if (Placements.bundle(rules(world), guest).stream()
+                  .allMatch(member -> held ? node.held.awaitsDisks(member) : node.runs(member))
               && helps(world, guest, next)) {
             due.putIfAbsent(guest, next);
           }
@@ -138,6 +143,7 @@ public final class MovesWhenItHelps extends Invariant {
                         && other.facilities.of(Facilities.STORAGE).occurredWithin(TURN_MS));
     return world.demands.monitoring().graceMs(due.cause())
         + (restarts(guest, due.cause()) ? RESTART_MS : MIGRATION_MS)
+        + (due.held() ? HELD_MS : 0)
         + (waitsItsTurn ? TURN_MS : 0);
   }
 
@@ -186,7 +192,7 @@ public final class MovesWhenItHelps extends Invariant {
                 .anyMatch(rule -> rule.resources().contains(guest));
     boolean canEnd =
         due.cause().equals(Facilities.STORAGE)
-            ? !node.isStuck(guest)
+            ? (due.held() || !node.isStuck(guest))
                 && !node.cannotRelease(guest)
                 && restartedMs.getOrDefault(guest, lookedMs) >= due.sinceMs()
             : node.isStartable(guest) && !node.mayLackStorage();

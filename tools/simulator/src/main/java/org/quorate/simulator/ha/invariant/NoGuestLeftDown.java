@@ -102,15 +102,19 @@ public final class NoGuestLeftDown extends Invariant {
           || node.cannotRelease(sid)
           || node.disturbsResults()
           || node.profile() != Profile.FAST
-          || node.runs(sid) && node.mayLackStorage()) {
+          || (node.runs(sid) || node.held.awaitsDisks(sid)) && node.mayLackStorage()) {
         suspect.add(sid);
       }
     }
   }
 
-  /** A guest cannot start anywhere while a host still writes to its volumes. */
+  /**
+   * A guest cannot start anywhere while a host still writes to its volumes. One that is held until
+   * its storage responds keeps its memory like one that runs without it: see {@link NoEndlessHold}.
+   */
   private static boolean isDown(World world, ServiceId sid) {
-    return world.nodes().stream().noneMatch(node -> node.runs(sid) || node.cannotRelease(sid));
+    return world.nodes().stream()
+        .noneMatch(node -> node.runs(sid) || node.cannotRelease(sid) || node.held.awaitsDisks(sid));
   }
 
   private boolean isExempt(World world, ManagerStatus status, ServiceId sid, ServiceRecord record) {

@@ -56,7 +56,10 @@ final class AttachedVolumes {
 
   /** Whether a release of this guest's volumes would hang. */
   boolean isHeld(ServiceId guest) {
-    return queuing || node.lacksStorage() || hanging && GuestType.CONTAINER.matches(guest);
+    return queuing
+        || node.lacksStorage()
+        || node.held.barriers.isPresent()
+        || hanging && GuestType.CONTAINER.matches(guest);
   }
 
   void setHanging(boolean now) {

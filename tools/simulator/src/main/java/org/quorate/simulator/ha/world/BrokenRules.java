@@ -9,6 +9,7 @@ import org.quorate.ha.CommandBatch;
 import org.quorate.ha.PresenceHistory;
 import org.quorate.ha.fencing.FencingDuty;
 import org.quorate.ha.hold.ResumeRule;
+import org.quorate.ha.impairment.Disturbances;
 import org.quorate.ha.impairment.Impairments;
 import org.quorate.ha.impairment.SensorReading;
 import org.quorate.ha.placement.StartConstraints;
@@ -244,6 +245,21 @@ public interface BrokenRules {
 
   /** Whether a node has a lease under which a held guest may resume. */
   default boolean leasedForResume(boolean really) {
+    return really;
+  }
+
+  /** Whether the LRM takes over a held guest that has waited too long under a lease. */
+  default boolean holdIsOverdue(boolean really) {
+    return really;
+  }
+
+  /** Whether a node finds that the storage takes a held guest's writes. */
+  default boolean drainMakesProgress(boolean really) {
+    return really;
+  }
+
+  /** What a node remembers of its holds, barriers and losses of quorum. */
+  default Disturbances disturbances(Disturbances really) {
     return really;
   }
 

@@ -36,6 +36,9 @@ public final class Facilities {
   /** When the network was being reconfigured. */
   public final Outages reloads;
 
+  /** When the node did not trust its own reading of a fault, which it then confirms again. */
+  final Outages doubts;
+
   private final World world;
   private final SimNode self;
   private final Map<Facility, Outages> outages = new TreeMap<>();
@@ -49,10 +52,17 @@ public final class Facilities {
   /** When the published report was last known to be current. */
   private long reportedMs;
 
+  /** How old the storage sensor's measurements are; set and reset by a fault. */
+  private long lateMs;
+
+  /** When {@link #lateMs} was last set; no measurement is older. */
+  private long lateSinceMs;
+
   Facilities(World world, SimNode self) {
     this.world = world;
     this.self = self;
     this.reloads = new Outages(world.schedule);
+    this.doubts = new Outages(world.schedule);
     Stream.concat(Stream.of(STORAGE, HARDWARE, PRESSURE), BRIDGES.stream().map(Facility::uplink))
         .forEach(facility -> outages.put(facility, new Outages(world.schedule)));
     if (world.demands.monitoring().isEnabled()) {
@@ -79,6 +89,23 @@ public final class Facilities {
     BRIDGES.forEach(bridge -> uplink(bridge).set(guest, false));
   }
 
+  /** From now on, the storage sensor returns what it has measured this long ago. */
+  public void delaySensor(long ms) {
+    lateMs = ms;
+    lateSinceMs = self.nowMs();
+    disturbed();
+  }
+
+  /** The age of a reading that is taken now. */
+  long readingAgeMs() {
+    return Math.min(lateMs, self.nowMs() - lateSinceMs);
+  }
+
+  /** For a disturbance that is too short to be seen. */
+  void disturbed() {
+    disturbedMs = self.nowMs();
+  }
+
   private void look() {
     disruptive.forEach((guest, bridge) -> uplink(bridge).set(guest, self.runs(guest)));
     if (isDisturbed()) {
@@ -89,6 +116,8 @@ public final class Facilities {
 
   private boolean isDisturbed() {
     return !self.isSound()
+        || lateMs > 0
+        || self.held.barriers.isPresent()
         || self.profile() != Profile.FAST
         || !self.hasOpenEpoch()
         || !self.isPrompt(LOOK_EVERY_MS)
@@ -125,7 +154,8 @@ public final class Facilities {
     Outages its = of(facility);
     long longestMs =
         Math.max(
-            holdDownMs(its.count() + reloads.count()), facility.equals(STORAGE) ? RECONNECT_MS : 0);
+            holdDownMs(its.count() + reloads.count() + doubts.count()),
+            facility.equals(STORAGE) ? RECONNECT_MS : 0);
     return !its.endWasReportedBy(reportedMs - longestMs - LAG_MS);
   }
 
@@ -138,13 +168,18 @@ public final class Facilities {
     return HOLD_DOWN_MS << Math.clamp(outages - 1L, 0, DOUBLINGS_MAX);
   }
 
-  /** What exact sensors measure now. */
+  /**
+   * What the sensors return now. That of the storage may be late, and sees a barrier as a fault.
+   */
   SensorReading read() {
     Map<Facility, String> faults = new HashMap<>();
     Set<Facility> working = new HashSet<>();
+    long measuredMs = self.nowMs() - readingAgeMs();
     outages.forEach(
         (facility, its) -> {
-          if (its.isPresent()) {
+          if (facility.equals(STORAGE)
+              ? its.wasPresentAt(measuredMs) || self.held.barriers.wasPresentAt(measuredMs)
+              : its.isPresent()) {
             faults.put(facility, "");
           } else if (!facility.kind().concernsAllGuests()) {
             working.add(facility);
@@ -155,8 +190,9 @@ public final class Facilities {
 
   /** The other nodes have a report of the present state. */
   void reported() {
-    self.reportedStorage(self.lacksStorage());
-    if (!reloads.isPresent()) {
+    boolean exact = lateMs == 0 && !self.held.barriers.isPresent();
+    self.reportedStorage(self.lacksStorage() || !exact);
+    if (exact && !reloads.isPresent()) {
       reportedMs = self.nowMs();
       outages.values().forEach(Outages::reported);
     }

@@ -251,6 +251,7 @@ final class HaProcess {
   }
 
   void membershipChanged() {
+    var unused = holds.disturbances();
     closeOwnLoss();
     lrm.membershipChanged();
     if (profile == Profile.FAST) {

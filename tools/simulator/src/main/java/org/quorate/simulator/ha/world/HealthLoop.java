@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.quorate.ha.files.HealthJson;
+import org.quorate.ha.impairment.Disturbances;
 import org.quorate.ha.lrm.Remedy;
 import org.quorate.ha.probe.Health;
 import org.quorate.ha.probe.HealthAction;
@@ -44,6 +45,9 @@ final class HealthLoop {
   private List<String> shown = List.of();
   private long shownMs;
 
+  /** As of the last round. */
+  private Disturbances past = Disturbances.NONE;
+
   HealthLoop(HaProcess process, LrmLoop lrm) {
     this.process = process;
     this.world = process.world;
@@ -61,7 +65,7 @@ final class HealthLoop {
 
   /** The pending remedies. */
   Map<ServiceId, Remedy> remedies() {
-    return open;
+    return open.isEmpty() || past.equals(process.holds.disturbances()) ? open : Map.of();
   }
 
   /** The LRM carries it out. */
@@ -92,10 +96,12 @@ final class HealthLoop {
 
   private void round() {
     long now = self.clock.monotonicMs();
+    Disturbances before = past;
+    past = process.holds.disturbances();
     HealthReading reading =
         new HealthReading(
             world.demands.probes(),
-            self.quorate() ? peaceful() : Map.of(),
+            past.equals(before) && self.quorate() ? peaceful() : Map.of(),
             Map.copyOf(answers),
             Set.copyOf(taken),
             anySilent() ? elsewhere(now) : List.of());

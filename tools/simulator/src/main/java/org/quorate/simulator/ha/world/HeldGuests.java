@@ -1,8 +1,12 @@
 package org.quorate.simulator.ha.world;
 
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +38,17 @@ public final class HeldGuests {
     BLOCKED_IN_KERNEL
   }
 
+  /**
+   * A barrier that stalls every user of the host's storage, guests outside HA included.
+   *
+   * @param drainMs how much longer the guest's drain needed; empty if the storage did not respond
+   * @param leftMs until the guest would have been killed
+   */
+  public record Barrier(ServiceId guest, OptionalLong drainMs, long leftMs) {}
+
+  /** When such a barrier was closed. */
+  public final Outages barriers;
+
   /** The last stamp of each guest that was read under a lease; replaced by the daemon. */
   final Map<ServiceId, OwnerStamp> stamps = new HashMap<>();
 
@@ -46,12 +61,52 @@ public final class HeldGuests {
   /** When each guest was last suspended. */
   private final Map<ServiceId, Long> suspendedMs = new HashMap<>();
 
+  /** The guests whose storage has not responded at some time since their suspension. */
+  private final Set<ServiceId> stalled = new HashSet<>();
+
+  private final List<Barrier> closed = new ArrayList<>();
+
+  /** How long a drain takes on a storage that responds; set and reset by a fault. */
+  private long drainMs;
+
   /** Set and reset by a fault; persists across a reboot. */
   private @Nullable Step failing;
 
   HeldGuests(World world, SimNode node) {
     this.world = world;
     this.node = node;
+    this.barriers = new Outages(world.schedule);
+  }
+
+  /** Lets each drain take this long. */
+  public void slowDrains(long ms) {
+    drainMs = ms;
+  }
+
+  /** All barriers so far, the oldest first. */
+  public List<Barrier> closedBarriers() {
+    return Collections.unmodifiableList(closed);
+  }
+
+  /** Whether the guest's writes have drained, and the check of its disks would block. */
+  public boolean awaitsDisks(ServiceId guest) {
+    return state(guest) == State.DRAINED && node.attached.isHeld(guest);
+  }
+
+  /** Whether the guest is suspended, and the LRM leaves it alone. */
+  public boolean isLeftAlone(ServiceId guest) {
+    return isSuspended(guest)
+        && node.process() instanceof HaProcess process
+        && process.holds.guests().contains(guest);
+  }
+
+  /** Whether the storage is taking the guest's writes. */
+  boolean isDraining(ServiceId guest) {
+    return state(guest) == State.SUSPENDED && !node.attached.isHeld(guest);
+  }
+
+  private long drainLeftMs(ServiceId guest) {
+    return suspendedMs.getOrDefault(guest, 0L) + drainMs - node.nowMs();
   }
 
   /** Lets that step fail; null for none. */
@@ -98,22 +153,37 @@ public final class HeldGuests {
   void suspend(ServiceId guest) {
     if (failing != Step.SUSPEND && records.replace(guest, State.RUNNING, State.SUSPENDED)) {
       suspendedMs.put(guest, node.nowMs());
+      stalled.remove(guest);
     }
   }
 
   /** Has no effect while the storage does not respond. */
   void drain(ServiceId guest) {
-    if (!node.attached.isHeld(guest)) {
+    if (node.attached.isHeld(guest)) {
+      stalled.add(guest);
+    } else if (drainLeftMs(guest) <= 0) {
       prove(guest, State.DRAINED, "have drained");
     }
   }
 
-  /** A volume that hangs although its storage responds has no route that could be blocked. */
-  void block(ServiceId guest) {
-    if (failing != Step.BLOCK && (node.attached.isQueuing() || node.lacksStorage())) {
-      boolean inKernel =
-          node.attached.isQueuing() || GuestType.CONTAINER.matches(guest) || node.isStuck(guest);
+  /**
+   * A volume that hangs although its storage responds has no route that could be blocked.
+   *
+   * @param leftMs until the usual time of the kill
+   */
+  void block(ServiceId guest, long leftMs) {
+    boolean queued = node.attached.isQueuing() || barriers.isPresent() || drainLeftMs(guest) > 0;
+    if (failing != Step.BLOCK
+        && state(guest) == State.SUSPENDED
+        && (queued || node.lacksStorage())) {
+      boolean inKernel = queued || GuestType.CONTAINER.matches(guest) || node.isStuck(guest);
       prove(guest, inKernel ? State.BLOCKED_IN_KERNEL : State.BLOCKED_IN_PROCESS, "are blocked");
+      if (hasQueuedWrites(guest)) {
+        barriers.set(guest, true);
+        OptionalLong needed =
+            stalled.contains(guest) ? OptionalLong.empty() : OptionalLong.of(drainLeftMs(guest));
+        closed.add(new Barrier(guest, needed, leftMs));
+      }
     }
   }
 
@@ -138,14 +208,17 @@ public final class HeldGuests {
       }
     }
     records.replace(guest, State.RUNNING);
+    barriers.set(guest, false);
+    node.facilities.disturbed();
   }
 
   void end(ServiceId guest) {
     records.remove(guest);
+    barriers.set(guest, false);
   }
 
   void powerLost() {
-    records.clear();
+    List.copyOf(records.keySet()).forEach(this::end);
     stamps.clear();
   }
 }

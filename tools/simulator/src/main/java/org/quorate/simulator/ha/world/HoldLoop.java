@@ -7,9 +7,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import org.quorate.ha.hold.HoldDeadlines;
+import org.quorate.ha.hold.HoldWait;
 import org.quorate.ha.hold.ResumeRule;
+import org.quorate.ha.impairment.Disturbances;
 import org.quorate.ha.status.ManagerStatus;
 import org.quorate.ha.status.ServiceRecord;
 import org.quorate.model.ServiceId;
@@ -17,7 +20,8 @@ import org.quorate.model.hold.DiskEvidence;
 
 /**
  * Holds guests, and resumes or discards them, modelled on {@code ha.hold.driver.GuestHolds} and
- * {@code ha.daemon.HoldRounds}. The disks give no evidence, so only the stamp protects them.
+ * {@code ha.daemon.HoldRounds}. The disks give no evidence, so only the stamp protects them, but
+ * their check waits for the storage.
  */
 final class HoldLoop {
   private static final long BUSY_MS = 100;
@@ -40,6 +44,18 @@ final class HoldLoop {
 
   /** The guests that were released under the current lease. */
   private final Set<ServiceId> released = new HashSet<>();
+
+  /** What each guest waits for under the current lease. */
+  private final Map<ServiceId, HoldWait> waits = new HashMap<>();
+
+  /** When each guest's drain last made progress, from the end of the lease. */
+  private final Map<ServiceId, Long> progressMs = new HashMap<>();
+
+  /** Changed by each hold, barrier and loss of quorum. */
+  private Disturbances past = Disturbances.NONE;
+
+  /** Whether the node lacked quorum when it was last seen. */
+  private boolean inquorate;
 
   /** Whether {@link #maintain} is scheduled, which it is while any guest has a record. */
   private boolean maintaining;
@@ -68,7 +84,31 @@ final class HoldLoop {
 
   /** The guests that the LRM leaves alone. */
   Set<ServiceId> guests() {
-    return shuttingDown ? Set.of() : held.guests();
+    if (shuttingDown || held.guests().isEmpty()) {
+      return Set.of();
+    }
+    Set<ServiceId> guests = new TreeSet<>(held.guests());
+    guests.removeIf(
+        guest ->
+            waits.get(guest) instanceof HoldWait wait
+                && !stopped.contains(guest)
+                && world.brokenRules.holdIsOverdue(wait.isOverdue(self.clock.monotonicMs())));
+    return guests;
+  }
+
+  /** As {@code ha.daemon.DisturbanceWatch}; call also for each change of the membership. */
+  Disturbances disturbances() {
+    long nowMs = self.clock.monotonicMs();
+    boolean awaitsLease =
+        held.guests().stream().anyMatch(guest -> isUndecided(guest) && !waits.containsKey(guest));
+    if (inquorate || !self.quorate() || awaitsLease) {
+      past = past.at(nowMs);
+    }
+    if (held.barriers.isPresent()) {
+      past = past.barrierAt(nowMs);
+    }
+    inquorate = !self.quorate();
+    return world.brokenRules.disturbances(past);
   }
 
   /** An LRM round has ended, or a guest's configuration has changed. */
@@ -104,8 +144,9 @@ final class HoldLoop {
    *
    * @return whether none can write, and none is about to start
    */
-  boolean holdAll(HoldDeadlines deadlines, long overdueMs) {
+  boolean holdAll(HoldDeadlines usual, long overdueMs) {
     released.clear();
+    waits.clear();
     for (ServiceId guest : self.running) {
       if (!shuttingDown && held.stamps.containsKey(guest) && world.brokenRules.holdsGuests()) {
         held.begin(guest);
@@ -116,6 +157,7 @@ final class HoldLoop {
     boolean complete = true;
     for (ServiceId guest : held.guests()) {
       advance(guest);
+      HoldDeadlines deadlines = deadlines(guest, usual, overdueMs);
       if (world.brokenRules.holdIsProven(held.isProven(guest), held.isSuspended(guest))) {
         spared.add(guest);
       } else if (overdueMs >= deadlines.killMs()) {
@@ -124,11 +166,19 @@ final class HoldLoop {
         spared.add(guest);
         complete = false;
         if (overdueMs >= deadlines.blockMs()) {
-          held.block(guest);
+          held.block(guest, usual.killMs() - overdueMs);
         }
       }
     }
     return self.stopGuestsExcept(spared) && complete;
+  }
+
+  private HoldDeadlines deadlines(ServiceId guest, HoldDeadlines usual, long overdueMs) {
+    HoldDeadlines own = usual.afterProgress(progressMs.getOrDefault(guest, 0L));
+    if (overdueMs < own.blockMs() && world.brokenRules.drainMakesProgress(held.isDraining(guest))) {
+      progressMs.put(guest, overdueMs);
+    }
+    return own;
   }
 
   /** Decides that no held guest resumes. */
@@ -173,6 +223,8 @@ final class HoldLoop {
         stopped.remove(guest);
         discardedMs.remove(guest);
         released.remove(guest);
+        waits.remove(guest);
+        progressMs.remove(guest);
         holdEnded.run();
       }
     }
@@ -221,7 +273,7 @@ final class HoldLoop {
                 if (self.hasOpenEpoch()) {
                   for (ServiceId guest : guests) {
                     ResumeRule.Facts facts = facts(guest, leased, status);
-                    process.later(0, () -> apply(guest, facts, fresh));
+                    process.later(0, () -> apply(guest, facts, lease, fresh));
                   }
                 }
                 process.later(0, () -> deciding = false);
@@ -243,11 +295,21 @@ final class HoldLoop {
             Optional.ofNullable(status.services().get(guest)).map(ServiceRecord::state)));
   }
 
-  private void apply(ServiceId guest, ResumeRule.Facts facts, BooleanSupplier fresh) {
+  private void apply(
+      ServiceId guest, ResumeRule.Facts facts, OptionalLong lease, BooleanSupplier fresh) {
     if (!isUndecided(guest)) {
       return;
     }
-    switch (ResumeRule.decide(facts, Optional.of(DiskEvidence.NONE))) {
+    var unused = disturbances();
+    long nowMs = self.clock.monotonicMs();
+    waits.compute(
+        guest,
+        (_, before) ->
+            lease.isEmpty()
+                ? null
+                : HoldWait.after(before, lease.getAsLong(), facts.obstacle(), nowMs));
+    boolean blocks = held.awaitsDisks(guest) && !stopped.contains(guest);
+    switch (ResumeRule.decide(facts, blocks ? Optional.empty() : Optional.of(DiskEvidence.NONE))) {
       case ResumeRule.Wait _, ResumeRule.CheckDisks _ -> {}
       case ResumeRule.Discard(String reason) -> discard(guest, reason);
       case ResumeRule.Stop _ -> throw new IllegalStateException("no second cluster is simulated");
@@ -255,6 +317,8 @@ final class HoldLoop {
         if (fresh.getAsBoolean()) {
           held.release(guest);
           released.add(guest);
+          progressMs.remove(guest);
+          past = past.at(nowMs);
         }
       }
     }

@@ -7,7 +7,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ha.files.ImpairmentJson;
+import org.quorate.ha.impairment.Disturbances;
 import org.quorate.ha.impairment.Facility;
+import org.quorate.ha.impairment.ImpairmentKind;
 import org.quorate.ha.impairment.ImpairmentReport;
 import org.quorate.ha.impairment.ImpairmentWatch;
 import org.quorate.ha.impairment.Impairments;
@@ -31,6 +33,9 @@ final class ImpairmentLoop {
 
   private long shownMs;
 
+  /** As of the last round. */
+  private Disturbances past = Disturbances.NONE;
+
   ImpairmentLoop(HaProcess process) {
     this.process = process;
     this.world = process.world;
@@ -46,8 +51,14 @@ final class ImpairmentLoop {
    * @param refreshes publishes even an unchanged report
    */
   void round(boolean refreshes) {
-    SensorReading reading = world.brokenRules.sensorReading(self.facilities.read());
     long nowMs = self.clock.monotonicMs();
+    past = process.holds.disturbances();
+    SensorReading reading =
+        past.filter(
+            world.brokenRules.sensorReading(self.facilities.read()),
+            nowMs - self.facilities.readingAgeMs());
+    self.facilities.doubts.set(
+        self, !reading.provisional().isEmpty() || !reading.unknown().isEmpty());
     watch = watch.step(reading, world.demands.monitoring().settings(), nowMs);
     ImpairmentReport report = watch.report(reading, nowMs);
     long againMs = report.impairments().isEmpty() ? SHOWN_AGAIN_MS : IMPAIRED_AGAIN_MS;
@@ -59,6 +70,11 @@ final class ImpairmentLoop {
     if (shown != null && self.quorate()) {
       self.facilities.reported();
     }
+  }
+
+  /** As {@code ImpairmentRounds.confirmsStorageFault}. */
+  boolean confirmsStorageFault() {
+    return watch.confirms(ImpairmentKind.STORAGE) && past.equals(process.holds.disturbances());
   }
 
   /** The impairments, as that node knows them. */

@@ -44,6 +44,10 @@ public final class Outages {
     return isPresent() && schedule.nowMs() - all.getLast().fromMs() >= ms;
   }
 
+  boolean wasPresentAt(long atMs) {
+    return all.stream().anyMatch(one -> one.fromMs() <= atMs && atMs < one.untilMs());
+  }
+
   /** Whether it was present at any moment of this time. */
   public boolean occurredWithin(long ms) {
     return !all.isEmpty() && all.getLast().untilMs() >= schedule.nowMs() - ms;

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.quorate.ha.crm.PlacementReading;
+import org.quorate.ha.impairment.Disturbances;
 import org.quorate.ha.lrm.Remedy;
 import org.quorate.ha.storage.ImpairedServices;
 import org.quorate.ha.storage.StorageWatch;
@@ -22,6 +23,9 @@ final class StorageLoop {
   private final Set<ServiceId> taken = new HashSet<>();
   private final ImpairmentLoop reports;
   private StorageWatch.Memory memory = StorageWatch.Memory.NOTHING;
+
+  /** As of the last order. */
+  private Disturbances past = Disturbances.NONE;
 
   StorageLoop(HaProcess process, LrmLoop lrm) {
     this.process = process;
@@ -43,7 +47,7 @@ final class StorageLoop {
 
   /** The pending remedies. */
   Map<ServiceId, Remedy> remedies() {
-    return open;
+    return open.isEmpty() || past.equals(process.holds.disturbances()) ? open : Map.of();
   }
 
   /** The LRM carries it out. */
@@ -52,12 +56,11 @@ final class StorageLoop {
   }
 
   private void round() {
-    boolean away = self.lacksStorage();
     if (!world.demands.monitoring().isEnabled()) {
       reports.round(true); // the storage alone needs no round every second
     }
     Map<ServiceId, StorageWatch.Impaired> impaired =
-        away && self.quorate()
+        reports.confirmsStorageFault() && self.quorate()
             ? lrm.lastRound()
                 .map(last -> ImpairedServices.of(placement(self), last.reading(), last.after()))
                 .orElse(Map.of())
@@ -76,6 +79,7 @@ final class StorageLoop {
         world.tell(() -> self.name + " orders the relocation of " + sid + ": " + reason);
         world.witnesses.leavesForStorage(world, self, sid);
         open.put(sid, Remedy.RELOCATE);
+        past = process.holds.disturbances();
         lrm.wake();
       }
       case StorageWatch.Command.Withdraw(ServiceId sid) -> open.remove(sid);

@@ -197,7 +197,7 @@ public final class Watchdog {
   }
 
   /** The number of the LRM's lease; empty without one, and once its guests must stop. */
-  OptionalLong lease() {
+  public OptionalLong lease() {
     return isYoungerThan(lrmTerms.lease().stopGuestsMs())
         ? OptionalLong.of(leaseNumber)
         : OptionalLong.empty();
