@@ -2595,6 +2595,8 @@ export type StorageVolume = {
   verification?: BackupVerification;
   'boot-test'?: BootTest;
   pinned?: string[];
+  suspect?: string;
+  'suspect-coded'?: CodedMessage;
 };
 
 export type StretchStatus = {

@@ -15,6 +15,7 @@
   import EnableContent from '../storage/EnableContent.svelte';
   import { DATASTORE } from '../storage/volumes';
   import BootTestField from './BootTestField.svelte';
+  import FullReadField from './FullReadField.svelte';
 
   const { guests, close }: { guests: Guest[]; close: () => void } = $props();
 
@@ -27,6 +28,7 @@
   let storages = $state.raw<Storage[]>([]);
   let trouble = $state('');
   let tested = $state(false);
+  let fullRead = $state(false);
 
   const datastore = $derived(storages.find(each => each.storage === storage)?.type === DATASTORE);
 
@@ -60,7 +62,7 @@
     const options = filled({
       storage,
       mode,
-      ...(datastore ? { 'boot-test': tested ? '1' : '' } : { compress, 'archive-format': format }),
+      ...(datastore ? { 'boot-test': tested ? '1' : '', 'full-read': fullRead ? '1' : '' } : { compress, 'archive-format': format }),
       'notes-template': notes.replaceAll('\\', '\\\\'),
       protected: kept ? '1' : '',
       remove: '0',
@@ -106,6 +108,7 @@
   {:else if chosen.some(guest => guest.type === 'qemu')}
     <BootTestField bind:checked={tested} />
   {/if}
+  {#if datastore}<FullReadField bind:checked={fullRead} />{/if}
   <Field name="notes-template" label={t('Notes')} bind:value={notes} placeholder={t('before the update')} />
   <Check
     name="protected"

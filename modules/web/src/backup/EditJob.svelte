@@ -15,6 +15,7 @@
   import Field, { type Option } from '../ui/Field.svelte';
   import { t } from '../ui/words';
   import BootTestField from './BootTestField.svelte';
+  import FullReadField from './FullReadField.svelte';
   import GuestChoice from './GuestChoice.svelte';
   import {
     compressions,
@@ -50,6 +51,7 @@
     'archive-format',
     'bwlimit',
     'boot-test',
+    'full-read',
     'cluster-config',
     'notification-mode',
     'mailto',
@@ -115,7 +117,7 @@
 
   /** The options that the chosen storage has no use for are removed, unless the job had that storage before. */
   function applicable(): Values {
-    const unused = datastore ? ['compress', 'archive-format'] : ['boot-test', 'cluster-config'];
+    const unused = datastore ? ['compress', 'archive-format'] : ['boot-test', 'full-read', 'cluster-config'];
     return job && form.storage === before.storage ? values() : { ...values(), ...Object.fromEntries(unused.map(option => [option, ''])) };
   }
 
@@ -215,6 +217,7 @@
     {/if}
   </div>
   {#if datastore}<BootTestField bind:checked={() => isOn(form['boot-test']), on => (form['boot-test'] = on ? '1' : '')} />{/if}
+  {#if datastore}<FullReadField bind:checked={() => isOn(form['full-read']), on => (form['full-read'] = on ? '1' : '')} />{/if}
   <Field name="comment" label={t('Comment')} bind:value={form.comment} />
   <Check name="enabled" label={t('Enabled')} bind:checked={enabled} />
   <Folded

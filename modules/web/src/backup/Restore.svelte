@@ -17,6 +17,7 @@
   import Dialog from '../ui/Dialog.svelte';
   import Field from '../ui/Field.svelte';
   import Icon from '../ui/Icon.svelte';
+  import { say } from '../ui/messages';
   import { t } from '../ui/words';
   import { isBootable, typeOf } from './backups';
 
@@ -103,6 +104,9 @@
 {#snippet fields()}
   {#if backup.verification?.state === 'failed'}<p class="failure">
       <Icon shape="warn" tone="bad" /><span>{t('This backup is damaged, so its restore will probably fail.')}</span>
+    </p>{/if}
+  {#if backup.suspect}<p class="failure">
+      <Icon shape="warn" tone="warn" /><span>{t('This backup is suspect: {why}', { why: say(backup, 'suspect') })}</span>
     </p>{/if}
   <div class:pair={!over}>
     {#if offers(container ? 'VM.Config.Network' : 'VM.Config.Options')}

@@ -7,7 +7,10 @@ import type { Outcome } from './results';
 
 const unknown = (word: string): Outcome => ({ shape: 'dot', tone: 'off', word });
 
-export function verificationOf({ verification }: Stored): Outcome {
+export function verificationOf({ verification, suspect }: Stored): Outcome {
+  if (suspect && verification?.state !== 'failed') {
+    return { shape: 'warn', tone: 'warn', word: t('suspect: it may lack data') };
+  }
   if (!verification) {
     return unknown(t('not verified'));
   }

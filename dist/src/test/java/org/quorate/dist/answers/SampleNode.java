@@ -27,9 +27,13 @@ import org.quorate.dist.Product;
 import org.quorate.guest.lxc.config.IdMap;
 import org.quorate.guest.lxc.rootfs.TreeWalk;
 import org.quorate.guest.lxc.stored.TreeBackup;
+import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
+import org.quorate.model.StorageId;
 import org.quorate.model.local.LocalFrame;
 import org.quorate.model.process.Uninterruptible;
+import org.quorate.storage.tracking.BackupTracking;
+import org.quorate.storage.tracking.ChangeTracking;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -75,9 +79,13 @@ public final class SampleNode implements Closeable {
     TreeWalk.Scope all =
         new TreeWalk.Scope(root, IdMap.PRIVILEGED, List.of(), List.of(), directory);
     try (BackupWriter writer = store.begin()) {
-      TreeBackup tree = new TreeBackup(store, writer, StallGuard.NONE, id, Progress.SILENT);
+      var tracking =
+          new BackupTracking(
+              new ChangeTracking(directory), new NodeName("node1"), new StorageId("backups"), id);
+      TreeBackup tree =
+          new TreeBackup(store, writer, StallGuard.NONE, id, tracking, Progress.SILENT);
       Uninterruptible.run(() -> tree.pass(all, id.time(), 0, () -> {}, Progress.SILENT));
-      tree.commit();
+      tree.commit(_ -> {});
     }
   }
 

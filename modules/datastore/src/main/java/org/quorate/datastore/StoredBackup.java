@@ -18,6 +18,9 @@ import org.quorate.model.Quoted;
 
 /** A finished backup. Whatever is read from it has been checked; it holds nothing open. */
 public final class StoredBackup {
+  /** The annotation of a backup that may lack a write which change tracking has missed. */
+  public static final String SUSPECT = "suspect";
+
   private final Datastore store;
   private final BackupId id;
   private final Manifest manifest;

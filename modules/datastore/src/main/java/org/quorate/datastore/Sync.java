@@ -38,7 +38,8 @@ public final class Sync {
   static final String ORIGIN = "origin";
 
   /** Protection and the result of a verification belong to one copy. */
-  private static final List<String> ANNOTATIONS = List.of("notes", "log", BootTest.ANNOTATION);
+  private static final List<String> ANNOTATIONS =
+      List.of("notes", "log", BootTest.ANNOTATION, StoredBackup.SUSPECT);
 
   /**
    * @param time of the end, in seconds since 1970

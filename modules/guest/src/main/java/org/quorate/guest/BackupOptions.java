@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.LongConsumer;
+import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
+import org.quorate.model.VmId;
 import org.quorate.model.process.Uninterruptible;
 import org.quorate.storage.directory.DirectoryFiles;
 import org.quorate.storage.node.Storages;
@@ -17,6 +19,7 @@ import org.quorate.storage.node.Storages;
  * @param dumpDirectory where the archive goes instead of the storage
  * @param restart present if the guest was shut down for this backup
  * @param addedBytes is told the size of the chunks that a backup has added to a datastore
+ * @param fullRead whether to read everything, and to reset the guest's change tracking
  */
 public record BackupOptions(
     StorageId storage,
@@ -27,7 +30,8 @@ public record BackupOptions(
     PointInTime pointInTime,
     ArchiveFormat format,
     Optional<Restart> restart,
-    LongConsumer addedBytes) {
+    LongConsumer addedBytes,
+    boolean fullRead) {
   /** Starts the guest while the backup has locked its configuration. */
   @FunctionalInterface
   public interface Restart {
@@ -65,7 +69,8 @@ public record BackupOptions(
         pointInTime,
         format,
         restart,
-        _ -> {});
+        _ -> {},
+        false);
   }
 
   /** For a backup to a storage, without a hook script. */
@@ -95,6 +100,14 @@ public record BackupOptions(
   /** For a backup of disks. */
   public BackupOptions(StorageId storage, String compression, long bytesPerSecond) {
     this(storage, compression, bytesPerSecond, FileBackupOptions.DEFAULT);
+  }
+
+  /** Does so if a full read is requested, whatever the target. Call with the guest locked. */
+  public void resetTracking(Storages storages, VmId vmid, Progress progress) throws IOException {
+    if (fullRead) {
+      storages.changeTracking().reset(vmid);
+      progress.line("change tracking is reset: each datastore and replica reads all data once");
+    }
   }
 
   /** Where the archive goes; only the result knows the path of an archive in a dump directory. */

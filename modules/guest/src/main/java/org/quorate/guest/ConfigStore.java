@@ -33,6 +33,7 @@ import org.quorate.model.remote.ReplicaIndex;
 import org.quorate.model.tree.Batch;
 import org.quorate.model.tree.Mount;
 import org.quorate.model.tree.ReplicatedFiles;
+import org.quorate.storage.tracking.ChangeTracking;
 
 /**
  * The configuration files of one type of guest, {@code nodes/NODE/TYPE/ID.conf}. The directory a
@@ -297,7 +298,9 @@ public class ConfigStore<C extends GuestConfig> {
             if (Files.exists(file(node, vmid))) {
               catalogs.retire(vmid);
             }
-            Files.deleteIfExists(file(node, vmid));
+            if (Files.deleteIfExists(file(node, vmid))) {
+              new ChangeTracking(root()).retire(vmid);
+            }
             LockOwners.clear(vmid);
           });
     } catch (FileSystemException refused) {

@@ -12,16 +12,28 @@ import org.quorate.model.Message;
  * @param fingerprint of its key; empty text if it is not encrypted
  * @param pins the operations that need it, such as live restores
  * @param unreadable an I/O error, because of which the other facts are incomplete
+ * @param suspect why it may lack data although it is intact
  */
 public record BackupDetails(
     String fingerprint,
     Optional<Verification.Status> verification,
     Optional<BootTest> bootTest,
     List<String> pins,
-    Optional<Message> unreadable) {
+    Optional<Message> unreadable,
+    Optional<Message> suspect) {
   /** For a file. */
   public static final BackupDetails NONE =
       new BackupDetails("", Optional.empty(), Optional.empty(), List.of(), Optional.empty());
+
+  /** For a backup that is not suspect. */
+  public BackupDetails(
+      String fingerprint,
+      Optional<Verification.Status> verification,
+      Optional<BootTest> bootTest,
+      List<String> pins,
+      Optional<Message> unreadable) {
+    this(fingerprint, verification, bootTest, pins, unreadable, Optional.empty());
+  }
 
   /** Whether it is known not to be restorable. */
   public boolean isDamaged() {

@@ -134,9 +134,9 @@ public record Retention(Map<Rule, Integer> counts) {
 
   /**
    * Marks each backup {@code keep}, {@code remove}, {@code protected} or {@code renamed}. A renamed
-   * backup is kept, because its name does not identify its guest. A damaged backup displaces no
-   * other, nor does an unreadable one, which is kept. Pinned ones are kept, and so is the last that
-   * booted while a later one does not; if none has booted, the last that may.
+   * backup is kept, because its name does not identify its guest. A damaged or suspect backup
+   * displaces no other, nor does an unreadable one, which is kept. Pinned ones are kept, and so is
+   * the last that booted while a later one does not; if none has booted, the last that may.
    *
    * @param now a backup dated later, due to a wrong clock, is kept and displaces no other
    */
@@ -160,6 +160,7 @@ public record Retention(Map<Rule, Integer> counts) {
       List<StoredFile> intact =
           own.stream()
               .filter(file -> !file.details().isDamaged() && !unread.contains(file))
+              .filter(file -> file.details().suspect().isEmpty())
               .toList();
       kept.addAll(unread);
       kept.addAll(keptFiles(intact));

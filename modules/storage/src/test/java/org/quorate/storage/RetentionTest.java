@@ -140,6 +140,34 @@ class RetentionTest {
         .containsExactly("remove", "keep", "remove", "keep");
   }
 
+  @Test
+  void aSuspectBackupDisplacesNoOtherAndIsPrunedLikeAnyOther() {
+    BackupDetails suspect =
+        new BackupDetails(
+            "",
+            Optional.empty(),
+            Optional.empty(),
+            List.of(),
+            Optional.empty(),
+            Optional.of(Message.verbatim("missed")));
+    List<StoredFile> backups =
+        Stream.of(1, 2, 3, 4)
+            .map(
+                day ->
+                    new StoredFile(
+                        VolumeId.parse("store:backup/vm/100/2026-10-0" + day + "T00:00:00Z"),
+                        Content.BACKUP,
+                        1,
+                        0,
+                        "",
+                        false,
+                        day == 2 || day == 3 ? suspect : BackupDetails.NONE))
+            .toList();
+    assertThat(backups)
+        .map(Retention.parse("keep-last=2").marks(backups, NEWEST)::get)
+        .containsExactly("keep", "remove", "keep", "keep");
+  }
+
   private static StoredFile tested(int day, BootTest.State state) {
     return new StoredFile(
         VolumeId.parse("store:backup/vm/100/2026-10-0" + day + "T00:00:00Z"),

@@ -47,6 +47,7 @@ public final class BackupJobMethods implements MethodSet {
           "boot-test",
           "cluster-config",
           "enabled",
+          "full-read",
           "protected",
           "quiet",
           "remove",

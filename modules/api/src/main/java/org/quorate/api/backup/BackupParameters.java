@@ -81,6 +81,10 @@ final class BackupParameters {
             Type.oneOf("tar", "vma"),
             "VMs: tar (the default, with checksums) or vma, which Proxmox VE can restore")
         .optional(
+            BackupRequest.FULL_READ,
+            Type.BOOLEAN,
+            "Read all data instead of the tracked changes, and reset the guests' change tracking for other datastores and for replication")
+        .optional(
             DatastoreOptions.BOOT_TEST,
             Type.BOOLEAN,
             "Datastores: boot each new backup of a VM without a network, and record the result")

@@ -79,7 +79,14 @@ public final class VerifyMethods implements MethodSet {
       StoredVerification stored = StoredVerification.of(storages, volume);
       String guest = BackupName.parse(volume.name()).map(name -> name.vmid().toString()).orElse("");
       return call.tasks()
-          .start("verifybackup", guest, call.user(), log -> stored.run(RestoreChecks::run, log))
+          .start(
+              "verifybackup",
+              guest,
+              call.user(),
+              log -> {
+                stored.run(RestoreChecks::run, log);
+                storages.datastores().suspects(stored.store()).warn(List.of(stored.backup()), log);
+              })
           .toString();
     }
     VmId vmid = BackupName.parse(volume.name()).orElseThrow().vmid();

@@ -23,6 +23,7 @@ import org.quorate.storage.VolumeId;
  * @param path only in the answer for a single volume, as {@code used}
  * @param encrypted the fingerprint of a backup's key
  * @param pinned the operations that need a backup
+ * @param suspect why a backup may lack data although it is intact
  */
 public record StorageVolume(
     String volid,
@@ -40,7 +41,8 @@ public record StorageVolume(
     @Nullable String encrypted,
     @Nullable BackupVerification verification,
     @Nullable BootTest bootTest,
-    @Nullable List<String> pinned) {
+    @Nullable List<String> pinned,
+    Optional<Message> suspect) {
   /**
    * @param state {@code ok}, {@code checksums-only} or {@code failed}
    */
@@ -78,7 +80,8 @@ public record StorageVolume(
         null,
         null,
         null,
-        null);
+        null,
+        Optional.empty());
   }
 
   static StorageVolume of(StoredFile file) {
@@ -105,7 +108,8 @@ public record StorageVolume(
             .or(() -> details.unreadable().map(BackupVerification::unknown))
             .orElse(null),
         details.bootTest().orElse(null),
-        details.pins().isEmpty() ? null : details.pins());
+        details.pins().isEmpty() ? null : details.pins(),
+        details.suspect());
   }
 
   StorageVolume at(String address) {
@@ -125,6 +129,7 @@ public record StorageVolume(
         encrypted,
         verification,
         bootTest,
-        pinned);
+        pinned,
+        suspect);
   }
 }

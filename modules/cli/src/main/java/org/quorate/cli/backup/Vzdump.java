@@ -35,6 +35,7 @@ public final class Vzdump implements Program {
             .example("vzdump 100 101 --storage backups --compress zstd")
             .example("vzdump --all 1 --prune-backups keep-last=3,keep-weekly=4")
             .example("vzdump 100 --lockwait 10")
+            .example("vzdump 100 --storage store --full-read 1")
             .example("vzdump --cluster-config 1 --storage store")
             .example("vzdump --stop 1")
             .spec(session, arguments);

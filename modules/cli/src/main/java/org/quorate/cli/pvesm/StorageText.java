@@ -85,6 +85,9 @@ final class StorageText {
               Objects.toString(row.vmid(), ""));
     }
     for (StorageVolume row : rows) {
+      row.suspect()
+          .ifPresent(
+              why -> session.err().println("backup '" + row.volid() + "' is suspect: " + why));
       var verification = row.verification();
       if (verification != null && List.of("failed", "unknown").contains(verification.state())) {
         session

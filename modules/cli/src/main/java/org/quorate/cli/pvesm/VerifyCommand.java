@@ -66,7 +66,7 @@ final class VerifyCommand {
     CommandSpec spec =
         Commands.command(
             "verify",
-            "Verify a datastore or one backup. Exit code 0: verified; 1: damaged or unreadable; 3: not fully verified.",
+            "Verify a datastore or one backup. Exit code 0: verified; 1: damaged or unreadable; 3: not fully verified, or suspect.",
             parsed -> run(session, parsed, true),
             "pvesm verify backups",
             "pvesm verify backups:backup/vm/100/2026-12-19T18:00:00Z");

@@ -20,7 +20,7 @@ public final class Abbreviation {
 
   /** Options since 0.4.0 that would make a released abbreviation ambiguous. */
   private static final Set<String> YIELDING =
-      Set.of("boot-test", "cluster-config", "encryption-key", "verify-schedule");
+      Set.of("boot-test", "cluster-config", "encryption-key", "full-read", "verify-schedule");
 
   private Abbreviation() {}
 

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
@@ -33,6 +34,7 @@ import org.quorate.guest.blocks.StorageDaemon;
 import org.quorate.guest.blocks.StreamedCopy;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.process.QemuProcess;
 import org.quorate.guest.runtime.GuestFreeze;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.vmfiles.GuestSettings;
@@ -47,6 +49,7 @@ import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
+import org.quorate.model.io.ExplainedIOException;
 import org.quorate.model.process.OperationGuard;
 import org.quorate.model.process.Uninterruptible;
 import org.quorate.model.replication.LocalDisks;
@@ -70,6 +73,9 @@ public final class Backups {
 
   /** Without quorum a configuration cannot be unlocked. */
   private static final Duration AGAIN = Duration.ofSeconds(20);
+
+  /** QEMU closes its sockets shortly before it exits. */
+  private static final Duration EXIT_WAIT = Duration.ofSeconds(1);
 
   /** The subject is the VM ID. The state is the configuration's lock. */
   public static final OperationKind KIND =
@@ -107,7 +113,8 @@ public final class Backups {
   }
 
   /** A disk that is included in the backup. No QEMU has a pending one open. */
-  private record Disk(String key, Volume volume, Image image, boolean seen, boolean pending) {
+  private record Disk(
+      String key, Volume volume, Image image, boolean seen, boolean pending, boolean unmaps) {
     boolean isAttached() {
       return seen && !pending;
     }
@@ -132,9 +139,11 @@ public final class Backups {
   private VolumeId toDatastore(
       VmId vmid, BackupOptions request, LocalDateTime now, Progress progress)
       throws IOException, InterruptedException {
-    try (ChunkedBackup chunks = new ChunkedBackup(storages, vmid, request, progress)) {
+    Instant time = now.atZone(ZoneId.systemDefault()).toInstant();
+    try (ChunkedBackup chunks = new ChunkedBackup(storages, vmid, time, request, progress)) {
       Running backup = lock(vmid);
       try {
+        request.resetTracking(storages, vmid, progress);
         chunks.begin();
         String generation = LocalDisks.of(backup.config.text(), storage -> false).generation();
         Target target =
@@ -147,8 +156,7 @@ public final class Backups {
       } finally {
         backup.end();
       }
-      return chunks.commit(
-          now.atZone(ZoneId.systemDefault()).toInstant(), DatastoreBackup::requireComplete);
+      return chunks.commit(DatastoreBackup::requireComplete);
     }
   }
 
@@ -158,6 +166,7 @@ public final class Backups {
     Running backup = lock(vmid);
     VmConfig config = backup.config;
     try {
+      request.resetTracking(storages, vmid, progress);
       String name = freeName(files, request, vmid, now);
       try (PartialFile archive = files.receive(Content.BACKUP, name);
           FileChannel channel =
@@ -311,7 +320,8 @@ public final class Backups {
               volume,
               storages.open(id),
               drive.bus().isVisibleToGuest(),
-              config.get(drive.key()).isEmpty()));
+              config.get(drive.key()).isEmpty(),
+              drive.unmaps()));
     }
     return disks;
   }
@@ -438,6 +448,7 @@ public final class Backups {
 
     void write(VmConfig config) throws IOException, InterruptedException {
       PointInTimeView taken = requireNonNull(view);
+      Optional<QemuProcess> qemu = processes.find(vmid);
       BlockLayer blocks = processes.blocks(vmid);
       boolean allAttached = disks.stream().allMatch(Disk::isAttached);
       try (StorageDaemon daemon = allAttached ? null : StorageDaemon.start(settings.run())) {
@@ -456,6 +467,13 @@ public final class Backups {
         }
         target.output().write(saved(vmid, config).text(), sources);
       } catch (IOException failed) {
+        if (qemu.isEmpty() || qemu.get().awaitEnd(EXIT_WAIT)) {
+          throw new ExplainedIOException(
+              Message.of(
+                  "backup.qemu-exited",
+                  "cannot back up VM {vmid}: its QEMU process exited during the backup, after a shutdown, stop or crash. Repeat the backup",
+                  vmid));
+        }
         throw taken.explain(failed);
       }
       // A fleecing image that lost a write may have supplied wrong blocks.
@@ -488,7 +506,9 @@ public final class Backups {
         drives.put(
             disk.key(),
             new PointInTimeView.Drive(
-                disk.volume().size().bytes(), requireNonNull(aside.get(disk.key())).path()));
+                disk.volume().size().bytes(),
+                requireNonNull(aside.get(disk.key())).path(),
+                disk.unmaps()));
       }
     }
     return drives;

@@ -40,6 +40,9 @@ public final class PointInTimeView implements AutoCloseable {
   /** The own node of each drive that needs no filter; filled by {@link #prepare}. */
   private final SortedMap<String, String> unwritable = new TreeMap<>();
 
+  /** The drives whose filter passes discard requests on; filled by {@link #prepare}. */
+  private final Set<String> unmapping = new HashSet<>();
+
   /** Set by {@link #prepare}. */
   private int qemuMajor;
 
@@ -52,8 +55,9 @@ public final class PointInTimeView implements AutoCloseable {
    * A drive and its fleecing image.
    *
    * @param aside a file that exists; it is unlinked once QEMU has opened it
+   * @param unmaps whether it takes discard requests; otherwise they need no preserved blocks
    */
-  public record Drive(long bytes, Path aside) {}
+  public record Drive(long bytes, Path aside, boolean unmaps) {}
 
   /** Work that is done while the guest is paused, and must be short. */
   @FunctionalInterface
@@ -97,6 +101,9 @@ public final class PointInTimeView implements AutoCloseable {
                 .top(key)
                 .orElseThrow(() -> new IOException("the VM has no drive '" + key + "'")));
         fleeced.put(key, drive.getValue());
+        if (drive.getValue().unmaps()) {
+          unmapping.add(key);
+        }
       }
     }
     images.create(fleeced);
@@ -162,12 +169,13 @@ public final class PointInTimeView implements AutoCloseable {
         });
   }
 
-  private static Map<String, Object> filter(String drive, String below) {
+  private Map<String, Object> filter(String drive, String below) {
     Map<String, Object> filter = new HashMap<>();
     filter.put("driver", "copy-before-write");
     filter.put("node-name", FILTER + drive);
     filter.put("file", below);
     filter.put("target", FleecingImages.node(drive));
+    filter.put("discard", unmapping.contains(drive) ? "unmap" : "ignore");
     filter.put("on-cbw-error", "break-snapshot");
     filter.put("cbw-timeout", WAIT_SECONDS);
     return filter;

@@ -194,6 +194,11 @@ public record Drive(Bus bus, int index, PropertyString properties) {
         || properties.get("media").orElse("disk").equals("cdrom");
   }
 
+  /** Whether the guest's discard requests reach the volume. */
+  public boolean unmaps() {
+    return properties.get("discard").filter("on"::equals).isPresent();
+  }
+
   /** Whether the guest's writes are discarded when it stops. */
   public boolean discardsWrites() {
     return bus.isVisibleToGuest() && !cdrom() && properties.flag("snapshot", false);

@@ -69,7 +69,12 @@ public abstract class DiskOperations<C extends GuestConfig> {
       long bytesPerSecond) {}
 
   /** The property {@code size} of an option that names a volume. */
-  public record StatedSize(String key, VolumeId volume, Optional<String> size) {}
+  public record StatedSize(String key, VolumeId volume, Optional<String> size) {
+    /** Whether another program has resized the volume. */
+    boolean contradicts(Volume present) {
+      return size.map(DiskSize::parse).filter(stated -> !stated.equals(present.size())).isPresent();
+    }
+  }
 
   protected abstract List<StatedSize> statedSizes(C config);
 
@@ -156,6 +161,12 @@ public abstract class DiskOperations<C extends GuestConfig> {
       guests.requireNoClones(List.of(now.id()));
       // Without quorum the new size could not be recorded, so fail before resizing.
       store.write(vmid, config);
+      if (statedSizes(config).stream()
+          .anyMatch(one -> one.key().equals(key) && one.contradicts(now))) {
+        storages.changeTracking().resized(vmid, key, now.id());
+      } else {
+        storages.changeTracking().growing(vmid, key, now.id(), now.size().bytes());
+      }
       Operation record =
           resizeKind
               .of(vmid + "." + UUID.randomUUID())

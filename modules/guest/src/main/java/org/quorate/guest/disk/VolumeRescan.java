@@ -45,6 +45,9 @@ record VolumeRescan<C extends GuestConfig>(GuestVolumes<C> guests, DiskOperation
         Volume volume = guests.storages().find(id).orElse(null);
         if (volume != null
             && !stated.size().map(DiskSize::parse).equals(Optional.of(volume.size()))) {
+          if (!dryRun && stated.contradicts(volume)) {
+            guests.storages().changeTracking().resized(vmid, stated.key(), id);
+          }
           now = disks.withVolume(now, id, volume);
           progress.line(guests.label(vmid) + ": " + stated.key() + ": size is " + volume.size());
         }

@@ -28,6 +28,13 @@ public final class QemuOutput {
   /** The trace event that QEMU logs when the guest powers off, and on {@code quit}. */
   private static final String SHUTDOWN = "qemu_system_shutdown_request";
 
+  /**
+   * QEMU warns of each backup job whose target reports no cluster size, as an NBD export never
+   * does. The daemon's export takes clusters of QEMU's default size, so the backup is sound.
+   */
+  private static final String NO_CLUSTER_SIZE =
+      "The target block device doesn't provide information about the block size";
+
   /** The file is in memory, and a guest can provoke messages. */
   private static final int MAX_BYTES = 64 << 10;
 
@@ -75,14 +82,14 @@ public final class QemuOutput {
     }
   }
 
-  /** The last lines; empty if the output is unknown. */
+  /** The last lines, without the warning that backups cause; empty if the output is unknown. */
   public Optional<List<String>> lastLines(VmId vmid) {
     try (FileChannel file = FileChannel.open(file(vmid))) {
       String text = StandardCharsets.UTF_8.decode(tail(file, file.size())).toString();
       return Optional.of(
           text.lines()
               .map(line -> line.replaceAll("\\p{Cc}", " ").strip())
-              .filter(line -> !line.isEmpty())
+              .filter(line -> !line.isEmpty() && !line.contains(NO_CLUSTER_SIZE))
               .toList());
     } catch (IOException unknown) {
       return Optional.empty();

@@ -110,7 +110,7 @@ final class DriveArguments {
     options.put("cache.direct", direct && !drive.cdrom() ? "on" : "off");
     // A live restore relies on its flushes.
     options.put("cache.no-flush", cache.equals("unsafe") && !drive.isUnfinished() ? "on" : "off");
-    boolean discard = p.get("discard").orElse("ignore").equals("on");
+    boolean discard = drive.unmaps();
     if (discard) {
       options.put("discard", "unmap");
     }

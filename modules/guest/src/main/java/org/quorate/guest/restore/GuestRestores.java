@@ -167,6 +167,7 @@ public abstract class GuestRestores<C extends GuestConfig> {
       // Before the checks: a guest that appears after them makes the reservation fail.
       Optional<C> old = guests.store().read(vmid);
       Extraction<C> extraction = planner.plan();
+      storages.datastores().warnIfSuspect(archive, progress);
       Operation record =
           kind.of(vmid + "." + UUID.randomUUID())
               .with("vmid", vmid)

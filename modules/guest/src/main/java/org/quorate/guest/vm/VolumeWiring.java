@@ -86,6 +86,10 @@ public final class VolumeWiring {
     receivedDisks = new ReceivedDisks(runtime.settings, runtime.storages);
     pointInTimeDisksFactory =
         new PointInTimeDisks.Factory(
-            runtime.settings, runtime.storages, runtime.processes, runtime.activeVolumes);
+            runtime.settings,
+            runtime.store,
+            runtime.storages,
+            runtime.processes,
+            runtime.activeVolumes);
   }
 }

@@ -16,10 +16,12 @@ import org.quorate.guest.blocks.DurableWrites;
 import org.quorate.guest.blocks.Mirrors;
 import org.quorate.guest.blocks.PointInTimeView;
 import org.quorate.guest.blocks.StorageDaemon;
+import org.quorate.guest.config.Drive;
 import org.quorate.guest.migration.tls.TlsDirectory;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.VmId;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
@@ -49,6 +51,7 @@ public final class PointInTimeDisks implements AutoCloseable {
   private static final String ASIDE = ".aside";
 
   private final GuestSettings settings;
+  private final VmConfigStore store;
   private final Storages storages;
   private final QemuProcesses processes;
   private final ActiveVolumes activeVolumes;
@@ -94,6 +97,7 @@ public final class PointInTimeDisks implements AutoCloseable {
       Optional<IdleTracker> idle)
       throws IOException, InterruptedException {
     this.settings = factory.settings;
+    this.store = factory.store;
     this.storages = factory.storages;
     this.processes = factory.processes;
     this.activeVolumes = factory.activeVolumes;
@@ -202,6 +206,11 @@ public final class PointInTimeDisks implements AutoCloseable {
       return;
     }
     SortedMap<String, PointInTimeView.Drive> drives = new TreeMap<>();
+    List<String> unmapping =
+        Drive.in(store.require(vmid).values()).stream()
+            .filter(Drive::unmaps)
+            .map(Drive::key)
+            .toList();
     for (Disk disk : disks) {
       Path old = beside(disk);
       aside.add(old);
@@ -212,7 +221,10 @@ public final class PointInTimeDisks implements AutoCloseable {
         fleecing.add(DurableWrites.toNew(old.toString()));
       }
       if (disk.seen()) {
-        drives.put(disk.key(), new PointInTimeView.Drive(disk.volume().size().bytes(), old));
+        drives.put(
+            disk.key(),
+            new PointInTimeView.Drive(
+                disk.volume().size().bytes(), old, unmapping.contains(disk.key())));
       }
     }
     if (!still) {
@@ -353,6 +365,7 @@ public final class PointInTimeDisks implements AutoCloseable {
   /** Creates instances from the dependencies that they share. */
   public record Factory(
       GuestSettings settings,
+      VmConfigStore store,
       Storages storages,
       QemuProcesses processes,
       ActiveVolumes activeVolumes) {

@@ -36,6 +36,7 @@ import org.quorate.datastore.BackupWriter;
 import org.quorate.datastore.Datastore;
 import org.quorate.datastore.IndexReader;
 import org.quorate.datastore.StoredBackup;
+import org.quorate.datastore.Sync;
 import org.quorate.datastore.format.DatastoreKey;
 import org.quorate.datastore.format.Index;
 import org.quorate.datastore.format.Manifest;
@@ -50,6 +51,8 @@ import org.quorate.guest.blocks.BlockLayer;
 import org.quorate.guest.blocks.FailingTargets;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.disk.DiskOperations;
+import org.quorate.guest.process.QemuOutput;
+import org.quorate.guest.qemu.RunFiles;
 import org.quorate.guest.replication.SyncBase;
 import org.quorate.guest.replication.SyncPoint;
 import org.quorate.model.ByteSize;
@@ -57,6 +60,7 @@ import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.WatchedProgress;
+import org.quorate.storage.Content;
 import org.quorate.storage.DiskFormat;
 import org.quorate.testing.Suite;
 
@@ -221,12 +225,22 @@ class IncrementalBackupTest {
 
   private void take(long bytesPerSecond, Optional<BackupOptions.Restart> restart, Progress log)
       throws Exception {
+    take("ds", bytesPerSecond, restart, false, log);
+  }
+
+  private void take(
+      String storage,
+      long bytesPerSecond,
+      Optional<BackupOptions.Restart> restart,
+      boolean fullRead,
+      Progress log)
+      throws Exception {
     node.guests
         .backups()
         .take(
             VM,
             new BackupOptions(
-                new StorageId("ds"),
+                new StorageId(storage),
                 "",
                 bytesPerSecond,
                 FileBackupOptions.DEFAULT,
@@ -234,7 +248,8 @@ class IncrementalBackupTest {
                 BackupOptions.PointInTime.PLAIN,
                 ArchiveFormat.TAR,
                 restart,
-                bytes -> log.line("added " + bytes + " bytes")),
+                bytes -> log.line("added " + bytes + " bytes"),
+                fullRead),
             LocalDateTime.of(2026, 12, 19, 18, 0, 8),
             log);
   }
@@ -420,13 +435,7 @@ class IncrementalBackupTest {
   @ValueSource(strings = {"scsi0", "scsi1"})
   void aWriteBehindQemusBackIsFoundAndAllDisksAreRead(String key) throws Exception {
     backedUpRunning("format=raw", "format=raw");
-    try (RandomAccessFile disk = new RandomAccessFile(node.file(VM, key).toFile(), "rw")) {
-      for (long at = 0; at < disk.length(); at += Index.CHUNK_BYTES) {
-        disk.seek(at);
-        disk.write(9);
-      }
-      disk.getFD().sync();
-    }
+    writeBehindQemusBack(key);
     assertThat(backUp()).contains(WHOLE, "scsi1: reading the whole disk");
     assertThat(newest().manifest().attributes()).containsEntry("bitmap-mismatch", key);
     store.remove(newest().id()); // as if that backup had failed
@@ -551,5 +560,198 @@ class IncrementalBackupTest {
     node.guestWrites(VM, "scsi0", "-P 2 12M 4k");
     assertThat(backUp()).contains(NO_BITMAP);
     assertThat(backUp()).contains(changed(0));
+  }
+
+  /** Changes every chunk of a raw disk, so that any sample finds it. The file's time stays. */
+  private void writeBehindQemusBack(String key) throws IOException {
+    Path file = node.file(VM, key);
+    var modified = Files.getLastModifiedTime(file);
+    try (RandomAccessFile disk = new RandomAccessFile(file.toFile(), "rw")) {
+      for (long at = 0; at < disk.length(); at += Index.CHUNK_BYTES) {
+        disk.seek(at);
+        disk.write(9);
+      }
+      disk.getFD().sync();
+    }
+    Files.setLastModifiedTime(file, modified);
+  }
+
+  private BackupLog backUpTo(String storage) throws Exception {
+    BackupLog log = new BackupLog();
+    node.backUp(VM, storage, log);
+    return log;
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"running", "stopped", "failing"})
+  void aMissedWriteEndsTheTrackingForOtherDatastores(String variant) throws Exception {
+    addDatastore("second");
+    create("format=raw");
+    if (!variant.equals("stopped")) {
+      start();
+    }
+    backUpTo("second");
+    backUp();
+    writeBehindQemusBack("scsi0");
+    if (variant.equals("failing")) {
+      BackupLog dying =
+          new BackupLog() {
+            @Override
+            public void warn(String text) {
+              throw new IllegalStateException(text);
+            }
+          };
+      assertThatThrownBy(() -> node.backUp(VM, "second", dying))
+          .hasMessageContaining("no write was tracked");
+    } else {
+      assertThat(backUpTo("second").warnings).hasSize(1);
+    }
+    assertThat(backUp()).contains(WHOLE).doesNotContain("incremental");
+    assertThat(backUp()).contains(changed(0));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aDiskThatWasShrunkAndGrownAgainIsReadInFull(boolean rescan) throws Exception {
+    create("format=qcow2", "format=qcow2");
+    backUp();
+    String file = node.file(VM, "scsi0").toString();
+    FailingTargets.run("qemu-img", "resize", "--shrink", file, "4M");
+    if (rescan) {
+      node.guests.disks().rescan(Optional.of(VM), false, Progress.SILENT);
+      FailingTargets.run("qemu-img", "resize", file, "32M");
+    } else {
+      node.guests.disks().resize(VM, "scsi0", "32M", Optional.empty(), false, Progress.SILENT);
+    }
+    BackupLog log = backUpTo("ds");
+    requireStored("scsi0", content("scsi0"));
+    assertThat(log.warnings).isEmpty();
+    assertThat(String.join("\n", log.lines)).contains(WHOLE, "scsi1: incremental");
+    assertThat(backUp()).contains(changed(0));
+  }
+
+  @Test
+  void aDiscardDuringABackupReachesTheDiskAndTheNextBackup() throws Exception {
+    backedUpRunning("format=raw");
+    node.guestWrites(VM, "scsi0", "-P 2 4M 4k");
+    byte[] before = content("scsi0");
+    String discard = "qemu-io -d /machine/peripheral/scsi0 \"discard 4M 4M\"";
+    node.backUp(VM, "ds", at("incremental", () -> node.guests.machines().monitor(VM, discard)));
+    requireStored("scsi0", before);
+    assertThat(Arrays.mismatch(content("scsi0"), 4 << 20, 8 << 20, new byte[4 << 20], 0, 4 << 20))
+        .isEqualTo(-1);
+    assertThat(backUp()).contains(changed(1));
+  }
+
+  @Test
+  void aBackupSaysThatQemuHasExited() throws Exception {
+    backedUpRunning("format=raw");
+    BackupLog log = at("incremental", () -> node.wiring.runtime.processes.kill(VM));
+    assertThatThrownBy(() -> node.backUp(VM, "ds", log))
+        .hasMessageContaining("its QEMU process exited during the backup");
+    assertThat(store.list()).hasSize(1);
+  }
+
+  @Test
+  void qemusWarningAboutTheBackupTargetIsNotPartOfACrashReport() throws Exception {
+    create("format=raw");
+    start();
+    Path socket = blocks().beside("qmp");
+    QemuOutput output = new QemuOutput(new RunFiles(socket.resolveSibling("").toString()));
+    output.capture(VM, node.wiring.runtime.processes.find(VM).orElseThrow());
+    backUp();
+    assertThat(output.lastLines(VM)).contains(List.of());
+  }
+
+  private List<Boolean> suspectIn(String storage) throws IOException {
+    return node.wiring.runtime.storages.stored(new StorageId(storage)).list(Content.BACKUP).stream()
+        .map(file -> file.details().suspect().isPresent())
+        .toList();
+  }
+
+  @Test
+  void theBackupsSinceTheLastFullReadAreSuspectEverywhere() throws Exception {
+    Datastore second = addDatastore("second");
+    Datastore copies = addDatastore("copies");
+    backedUpRunning("format=raw");
+    backUp();
+    stop();
+    start();
+    assertThat(backUp()).contains(NO_BITMAP);
+    backUpTo("second");
+    Path spoiled = node.backUp(VM, "ds", Progress.SILENT);
+    backUpTo("second");
+    Sync.run(store, copies, _ -> true, false, _ -> {});
+    writeBehindQemusBack("scsi0");
+
+    Path away = Files.move(second.root(), dir.resolve("away"));
+    assertThat(backUpTo("ds").warnings).hasSize(1);
+    Files.move(away, second.root());
+    store.remove(newest().id());
+    backUp();
+    backUp();
+    assertThat(backUpTo("second").warnings).as("it is known already").isEmpty();
+
+    assertThat(suspectIn("ds")).containsExactly(false, false, false, true, false, false);
+    assertThat(suspectIn("second")).containsExactly(false, true, false);
+    assertThat(suspectIn("copies")).containsExactly(false, false, false, true);
+    stop();
+    assertThat(node.restore(spoiled, VM).warnings)
+        .singleElement()
+        .asString()
+        .contains("is suspect");
+    assertThat(node.restore(store.directory(newest().id()), VM).warnings).isEmpty();
+    node.guests.driver().destroy(VM, true, false, Progress.SILENT);
+    assertThat(suspectIn("second")).containsExactly(false, true, false);
+
+    Sync.run(store, copies, _ -> true, false, _ -> {});
+    Files.delete(dir.resolve("pve/priv/quorate-change-tracking/" + VM)); // as in another cluster
+    assertThat(suspectIn("copies")).containsExactly(false, false, false, true, false, false);
+  }
+
+  @Test
+  void aFullReadFindsASmallWriteAndResetsOtherDatastores() throws Exception {
+    addDatastore("second");
+    backedUpRunning("format=raw");
+    backUp();
+    backUpTo("second");
+    Files.write(
+        node.file(VM, "scsi0"), new byte[] {9}, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+    BackupLog log = new BackupLog();
+    take("ds", 0, Optional.empty(), true, log);
+    requireStored("scsi0", content("scsi0"));
+    assertThat(log.lines).contains(WHOLE + "a full read was requested");
+    assertThat(log.warnings).hasSize(1);
+    assertThat(suspectIn("ds")).containsExactly(false, true, false);
+    assertThat(backUpTo("second").lines).anyMatch(line -> line.startsWith(WHOLE));
+    assertThat(backUp()).contains(changed(0));
+  }
+
+  @Test
+  void aFullReadToAnArchiveResetsTheBitmapInAQcow2Image() throws Exception {
+    create("format=qcow2");
+    backUp();
+    take("store", 0, Optional.empty(), true, Progress.SILENT);
+    start();
+    assertThat(backUp()).contains(WHOLE + "its change tracking was reset");
+    assertThat(backUp()).contains(changed(0));
+    assertThat(suspectIn("ds")).containsOnly(false);
+    stop();
+    node.guests.driver().destroy(VM, true, false, Progress.SILENT);
+    assertThat(dir.resolve("pve/priv/quorate-change-tracking")).isEmptyDirectory();
+  }
+
+  @Test
+  void aMismatchThatCouldNotBeRecordedIsRecordedByTheNextBackup() throws Exception {
+    backedUpRunning("format=raw");
+    backUp();
+    writeBehindQemusBack("scsi0");
+    Path obstacle =
+        Files.createDirectories(dir.resolve("pve/priv")).resolve("quorate-change-tracking");
+    BackupLog log = at("incremental", () -> Files.createFile(obstacle));
+    assertThatThrownBy(() -> node.backUp(VM, "ds", log)).hasMessageContaining("--full-read 1");
+    Files.delete(obstacle);
+    assertThat(backUp()).contains(WHOLE + "the change tracking of this guest has missed a write");
+    assertThat(suspectIn("ds")).containsExactly(false, true, false);
   }
 }

@@ -323,7 +323,8 @@ class RunningDisksTest {
     var drive =
         new PointInTimeView.Drive(
             blocks().size(blocks().top("scsi0").orElseThrow()),
-            Files.createFile(dir.resolve("aside")));
+            Files.createFile(dir.resolve("aside")),
+            false);
     try (var view = PointInTimeView.prepare(blocks(), new TreeMap<>(Map.of("scsi0", drive)))) {
       view.take(() -> {});
     }

@@ -52,13 +52,15 @@ class ContainerFileRestoreTest {
 
   private VolumeId backUp(BackupHost host) throws Exception {
     Instant time = Instant.ofEpochSecond(1_700_000_000);
+    BackupId name = new BackupId("ct", "200", time);
     try (BackupWriter writer = host.store.begin()) {
       TreeBackup tree =
           new TreeBackup(
               host.store,
               writer,
               StallGuard.NONE,
-              new BackupId("ct", "200", time),
+              name,
+              host.storages.datastores().tracking(new StorageId("ds"), name),
               Progress.SILENT);
       tree.pass(
           new TreeWalk.Scope(

@@ -85,12 +85,14 @@ class RestoreChecksTest {
     for (String config : List.of(CONTAINER, CONTAINER + "memory: plenty\n")) {
       try (BackupWriter writer = host.store.begin()) {
         writer.addBlob("pct.conf.blob", config.getBytes(UTF_8));
+        BackupId name = new BackupId("ct", "200", time);
         TreeBackup tree =
             new TreeBackup(
                 host.store,
                 writer,
                 StallGuard.NONE,
-                new BackupId("ct", "200", time),
+                name,
+                host.storages.datastores().tracking(new StorageId("ds"), name),
                 Progress.SILENT);
         tree.pass(
             new TreeWalk.Scope(root, IdMap.PRIVILEGED, List.of(), List.of(), directory),

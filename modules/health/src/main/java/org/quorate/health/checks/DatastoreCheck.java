@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
@@ -26,8 +27,11 @@ import org.quorate.health.datastore.MaintenanceRun;
 import org.quorate.health.datastore.StalledRestores;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
+import org.quorate.model.VmId;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.key.KeyRing;
+import org.quorate.storage.tracking.ChangeTracking;
+import org.quorate.storage.tracking.TrackingRecord;
 
 /** The check {@code datastores}. It reads what the nodes have recorded, never a datastore. */
 public record DatastoreCheck(
@@ -58,8 +62,9 @@ public record DatastoreCheck(
         all.stream().map(state -> state.instance().storage()).distinct().toList()) {
       DatastoreFindings.ofKey(storage.id(), keys.status(storage)).ifPresent(findings::add);
     }
+    Map<VmId, TrackingRecord> tracking = new ChangeTracking(cluster.ha().tree().root()).all();
     for (DatastoreState state : all) {
-      List<Finding> own = new ArrayList<>(DatastoreFindings.of(state));
+      List<Finding> own = new ArrayList<>(DatastoreFindings.of(state, tracking));
       if (state.hasSuspendedJobs()) {
         own.add(DatastoreFindings.readOnly(state));
       }

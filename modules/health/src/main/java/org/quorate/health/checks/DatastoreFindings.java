@@ -1,10 +1,13 @@
 package org.quorate.health.checks;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.time.ZoneId;
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.quorate.datastore.BackupId;
 import org.quorate.datastore.RunningWriter;
 import org.quorate.health.Finding;
@@ -21,6 +24,8 @@ import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.key.KeyStatus;
+import org.quorate.storage.tracking.MissedWrite;
+import org.quorate.storage.tracking.TrackingRecord;
 
 /** The findings about a datastore's content and key, and about restores from it. */
 final class DatastoreFindings {
@@ -33,8 +38,15 @@ final class DatastoreFindings {
     return "datastores/" + state.instance().key() + "/" + part;
   }
 
-  static List<Finding> of(DatastoreState state) {
-    List<Finding> findings = new ArrayList<>();
+  static List<Finding> of(DatastoreState state, Map<VmId, TrackingRecord> tracking) {
+    // By ID: a mismatch is in the guest's record, and in the manifest while that backup exists.
+    Map<String, Finding> findings = new LinkedHashMap<>();
+    Consumer<Finding> add = finding -> findings.put(finding.id(), finding);
+    tracking.forEach(
+        (guest, record) ->
+            record.missed().stream()
+                .filter(write -> wasFoundLatelyIn(state, write))
+                .forEach(write -> add.accept(mismatch(state, guest, write))));
     state
         .record()
         .survey()
@@ -42,11 +54,54 @@ final class DatastoreFindings {
             survey -> {
               for (DatastoreSurvey.Problem problem : survey.problems()) {
                 BackupId.parse(problem.backup())
-                    .ifPresent(backup -> findings.add(of(state, problem, backup)));
+                    .ifPresent(backup -> add.accept(of(state, problem, backup)));
               }
-              survey.writers().forEach(writer -> findings.add(unfinished(state, writer)));
+              for (DatastoreSurvey.Suspects suspects : survey.suspects()) {
+                BackupId.parse(suspects.backup())
+                    .ifPresent(backup -> add.accept(suspect(state, suspects, backup)));
+              }
+              survey.writers().forEach(writer -> add.accept(unfinished(state, writer)));
             });
-    return findings;
+    return List.copyOf(findings.values());
+  }
+
+  private static boolean wasFoundLatelyIn(DatastoreState state, MissedWrite write) {
+    return write.storage().equals(state.instance().id().value())
+        && state.instance().node().map(NodeName::value).orElse(write.node()).equals(write.node())
+        && write.found() > state.now().minus(DatastoreSurvey.MISMATCH_SHOWN).getEpochSecond();
+  }
+
+  private static Finding mismatch(DatastoreState state, VmId guest, MissedWrite write) {
+    BackupId backup =
+        new BackupId(write.backupType(), guest.toString(), Instant.ofEpochSecond(write.found()));
+    return of(
+        state,
+        new DatastoreSurvey.Problem(
+            DatastoreSurvey.Kind.BITMAP_MISMATCH,
+            backup.toString(),
+            Message.verbatim(write.disk())),
+        backup);
+  }
+
+  private static Finding suspect(
+      DatastoreState state, DatastoreSurvey.Suspects suspects, BackupId backup) {
+    StorageId storage = state.instance().id();
+    return aboutGuest(
+        Finding.of(
+            suspects.newest() ? HealthStatus.CRITICAL : HealthStatus.WARNING,
+            id(state, "suspect/" + backup.group()),
+            Message.of(
+                "finding.datastores.suspect",
+                "{count} {count|backup|backups} in {datastore} may lack writes that the change tracking had missed; the newest is '{backup}'",
+                suspects.count(),
+                state.instance().label(),
+                backup),
+            Message.of(
+                "remedy.datastores.suspect",
+                "If it is the guest's newest backup there, make a new one, which is complete. 'pvesm list {storage}' names the suspect backups. The finding ends when they are pruned or removed.",
+                storage)),
+        storage,
+        backup);
   }
 
   private static Finding of(
@@ -83,7 +138,7 @@ final class DatastoreFindings {
                       problem.reason()),
                   Message.of(
                       "remedy.datastores.bitmap-mismatch",
-                      "This backup read all data and is complete, but earlier ones may lack data. Check the disk's storage, and whether anything but the guest writes to the disk. The finding ends after 7 days, or when you make a new backup and remove this one."));
+                      "The backups since the last full read are suspect, and the next backup to each datastore reads all data. Check the disk's storage, and whether anything but the guest writes to the disk. The finding ends after 7 days."));
           case BOOT_FAILED ->
               Finding.warning(
                   id(state, "boot-test/" + group),
@@ -98,6 +153,10 @@ final class DatastoreFindings {
                       "Restore it as a new guest and watch its console: it must start its guest agent without a network. Repeat the test with 'pvesm boot-test {volume}'.",
                       VolumeId.of(storage, backup)));
         };
+    return aboutGuest(finding, storage, backup);
+  }
+
+  private static Finding aboutGuest(Finding finding, StorageId storage, BackupId backup) {
     return !backup.type().equals(BackupId.HOST) && VmId.isValid(backup.id())
         ? finding
             .about(Finding.VMID, backup.id())

@@ -96,11 +96,12 @@ public final class DatastoreMaintenance {
         tasks,
         user,
         new Slot(id, MaintenanceJob.VERIFY),
-        log ->
-            VerificationVerdict.of(
-                Verification.all(
-                    storages.datastores().openForVerification(id), RestoreChecks::run, log::line),
-                log));
+        log -> {
+          Datastore store = storages.datastores().openForVerification(id);
+          Verification.Result result = Verification.all(store, RestoreChecks::run, log::line);
+          storages.datastores().suspects(store).warn(store.list(), log);
+          return VerificationVerdict.of(result, log);
+        });
   }
 
   public Upid sync(Tasks tasks, UserId user, DatastoreSync sync) throws IOException {
@@ -234,7 +235,9 @@ public final class DatastoreMaintenance {
       recordAccess(instance, access);
       DatastoreSurvey found =
           DatastoreSurvey.of(
-              store, access == DatastoreRecord.Access.READ_ONLY, states.clock().instant());
+              storages.datastores().suspects(store),
+              access == DatastoreRecord.Access.READ_ONLY,
+              states.clock().instant());
       record(instance, "survey", record -> record.with(found));
       return true;
     } catch (IOException | UncheckedIOException | InvalidInput | Refused unreadable) {

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -18,10 +19,11 @@ import org.quorate.datastore.GarbageCollection;
 import org.quorate.datastore.RunningWriter;
 import org.quorate.datastore.Verification;
 import org.quorate.datastore.format.DamagedData;
-import org.quorate.guest.backup.chunks.ChunkedBackup;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.io.ErrorText;
+import org.quorate.storage.tracking.BackupTracking;
+import org.quorate.storage.tracking.SuspectBackups;
 
 /**
  * What a node has read from a datastore's manifests and annotations. It reads no chunk.
@@ -31,6 +33,7 @@ import org.quorate.model.io.ErrorText;
  * @param configurations the time of each cluster's newest configuration backup, in seconds since
  *     1970
  * @param bootTests the last one of each group of backups
+ * @param suspects those of each guest; apart from the problems, whose kinds older nodes must know
  */
 public record DatastoreSurvey(
     boolean readOnly,
@@ -42,7 +45,8 @@ public record DatastoreSurvey(
     List<RunningWriter> writers,
     Map<String, Long> configurations,
     Map<String, LastBoot> bootTests,
-    Optional<DatastoreUsage> usage) {
+    Optional<DatastoreUsage> usage,
+    List<Suspects> suspects) {
   /** For each kind, since {@code /etc/pve} is small. The counts are complete. */
   private static final int MAX_PROBLEMS = 20;
 
@@ -55,7 +59,7 @@ public record DatastoreSurvey(
   private static final int MAX_BOOT_TESTS = 1000;
 
   /** The backup that found it is sound, so nothing else would end the finding. */
-  private static final Duration MISMATCH_SHOWN = Duration.ofDays(7);
+  public static final Duration MISMATCH_SHOWN = Duration.ofDays(7);
 
   private static final Duration LONGEST_BACKUP = Duration.ofDays(3);
 
@@ -79,11 +83,20 @@ public record DatastoreSurvey(
    */
   public record LastBoot(long time, long seconds, boolean passed) {}
 
+  /**
+   * One guest's backups that may lack a missed write.
+   *
+   * @param backup the newest of them, as {@code TYPE/ID/TIME}
+   * @param newest whether the guest has no newer backup
+   */
+  public record Suspects(String backup, int count, boolean newest) {}
+
   private record Examined(
       BackupId id,
       boolean verified,
       Optional<Message> damage,
       Optional<Message> mismatch,
+      boolean suspect,
       Optional<BootTest> boot) {
     Problem problem(Kind kind, Message reason) {
       return new Problem(kind, id.toString(), reason.shortened(MAX_REASON_CHARS));
@@ -97,9 +110,12 @@ public record DatastoreSurvey(
     // Earlier records have none.
     bootTests =
         Collections.unmodifiableMap(new TreeMap<>(Objects.requireNonNullElse(bootTests, Map.of())));
+    suspects = List.copyOf(Objects.requireNonNullElse(suspects, List.of()));
   }
 
-  static DatastoreSurvey of(Datastore store, boolean readOnly, Instant now) throws IOException {
+  static DatastoreSurvey of(SuspectBackups suspects, boolean readOnly, Instant now)
+      throws IOException {
+    Datastore store = suspects.store();
     List<BackupId> listed = store.list();
     if (store.isForeign()) {
       return new DatastoreSurvey(
@@ -112,14 +128,20 @@ public record DatastoreSurvey(
           List.of(),
           Map.of(),
           Map.of(),
-          Optional.empty());
+          Optional.empty(),
+          List.of());
     }
     if (!readOnly) {
       store.clearDeadWriters();
+      try {
+        suspects.mark(listed);
+      } catch (IOException nextTime) {
+        store.requirePresent(); // a full datastore is still surveyed
+      }
     }
     Map<String, List<Examined>> groups = new TreeMap<>();
     for (BackupId id : listed.reversed()) {
-      examine(store, id, now)
+      examine(suspects, id, now)
           .ifPresent(
               backup -> groups.computeIfAbsent(id.group(), _ -> new ArrayList<>()).add(backup));
     }
@@ -152,7 +174,22 @@ public record DatastoreSurvey(
                         last.logicalBytes(),
                         last.bytes(),
                         last.chunks(),
-                        last.removedBytes())));
+                        last.removedBytes())),
+        groups.values().stream()
+            .flatMap(group -> suspectsOf(group).stream())
+            .sorted(Comparator.comparing(found -> !found.newest()))
+            .limit(MAX_PROBLEMS)
+            .toList());
+  }
+
+  private static Optional<Suspects> suspectsOf(List<Examined> newestFirst) {
+    List<Examined> suspect = newestFirst.stream().filter(Examined::suspect).toList();
+    return suspect.stream()
+        .findFirst()
+        .map(
+            first ->
+                new Suspects(
+                    first.id().toString(), suspect.size(), newestFirst.getFirst().suspect()));
   }
 
   private static Map<String, LastBoot> lastBoots(List<Examined> all) {
@@ -184,8 +221,9 @@ public record DatastoreSurvey(
   }
 
   /** Empty if the backup was removed meanwhile. */
-  private static Optional<Examined> examine(Datastore store, BackupId id, Instant now)
+  private static Optional<Examined> examine(SuspectBackups suspects, BackupId id, Instant now)
       throws IOException {
+    Datastore store = suspects.store();
     Optional<Verification.Status> status = Verification.status(store, id);
     Optional<Message> damage =
         status
@@ -196,7 +234,7 @@ public record DatastoreSurvey(
       if (id.time().isAfter(now.minus(MISMATCH_SHOWN))) {
         mismatch =
             Optional.ofNullable(
-                    store.backup(id).manifest().attributes().get(ChunkedBackup.MISMATCH))
+                    store.backup(id).manifest().attributes().get(BackupTracking.MISMATCH))
                 .map(Message::verbatim);
       }
     } catch (DamagedData | InvalidInput unreadable) {
@@ -211,6 +249,7 @@ public record DatastoreSurvey(
             status.filter(last -> last.state() == Verification.State.OK).isPresent(),
             damage,
             mismatch,
+            suspects.reason(id).isPresent(),
             BootTest.read(store, id).filter(test -> test.state() != BootTest.State.NOT_TESTED)));
   }
 

@@ -147,6 +147,17 @@ record CopyCosts(
                 problem ->
                     problem.kind() != DatastoreSurvey.Kind.BITMAP_MISMATCH
                         && kept.name().endsWith("/" + problem.backup()));
+    if (found.stream()
+        .flatMap(survey -> survey.suspects().stream())
+        .anyMatch(suspects -> kept.name().endsWith("/" + suspects.backup()))) {
+      return RecoveryCost.without(
+              RecoveryCost.Recovery.UNKNOWN,
+              Message.of(
+                  "protection.backup-suspect",
+                  "its newest backup '{backup}' may lack writes that the change tracking had missed",
+                  kept.name()))
+          .shownBy(booted);
+    }
     if (unusable) {
       return RecoveryCost.without(
               RecoveryCost.Recovery.UNKNOWN,

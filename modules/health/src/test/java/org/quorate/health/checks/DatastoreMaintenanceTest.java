@@ -30,9 +30,9 @@ import org.quorate.datastore.BackupId;
 import org.quorate.datastore.BackupWriter;
 import org.quorate.datastore.BootTest;
 import org.quorate.datastore.Datastore;
+import org.quorate.datastore.StoredBackup;
 import org.quorate.datastore.format.DatastoreKey;
 import org.quorate.datastore.format.Index;
-import org.quorate.guest.backup.chunks.ChunkedBackup;
 import org.quorate.guest.backup.job.BackupRecipients;
 import org.quorate.guest.backup.job.BackupReport;
 import org.quorate.health.Words;
@@ -57,6 +57,9 @@ import org.quorate.storage.key.ConfigurationTargets;
 import org.quorate.storage.key.KeyRing;
 import org.quorate.storage.key.KeyText;
 import org.quorate.storage.node.Storages;
+import org.quorate.storage.tracking.BackupTracking;
+import org.quorate.storage.tracking.ChangeTracking;
+import org.quorate.storage.tracking.DiskLineage;
 import org.quorate.testing.Suite;
 
 /** Three nodes maintain real datastores. A task runs when the test says so, or never. */
@@ -413,12 +416,35 @@ class DatastoreMaintenanceTest {
   void aMismatchAndAFailedBootTestOutlastUntestedBackups() throws Exception {
     define(NO_JOBS, NO_JOBS);
     new BootTest(BootTest.State.FAILED, 1, 1, Message.verbatim("no answer"))
-        .write(store(MAIN), backUp(MAIN, "vm", "100", ChunkedBackup.MISMATCH));
+        .write(store(MAIN), backUp(MAIN, "vm", "100", BackupTracking.MISMATCH));
     BackupId second = backUp(MAIN, "vm", "100");
     after(Duration.ZERO);
     assertThat(findings()).containsExactly("critical bitmap-mismatch", "warning boot-test");
     new BootTest(BootTest.State.PASSED, 1, 1, Message.EMPTY).write(store(MAIN), second);
     after(Duration.ofDays(8));
+    assertThat(findings()).isEmpty();
+  }
+
+  @Test
+  void aMissedWriteOutlastsItsBackupAndSuspectBackupsAreReportedWhileTheyExist() throws Exception {
+    define(NO_JOBS, NO_JOBS);
+    BackupId suspect = backUp(MAIN, "ct", "200");
+    BackupTracking failed =
+        new BackupTracking(
+            new ChangeTracking(cluster.tree.root()), new NodeName("node1"), MAIN, suspect);
+    failed.follow(store(MAIN).backup(suspect));
+    failed.missed(DiskLineage.FILES);
+    assertThat(findings()).containsExactly("critical bitmap-mismatch");
+    after(Duration.ZERO);
+    assertThat(findings())
+        .containsExactlyInAnyOrder("critical bitmap-mismatch", "critical suspect");
+    assertThat(store(MAIN).annotation(suspect, StoredBackup.SUSPECT)).isPresent();
+
+    backUp(MAIN, "ct", "200", "tracking.files");
+    after(Duration.ofDays(8));
+    assertThat(findings()).containsExactly("warning suspect");
+    store(MAIN).remove(suspect);
+    after(Duration.ofHours(1));
     assertThat(findings()).isEmpty();
   }
 

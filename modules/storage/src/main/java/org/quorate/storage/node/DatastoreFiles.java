@@ -99,6 +99,8 @@ final class DatastoreFiles implements StoredFiles {
     Optional<BootTest> bootTest =
         readable(() -> BootTest.read(store, backup), Optional.empty(), errors);
     List<String> pins = readable(() -> List.copyOf(store.pins(backup)), List.of(), errors);
+    Optional<Message> suspect =
+        readable(() -> datastores.suspects(store).reason(backup), Optional.empty(), errors);
     return Optional.of(
         new StoredFile(
             id,
@@ -115,7 +117,8 @@ final class DatastoreFiles implements StoredFiles {
                 verification,
                 bootTest,
                 pins,
-                errors.stream().findFirst().map(ErrorText::message))));
+                errors.stream().findFirst().map(ErrorText::message),
+                suspect)));
   }
 
   private interface Reading<T> {

@@ -14,6 +14,7 @@ import org.quorate.datastore.format.DatastoreKey;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
 import org.quorate.model.config.StorageTrait;
 import org.quorate.model.io.ExplainedIOException;
@@ -27,6 +28,8 @@ import org.quorate.storage.VolumeId;
 import org.quorate.storage.key.ConfigurationTargets;
 import org.quorate.storage.key.KeyRing;
 import org.quorate.storage.mount.Mounts;
+import org.quorate.storage.tracking.BackupTracking;
+import org.quorate.storage.tracking.SuspectBackups;
 
 /** Opens the storages of type {@code datastore} on this node. */
 public final class Datastores {
@@ -203,6 +206,24 @@ public final class Datastores {
 
   StoredFiles files(StorageDefinition storage) throws IOException {
     return new DatastoreFiles(this, storage, open(storage, Optional.empty()), node);
+  }
+
+  /** For a new backup of a guest. */
+  public BackupTracking tracking(StorageId id, BackupId name) {
+    return new BackupTracking(storages.changeTracking(), node, id, name);
+  }
+
+  public SuspectBackups suspects(Datastore store) {
+    return new SuspectBackups(storages.changeTracking(), store);
+  }
+
+  /** Logs a warning if the path is that of a suspect backup in a datastore. */
+  public void warnIfSuspect(Path archive, Progress log) throws IOException {
+    Optional<VolumeId> volume = volumeAt(archive);
+    if (volume.isPresent()) {
+      suspects(openWithoutKey(volume.get().storage()))
+          .warn(volume.get().backupId().stream().toList(), log);
+    }
   }
 
   /** Empty if the volume is of another kind. */

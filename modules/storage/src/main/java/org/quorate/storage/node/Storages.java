@@ -52,6 +52,7 @@ import org.quorate.storage.iscsi.IscsiStorage;
 import org.quorate.storage.key.KeyRing;
 import org.quorate.storage.mount.Mounts;
 import org.quorate.storage.nfs.NfsStorage;
+import org.quorate.storage.tracking.ChangeTracking;
 import org.quorate.storage.usage.Aliases;
 import org.quorate.storage.usage.PreallocatedDisks;
 import org.quorate.storage.usage.Reference;
@@ -264,6 +265,11 @@ public final class Storages {
   /** The storages of type {@code datastore}. */
   public Datastores datastores() {
     return new Datastores(this, mounts, node, new KeyRing(etcPve));
+  }
+
+  /** The resets of the guests' change tracking. */
+  public ChangeTracking changeTracking() {
+    return new ChangeTracking(etcPve);
   }
 
   /** How the nodes sign the volumes that they hold. */

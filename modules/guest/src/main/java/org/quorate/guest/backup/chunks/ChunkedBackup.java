@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.quorate.datastore.BackupId;
 import org.quorate.datastore.BackupWriter;
@@ -34,6 +33,7 @@ import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.image.Image;
 import org.quorate.storage.node.Storages;
+import org.quorate.storage.tracking.BackupTracking;
 
 /**
  * One backup of a VM into a datastore: decides what is read of each disk. Closing it before {@link
@@ -41,17 +41,8 @@ import org.quorate.storage.node.Storages;
  */
 public final class ChunkedBackup implements AutoCloseable {
 
-  /**
-   * The manifest attribute with the keys of the disks whose bitmaps missed a write. It is an
-   * annotation of the previous backup too, so that a failed backup does not lose the finding.
-   */
-  public static final String MISMATCH = "bitmap-mismatch";
-
   /** Of so many backups in a row, one reads the whole disk. */
   public static final int FULL_READ_EVERY = 30;
-
-  /** Begins the manifest attribute that counts a disk's backups since it was read in full. */
-  private static final String INCREMENTS = "increments.";
 
   /** Begins the manifest attribute with the state of a disk that no QEMU had open. */
   private static final String STATE = "state.";
@@ -74,10 +65,13 @@ public final class ChunkedBackup implements AutoCloseable {
     }
   }
 
-  /** Either a base, or why there is none. */
-  private record Plan(Optional<DiskBackup.Base> base, String whyNone) {
+  /**
+   * @param base with which the chunks that are read are compared
+   * @param whyAll why the whole disk is read; empty to read the changes since the base
+   */
+  private record Plan(Optional<DiskBackup.Base> base, Optional<String> whyAll) {
     static Plan full(String reason) {
-      return new Plan(Optional.empty(), reason);
+      return new Plan(Optional.empty(), Optional.of(reason));
     }
   }
 
@@ -86,28 +80,39 @@ public final class ChunkedBackup implements AutoCloseable {
   private final BackupOptions options;
   private final Progress progress;
   private final DatastoreWorkers workers;
+  private final BackupId name;
+  private final BackupTracking tracking;
 
   /** By key; filled before the point in time. */
   private final Map<String, DiskChanges> tracked = new HashMap<>();
 
-  /** The keys for {@link #MISMATCH}, as they are found. */
-  private final Set<String> mismatches = new TreeSet<>();
-
   /** Set by {@link #begin}. */
   private @Nullable Destination destination;
 
-  public ChunkedBackup(Storages storages, VmId vmid, BackupOptions options, Progress progress) {
+  /**
+   * @param time names the backup
+   */
+  public ChunkedBackup(
+      Storages storages, VmId vmid, Instant time, BackupOptions options, Progress progress) {
     this.storages = storages;
     this.vmid = vmid;
     this.options = options;
     this.progress = progress;
     this.workers = new DatastoreWorkers(options.storage());
+    this.name = new BackupId(BackupId.VM, vmid.toString(), time.truncatedTo(ChronoUnit.SECONDS));
+    this.tracking = storages.datastores().tracking(options.storage(), name);
   }
 
-  /** Opens the datastore; call first. */
+  /** Opens the datastore; call first, with the guest locked. */
   public void begin() throws IOException, InterruptedException {
     progress.line("creating a backup in datastore '" + options.storage() + "'");
+    tracking.begin();
     destination = workers.call(this::open);
+    Optional<StoredBackup> previous = to().previous();
+    if (previous.isPresent()) {
+      workers.submit(() -> tracking.follow(previous.get()));
+      workers.awaitBacklog(0);
+    }
   }
 
   private Destination open() throws IOException {
@@ -118,9 +123,6 @@ public final class ChunkedBackup implements AutoCloseable {
     String reason = "the datastore has no backup of this VM";
     try {
       if (!earlier.isEmpty()) {
-        store
-            .annotation(earlier.getLast(), MISMATCH)
-            .ifPresent(keys -> mismatches.addAll(List.of(keys.split(",", -1))));
         StoredBackup previous = store.backup(earlier.getLast());
         if (previous.hasCurrentKey()) {
           var authenticated = previous.requireKey();
@@ -183,10 +185,9 @@ public final class ChunkedBackup implements AutoCloseable {
     for (Disk disk :
         disks.stream().filter(one -> tracked.containsKey(one.key())).skip(1).toList()) {
       Plan plan = plan(disk);
-      if (plan.base().isPresent()) {
+      if (plan.whyAll().isEmpty()) {
         DiskBackup backup = backup(disk, plan);
-        backup.readSample();
-        noteMismatch(disk, backup);
+        read(disk, backup, backup::readSample);
       }
     }
     for (Disk disk : disks) {
@@ -198,25 +199,16 @@ public final class ChunkedBackup implements AutoCloseable {
     Plan plan = plan(disk);
     DiskBackup backup = backup(disk, plan);
     long storedBefore = to().writer().storedBytes();
-    int increments =
-        1
-            + to().previousAttribute(INCREMENTS + disk.key())
-                .filter(text -> text.matches("[0-9]{1,9}"))
-                .map(Integer::parseInt)
-                .orElse(0);
-    if (plan.base().isEmpty()) {
-      backup.readRest(plan.whyNone());
-    } else if (increments >= FULL_READ_EVERY) {
-      backup.readRest("one in " + FULL_READ_EVERY + " backups compares all unchanged chunks");
-      noteMismatch(disk, backup);
+    Optional<String> whyAll = plan.whyAll();
+    read(
+        disk, backup, whyAll.isEmpty() ? backup::readChanges : () -> backup.readRest(whyAll.get()));
+    if (whyAll.isPresent()) {
+      tracking.readInFull(disk.key());
+    } else if (backup.hasMismatch()) {
+      backup.readRest("its dirty bitmap has missed a write");
+      tracking.readInFull(disk.key());
     } else {
-      backup.readChanges();
-      noteMismatch(disk, backup);
-      if (backup.hasMismatch()) {
-        backup.readRest("its dirty bitmap has missed a write");
-      } else {
-        to().writer().attribute(INCREMENTS + disk.key(), Integer.toString(increments));
-      }
+      tracking.readChanges(disk.key());
     }
     workers.submit(() -> to().writer().addIndex(disk.indexName(), backup.index()));
     workers.awaitBacklog(0);
@@ -231,7 +223,13 @@ public final class ChunkedBackup implements AutoCloseable {
 
   private DiskBackup backup(Disk disk, Plan plan) {
     return new DiskBackup(
-        disk, workers, to().writer(), plan.base(), options.bytesPerSecond(), progress);
+        disk,
+        workers,
+        to().writer(),
+        plan.base(),
+        options.bytesPerSecond(),
+        () -> tracking.missed(disk.key()),
+        progress);
   }
 
   private Plan plan(Disk disk) throws IOException, InterruptedException {
@@ -246,13 +244,14 @@ public final class ChunkedBackup implements AutoCloseable {
     if (previous == null) {
       return Plan.full(to().whyNone());
     }
-    if (!mismatches.isEmpty()) {
-      return Plan.full("a dirty bitmap of this VM has missed a write");
-    }
     Optional<Manifest.Entry> before = previous.file(disk.indexName());
     if (before.isEmpty() || before.get().size() != disk.bytes()) {
       return Plan.full(
           before.isEmpty() ? "the previous backup does not contain it" : "its size has changed");
+    }
+    Optional<String> whyAll = whyAll(disk.key());
+    if (whyAll.isPresent() && !tracking.isComparable(disk.key())) {
+      return new Plan(Optional.empty(), whyAll);
     }
     boolean untouched =
         changes.state().isPresent()
@@ -265,53 +264,65 @@ public final class ChunkedBackup implements AutoCloseable {
                 .orElse(null);
     if (chunks == null) {
       return Plan.full(
-          "it has no valid dirty bitmap for backup '%s', as after a restart, crash, rollback, restore or disk move, or when a newer backup was removed"
-              .formatted(previous.id()));
+          whyAll.orElse(
+              "it has no valid dirty bitmap for backup '%s', as after a restart, crash, rollback, restore or disk move, or when a newer backup was removed"
+                  .formatted(previous.id())));
     }
     chunks.flip(0, ChunkBitmaps.count(disk.bytes()));
     return workers.call(
         () -> {
           try {
             return new Plan(
-                Optional.of(new DiskBackup.Base(previous.index(disk.indexName()), chunks)), "");
+                Optional.of(new DiskBackup.Base(previous.index(disk.indexName()), chunks)), whyAll);
           } catch (IOException | InvalidInput unusable) {
             return Plan.full(unreadable(unusable));
           }
         });
   }
 
-  private void noteMismatch(Disk disk, DiskBackup backup) throws IOException, InterruptedException {
-    if (!backup.hasMismatch()) {
-      return;
+  /** Why a disk is read in full even if it has a bitmap. */
+  private Optional<String> whyAll(String key) {
+    if (options.fullRead()) {
+      return Optional.of("a full read was requested");
     }
-    StoredBackup previous = to().previous().orElseThrow();
-    mismatches.add(disk.key());
-    progress.warn(
-        "%s differs from backup '%s' where no write was tracked, so earlier backups may lack data: check whether another program writes to the disk, and check its storage"
-            .formatted(disk.key(), previous.id()));
-    workers.submit(
-        () -> {
-          if (previous.store().contains(previous.id())) {
-            previous
-                .store()
-                .annotate(previous.id(), MISMATCH, Optional.of(String.join(",", mismatches)));
-          }
-        });
-    workers.awaitBacklog(0);
+    return tracking
+        .whyReset(key)
+        .or(
+            () ->
+                Optional.of("one in " + FULL_READ_EVERY + " backups compares all unchanged chunks")
+                    .filter(_ -> tracking.lineage(key).next().increments() >= FULL_READ_EVERY));
+  }
+
+  /** Reports a mismatch also if the reading fails afterwards. */
+  private void read(Disk disk, DiskBackup backup, Uninterruptible.Action reading)
+      throws IOException, InterruptedException {
+    try {
+      reading.run();
+    } finally {
+      if (backup.hasMismatch()) {
+        progress.warn(
+            "%s differs from backup '%s' where no write was tracked, so the backups since its last full read are suspect: check whether another program writes to the disk, and check its storage"
+                .formatted(disk.key(), to().previous().orElseThrow().id()));
+      }
+    }
+    if (backup.hasMismatch()) {
+      try {
+        workers.submit(() -> tracking.annotate(to().previous().orElseThrow().store()));
+        workers.awaitBacklog(0);
+      } finally {
+        tracking.missed(disk.key()); // fails the backup if the record still cannot be written
+      }
+    }
   }
 
   /** Makes the backup visible. This cannot be stopped, so release the guest first. */
-  public VolumeId commit(Instant time, RestoreCheck.OfStored check) throws IOException {
-    if (!mismatches.isEmpty()) {
-      to().writer().attribute(MISMATCH, String.join(",", mismatches));
-    }
-    BackupId wanted =
-        new BackupId(BackupId.VM, vmid.toString(), time.truncatedTo(ChronoUnit.SECONDS));
+  public VolumeId commit(RestoreCheck.OfStored check) throws IOException {
+    tracking.addTo(to().writer());
     VolumeId id =
         VolumeId.of(
             options.storage(),
             Uninterruptible.get(
-                Thread.ofPlatform().daemon(), () -> to().writer().commit(wanted, check)));
+                Thread.ofPlatform().daemon(), () -> to().writer().commit(name, check)));
     options.addedBytes().accept(to().writer().storedBytes());
     progress.line("created backup '" + id + "'");
     return id;

@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.quorate.datastore.BackupWriter;
@@ -31,11 +32,17 @@ final class DiskBackup {
   /** The previous index, which is updated in place, and the chunks believed to be unchanged. */
   record Base(Index index, BitSet clean) {}
 
+  /** Records a mismatch durably. */
+  interface MismatchListener {
+    void found() throws IOException;
+  }
+
   private final ChunkedBackup.Disk disk;
   private final DatastoreWorkers workers;
   private final BackupWriter writer;
   private final Optional<Base> base;
   private final long bytesPerSecond;
+  private final MismatchListener listener;
   private final Progress progress;
   private final int count;
   private final Index.Fixed index;
@@ -44,7 +51,7 @@ final class DiskBackup {
   private final BitSet unread = new BitSet();
 
   /** Set by a worker when a clean chunk differs from the previous backup. */
-  private volatile boolean mismatch;
+  private final AtomicBoolean mismatch = new AtomicBoolean();
 
   DiskBackup(
       ChunkedBackup.Disk disk,
@@ -52,12 +59,14 @@ final class DiskBackup {
       BackupWriter writer,
       Optional<Base> base,
       long bytesPerSecond,
+      MismatchListener listener,
       Progress progress) {
     this.disk = disk;
     this.workers = workers;
     this.writer = writer;
     this.base = base;
     this.bytesPerSecond = bytesPerSecond;
+    this.listener = listener;
     this.progress = progress;
     this.count = ChunkBitmaps.count(disk.bytes());
     this.index =
@@ -67,7 +76,7 @@ final class DiskBackup {
   }
 
   boolean hasMismatch() {
-    return mismatch;
+    return mismatch.get();
   }
 
   /** Reads nothing but a sample. */
@@ -185,8 +194,13 @@ final class DiskBackup {
 
   private void stored(Digest digest, int chunk) {
     if (base.filter(from -> from.clean().get(chunk) && !from.index().digest(chunk).equals(digest))
-        .isPresent()) {
-      mismatch = true;
+            .isPresent()
+        && !mismatch.getAndSet(true)) {
+      try {
+        listener.found(); // now, because the rest may take hours, and fail
+      } catch (IOException repeatedAfterTheReading) {
+        progress.line(disk.key() + ": " + ErrorText.describe(repeatedAfterTheReading));
+      }
     }
     index.set(chunk, digest);
   }

@@ -44,6 +44,7 @@ import org.quorate.storage.node.Storages;
  * @param notes a template with {@code {{vmid}}} and other variables
  * @param lockWait the limit of a wait for other backups to the target, and for a locked guest
  * @param stopOthers whether the node's other backups are stopped first
+ * @param fullRead whether to read everything, and to reset the guests' change tracking
  * @param warnings about ignored settings that a user may rely on
  * @param remarks about other ignored settings
  * @param fileRemarks the same for a backup that copies files, to which more options apply
@@ -69,6 +70,7 @@ public record BackupRequest(
     boolean stopOthers,
     BackupRecipients recipients,
     DatastoreOptions datastore,
+    boolean fullRead,
     List<String> warnings,
     List<String> remarks,
     List<String> fileRemarks) {
@@ -85,6 +87,8 @@ public record BackupRequest(
 
   /** The only option that can be repeated; its values are separated by NUL. */
   public static final String EXCLUDE_PATH = "exclude-path";
+
+  public static final String FULL_READ = "full-read";
 
   /** The options that state a retention; {@code maxfiles} is the older one. */
   public static final Set<String> RETENTION = Set.of("prune-backups", "maxfiles");
@@ -165,6 +169,7 @@ public record BackupRequest(
         isSet(options, "stop", false),
         BackupRecipients.of(options),
         DatastoreOptions.of(options, withoutGuests),
+        isSet(options, FULL_READ, false),
         warnings,
         remarks,
         fileRemarks);

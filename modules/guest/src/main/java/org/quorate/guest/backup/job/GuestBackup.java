@@ -265,7 +265,8 @@ final class GuestBackup {
             pointInTime,
             request.format(),
             restart,
-            bytes -> addedBytes = OptionalLong.of(bytes));
+            bytes -> addedBytes = OptionalLong.of(bytes),
+            request.fullRead());
     VolumeId id = source.archiver().take(vmid, how, now.withNano(0), progress);
     Archive made = new Archive(files, id);
     archive = made;

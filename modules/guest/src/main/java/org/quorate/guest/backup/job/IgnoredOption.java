@@ -31,6 +31,7 @@ public record IgnoredOption(String name, Message reason, boolean important) {
           "dumpdir",
           "enabled",
           "exclude",
+          "full-read",
           "job-id",
           "lockwait",
           "mailnotification",

@@ -102,6 +102,7 @@ public record ContainerBackups(
       progress.line("creating archive '" + files.label(file.id()) + "'");
       saveLocked(
           vmid,
+          options,
           (saved, rules) ->
               new ArchiveWriter(saved, rules, options, now.toEpochSecond(ZoneOffset.UTC), file),
           progress);
@@ -137,9 +138,17 @@ public record ContainerBackups(
           guard.call(() -> storages.datastores().openForWriting(options.storage()));
       BackupWriter writer = guard.call(() -> workers.begin(datastore));
       progress.line("creating backup '" + VolumeId.of(options.storage(), name) + "'");
-      TreeBackup tree = new TreeBackup(datastore, writer, guard, name, progress);
+      TreeBackup tree =
+          new TreeBackup(
+              datastore,
+              writer,
+              guard,
+              name,
+              storages.datastores().tracking(options.storage(), name),
+              progress);
       saveLocked(
           vmid,
+          options,
           (saved, rules) -> {
             guard.run(() -> writer.addBlob(ContainerBackup.Stored.CONFIG, saved.bytes()));
             if (rules.isPresent()) {
@@ -161,11 +170,12 @@ public record ContainerBackups(
         throws IOException;
   }
 
-  private void saveLocked(VmId vmid, Opener output, Progress progress)
+  private void saveLocked(VmId vmid, BackupOptions options, Opener output, Progress progress)
       throws IOException, InterruptedException {
     Locked locked = lock(vmid);
     try (RunningOperation running = locked.running()) {
       try {
+        options.resetTracking(storages, vmid, progress);
         ContainerConfig saved = saved(vmid, locked.config(), progress);
         save(vmid, output.open(saved, store.rules(vmid).read()), running, progress);
       } finally {

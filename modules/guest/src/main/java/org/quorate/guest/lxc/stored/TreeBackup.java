@@ -15,12 +15,13 @@ import org.quorate.datastore.RestoreCheck;
 import org.quorate.datastore.StallGuard;
 import org.quorate.datastore.StoredBackup;
 import org.quorate.datastore.format.DamagedData;
-import org.quorate.guest.backup.chunks.ChunkedBackup;
 import org.quorate.guest.lxc.rootfs.TreeWalk;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.process.Uninterruptible;
+import org.quorate.storage.tracking.BackupTracking;
+import org.quorate.storage.tracking.DiskLineage;
 
 /**
  * Stores a container's files in one or more passes. The first reads what has changed since the
@@ -40,17 +41,24 @@ public final class TreeBackup {
   private final BackupWriter writer;
   private final StallGuard guard;
   private final BackupId name;
+  private final BackupTracking tracking;
   private final Progress progress;
 
   /** Replaced by each pass. */
   private @Nullable Pass last;
 
   public TreeBackup(
-      Datastore store, BackupWriter writer, StallGuard guard, BackupId name, Progress progress) {
+      Datastore store,
+      BackupWriter writer,
+      StallGuard guard,
+      BackupId name,
+      BackupTracking tracking,
+      Progress progress) {
     this.guard = guard;
     this.store = store;
     this.writer = writer;
     this.name = name;
+    this.tracking = tracking;
     this.progress = progress;
   }
 
@@ -72,6 +80,10 @@ public final class TreeBackup {
       throws IOException, InterruptedException {
     PassMeter meter = new PassMeter(bytesPerSecond, goOn, progress);
     CatalogWriter.Written tree;
+    if (last == null) {
+      tracking.begin();
+      tracking.readInFull(DiskLineage.FILES);
+    }
     try (EarlierTree earlier =
         last == null
             ? previous(meter)
@@ -85,9 +97,16 @@ public final class TreeBackup {
                 + ". Their files were read again; check the datastore with 'pvesm verify'");
       }
     } catch (TreePass.Mismatch mismatch) {
-      progress.warn("reading all files: " + ErrorText.describe(mismatch));
-      writer.attribute(
-          ChunkedBackup.MISMATCH, "files"); // without the path: a manifest is not encrypted
+      try {
+        tracking.missed(DiskLineage.FILES);
+      } finally {
+        progress.warn(
+            "reading all files: "
+                + ErrorText.describe(mismatch)
+                + ", so the backups since the last full read are suspect");
+        guard.run(() -> tracking.annotate(store));
+      }
+      tracking.readInFull(DiskLineage.FILES);
       tree = walk(scope, Optional.empty(), new PassMeter(bytesPerSecond, goOn, progress), skipped);
     }
     last = new Pass(tree, flushed.minus(MARGIN));
@@ -117,7 +136,11 @@ public final class TreeBackup {
     try {
       StoredBackup backup = guard.call(() -> store.backup(id));
       if (backup.hasCurrentKey()) {
-        return examined(backup, meter);
+        var authenticated = backup.requireKey();
+        guard.run(() -> tracking.follow(backup));
+        Optional<String> reset = tracking.whyReset(DiskLineage.FILES);
+        reset.ifPresent(why -> progress.line("reading all files: " + why));
+        return reset.isPresent() ? null : examined(backup, meter);
       }
       progress.line("reading all files: the encryption key has changed since '" + id + "'");
     } catch (DamagedData | InvalidInput | DateTimeException unusable) {
@@ -128,7 +151,6 @@ public final class TreeBackup {
 
   private EarlierTree examined(StoredBackup backup, PassMeter meter)
       throws IOException, InterruptedException {
-    var authenticated = backup.requireKey();
     Instant settled = Instant.parse(backup.manifest().attributes().getOrDefault(SETTLED, ""));
     EarlierTree tree =
         new EarlierTree(
@@ -139,6 +161,7 @@ public final class TreeBackup {
             settled);
     try {
       tree.examine(meter);
+      tracking.readChanges(DiskLineage.FILES);
       progress.line("reading the files that have changed since '" + backup.id() + "'");
       return tree;
     } catch (IOException | InterruptedException | RuntimeException failed) {
@@ -152,6 +175,7 @@ public final class TreeBackup {
     Pass pass = Objects.requireNonNull(last);
     guard.run(() -> pass.tree().addTo(writer));
     writer.attribute(SETTLED, pass.settled().toString());
+    tracking.addTo(writer);
     return writer.commit(name, check);
   }
 }

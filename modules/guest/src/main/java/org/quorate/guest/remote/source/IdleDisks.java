@@ -29,7 +29,7 @@ final class IdleDisks {
    * @param sinceNanos when its blocks were compared
    * @param points the latest ones, all with the same content
    */
-  private record Device(long turns, long sinceNanos, Set<String> points) {}
+  private record Device(String identity, long turns, long sinceNanos, Set<String> points) {}
 
   private record Key(VmId guest, VolumeId volume) {}
 
@@ -67,6 +67,7 @@ final class IdleDisks {
     long since = System.nanoTime();
     Device last = devices.get(key);
     if (last != null
+        && last.identity().equals(identity)
         && last.turns() == turns
         && since - last.sinceNanos() < DEVICE_TRUST.toNanos()) {
       earlier.stream().filter(last.points()::contains).forEach(same::add);
@@ -74,7 +75,7 @@ final class IdleDisks {
     }
     Set<String> points = new HashSet<>(same);
     points.add(next);
-    devices.put(key, new Device(turns, since, points));
+    devices.put(key, new Device(identity, turns, since, points));
     return same;
   }
 

@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.blocks.BackupBitmap;
@@ -36,6 +37,7 @@ import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.Volume;
+import org.quorate.storage.tracking.TrackingRecord;
 
 /**
  * The source's end of one sync: executes the stages of {@link SyncRound}. The guest's lock is not
@@ -188,10 +190,12 @@ final class OutgoingSync implements SyncStages, Closeable {
     yielding = node.waiters().yieldAfter(vmid, request.turn());
     Set<String> earlier = new HashSet<>();
     known.values().forEach(all -> all.forEach(one -> earlier.add(one.point())));
+    TrackingRecord tracking = node.storages().changeTracking().read(vmid);
+    UnaryOperator<String> generations = key -> tracking.generation(guest.generation(), key);
     List<SentGuest.Disk> needed = new ArrayList<>();
     for (SentGuest.Disk disk : guest.disks()) {
       if (!guest.inUse() && !keepsBitmaps(disk) && !disk.isTree()) { // the host may edit a tree
-        noteIdle(disk, earlier);
+        noteIdle(disk, generations.apply(disk.key()), earlier);
       }
       if (keepsBitmaps(disk) || !select(disk, _ -> Optional.empty()).isEmpty()) {
         needed.add(disk);
@@ -202,7 +206,7 @@ final class OutgoingSync implements SyncStages, Closeable {
             BackupBitmap.prefix("remote " + request.remote()), earlier, proposal.point());
     views =
         switch (guest.type()) {
-          case VM -> new VmViews(node, vmid, needed, guest.generation(), series, progress);
+          case VM -> new VmViews(node, vmid, needed, generations, series, progress);
           case CONTAINER ->
               new ContainerViews(node, vmid, needed, guest.inUse(), this::requireTurn, progress);
         };
@@ -229,9 +233,10 @@ final class OutgoingSync implements SyncStages, Closeable {
             || node.storages().changes(volume.id()).isPresent());
   }
 
-  private void noteIdle(SentGuest.Disk disk, Set<String> earlier) throws IOException {
+  private void noteIdle(SentGuest.Disk disk, String generation, Set<String> earlier)
+      throws IOException {
     if (DiskChanges.isExclusive(node.storages(), vmid, disk.key(), disk.volume(), progress)) {
-      String identity = DiskChanges.identity(guest.generation(), disk.key());
+      String identity = DiskChanges.identity(generation, disk.key());
       unchanged.put(
           disk.key(),
           idleDisks.note(vmid, disk.volume().id(), identity, earlier, proposal.point()));

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.quorate.guest.blocks.BlockLayer;
 import org.quorate.guest.blocks.ChunkBitmaps;
@@ -28,7 +29,10 @@ final class VmViews implements DiskViews {
   private final RemoteSyncSource.Node node;
   private final VmId vmid;
   private final List<SentGuest.Disk> disks;
-  private final String generation;
+
+  /** Each disk's, by its key. */
+  private final UnaryOperator<String> generations;
+
   private final DiskChanges.Series series;
   private final Progress progress;
 
@@ -42,13 +46,13 @@ final class VmViews implements DiskViews {
       RemoteSyncSource.Node node,
       VmId vmid,
       List<SentGuest.Disk> disks,
-      String generation,
+      UnaryOperator<String> generations,
       DiskChanges.Series series,
       Progress progress) {
     this.node = node;
     this.vmid = vmid;
     this.disks = disks;
-    this.generation = generation;
+    this.generations = generations;
     this.series = series;
     this.progress = progress;
   }
@@ -75,7 +79,13 @@ final class VmViews implements DiskViews {
       if (DiskChanges.canTrack(storages, vmid, disk.key(), disk.volume(), progress)) {
         tracked.put(
             disk.key(),
-            new DiskChanges(storages, disk.key(), disk.volume(), generation, series, progress));
+            new DiskChanges(
+                storages,
+                disk.key(),
+                disk.volume(),
+                generations.apply(disk.key()),
+                series,
+                progress));
       }
     }
     open = node.views().toRead(vmid, disks.stream().map(VmViews::of).toList(), this::trackIdle);

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.quorate.guest.blocks.Bitmaps;
 import org.quorate.guest.blocks.DiskTransfer;
@@ -31,6 +32,7 @@ import org.quorate.model.replication.ReplicaCatalog;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.Volume;
 import org.quorate.storage.node.Storages;
+import org.quorate.storage.tracking.TrackingRecord;
 
 /** One disk in one round of replication: what it starts from, its bitmaps, and its transfer. */
 final class DiskSync {
@@ -111,8 +113,14 @@ final class DiskSync {
     persistent = disk.volume().format() == DiskFormat.QCOW2 && !open.isReadOnly(disk);
     Replica replica = there.replica();
     boolean base = disk.volume().id().isBase();
-    boolean held = there.holds(copy(), catalog, target);
-    boolean resumable = there.canResume(copy(), catalog, target);
+    TrackingRecord tracking = storages.changeTracking().read(vmid);
+    Predicate<SyncPoint> stale = point -> tracking.isStale(point.id(), copy().volume().toString());
+    boolean held = there.holds(copy(), catalog, target) && replica.whole().filter(stale).isEmpty();
+    boolean resumable =
+        there.canResume(copy(), catalog, target) && replica.arriving().filter(stale).isEmpty();
+    if (replica.whole().filter(stale).isPresent() && !resumable) {
+      stored.progress().line(key() + ": sending the whole disk: its change tracking was reset");
+    }
     if (held && base) {
       basis = SyncBase.SAME;
     } else if (held && settled && idle) {

@@ -66,6 +66,7 @@ class DiskBackupTest {
               writer,
               Optional.empty(),
               0,
+              () -> {},
               log);
       FutureTask<Index> copy =
           new FutureTask<>(

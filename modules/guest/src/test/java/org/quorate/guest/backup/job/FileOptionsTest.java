@@ -59,4 +59,13 @@ class FileOptionsTest {
     assertThat(request.remarks()).hasSize(3);
     assertThat(request.fileRemarks()).isEmpty();
   }
+
+  @Test
+  void aJobCanAskForAFullRead() {
+    var job = SectionConfig.parse("vzdump: a\n\tall 1\n\tfull-read 1\n").sections().getFirst();
+    BackupRequest request = BackupRequest.of(BackupRequest.options(job));
+    assertThat(request.fullRead()).isTrue();
+    assertThat(request.warnings()).isEmpty();
+    assertThat(BackupRequest.of(Map.of("all", "1")).fullRead()).isFalse();
+  }
 }

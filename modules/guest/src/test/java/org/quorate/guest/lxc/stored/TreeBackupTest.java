@@ -41,7 +41,12 @@ import org.quorate.guest.lxc.rootfs.TarReader;
 import org.quorate.guest.lxc.rootfs.TreeFile;
 import org.quorate.guest.lxc.rootfs.TreeWalk;
 import org.quorate.guest.lxc.rootfs.UnpackOptions;
+import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
+import org.quorate.model.StorageId;
+import org.quorate.storage.tracking.BackupTracking;
+import org.quorate.storage.tracking.ChangeTracking;
+import org.quorate.storage.tracking.SuspectBackups;
 import org.quorate.testing.Seeds;
 
 class TreeBackupTest {
@@ -87,13 +92,19 @@ class TreeBackupTest {
     return CopyNode.sh(root, script);
   }
 
+  private ChangeTracking tracking() {
+    return new ChangeTracking(directory.resolve("pve"));
+  }
+
   /** Makes a further pass after each script. */
   private StoredBackup backUp(String... scripts) throws Exception {
     log.clear();
     now = now.plusSeconds(1);
     try (BackupWriter writer = store.begin()) {
-      TreeBackup tree =
-          new TreeBackup(store, writer, StallGuard.NONE, new BackupId("ct", "200", now), progress);
+      BackupId name = new BackupId("ct", "200", now);
+      var tracking =
+          new BackupTracking(tracking(), new NodeName("node1"), new StorageId("ds"), name);
+      TreeBackup tree = new TreeBackup(store, writer, StallGuard.NONE, name, tracking, progress);
       TreeWalk.Scope scope =
           new TreeWalk.Scope(root, IdMap.PRIVILEGED, List.of(), excludes, directory);
       tree.pass(scope, now, 0, () -> {}, progress);
@@ -222,7 +233,14 @@ cp large tail; truncate -s 8M tail; echo end >>tail
   @Test
   void theSampleFindsAChangeThatLeftTheTimesAlone() throws Exception {
     write("a", 4);
+    Datastore finding = store;
+    Datastore.create(Files.createDirectory(directory.resolve("second")));
+    Datastore second = Datastore.open(directory.resolve("second"), Optional.empty());
     StoredBackup first = backUp();
+    store = second;
+    BackupId full = backUp().id();
+    BackupId incremental = backUp().id();
+    store = finding;
     try (BackupWriter writer = store.begin();
         IndexReader reader = first.reader(first.index(StoredTree.CATALOG))) {
       CatalogCursor cursor = new CatalogCursor(reader, 0);
@@ -236,6 +254,16 @@ cp large tail; truncate -s 8M tail; echo end >>tail
     StoredBackup next = backUp();
     assertThat(next.manifest().attributes()).containsKey("bitmap-mismatch");
     assertRestores(next);
+
+    store = second;
+    BackupId later = backUp().id();
+    assertThat(log.getFirst()).startsWith("reading all files").contains("has missed a write");
+    SuspectBackups suspects = new SuspectBackups(tracking(), second);
+    assertThat(suspects.reason(incremental)).isPresent();
+    assertThat(suspects.reason(full)).isEmpty();
+    assertThat(suspects.reason(later)).isEmpty();
+    assertThat(suspects.reason(backUp().id())).isEmpty();
+    assertThat(log.getFirst()).startsWith("reading the files that have changed");
   }
 
   @Test

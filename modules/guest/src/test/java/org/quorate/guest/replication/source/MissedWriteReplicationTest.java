@@ -1,0 +1,102 @@
+package org.quorate.guest.replication.source;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.LocalDateTime;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.datastore.Datastore;
+import org.quorate.guest.BackupLog;
+import org.quorate.guest.BackupOptions;
+import org.quorate.guest.StartOptions;
+import org.quorate.model.Progress;
+import org.quorate.model.StorageId;
+import org.quorate.model.process.Program;
+import org.quorate.storage.tracking.ChangeTracking;
+import org.quorate.testing.Suite;
+
+/** A replica gets the writes that its dirty bitmap is known to lack. */
+@Tag(Suite.GUESTS)
+class MissedWriteReplicationTest extends ReplicaScenario {
+  private String nameOf(String key) throws Exception {
+    return source.config(VM).get(key).orElseThrow().replaceAll(".*/|,.*", "");
+  }
+
+  private BackupLog backUp() throws Exception {
+    BackupLog log = new BackupLog();
+    source
+        .backups()
+        .take(
+            VM,
+            new BackupOptions(new StorageId("ds"), "", 0),
+            LocalDateTime.of(2026, 12, 19, 18, 0),
+            log);
+    return log;
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aWriteThatABackupHasFoundReachesTheReplica(boolean running) throws Exception {
+    Path root = Files.createDirectory(dir.resolve("ds"));
+    Datastore.create(root);
+    Files.writeString(
+        dir.resolve("pve/node1.cfg"),
+        "\ndatastore: ds\n\tpath " + root + "\n",
+        StandardOpenOption.APPEND);
+    set(source, "scsi1", "own:0.00390625,format=raw");
+    Path disk = file(NODE1, nameOf("scsi1"));
+    if (running) {
+      source.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
+    }
+    copy(source, NODE2);
+    backUp();
+    var modified = Files.getLastModifiedTime(disk);
+    Files.write(disk, new byte[] {9}, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+    Files.setLastModifiedTime(disk, modified);
+
+    assertThat(backUp().warnings).hasSize(1);
+    assertThat(replicaOn(NODE2)).as("until the next sync, it is the best there is").isEqualTo("OK");
+    copy(source, NODE2);
+
+    holds(file(NODE2, nameOf("scsi1")), "-P 9 0 1");
+  }
+
+  @Test
+  void aDiskThatWasShrunkAndGrownAgainIsSentInFull() throws Exception {
+    set(source, "scsi1", "own:0.00390625,format=qcow2");
+    Path disk = file(NODE1, nameOf("scsi1"));
+    fill(disk, "-P 7 0 4M");
+    copy(source, NODE2);
+    Program.Result shrunk =
+        Program.run(List.of("qemu-img", "resize", "--shrink", disk.toString(), "1M"), LIMIT);
+    assertThat(shrunk.exitCode()).as(shrunk.errors()).isZero();
+    source.disks().resize(VM, "scsi1", "4M", Optional.empty(), false, progress);
+
+    copy(source, NODE2);
+
+    holds(file(NODE2, nameOf("scsi1")), "-P 7 0 1M", "-P 0 1M 3M");
+  }
+
+  @Test
+  void onlyTheNextSyncAfterAResetIsFullAndNoneAfterAGrowth() throws Exception {
+    set(source, "scsi1", "own:0.00390625,format=qcow2");
+    copy(source, NODE2);
+    new ChangeTracking(dir.resolve("pve")).reset(VM);
+    assertThat(sync()).contains("scsi1: sending the whole disk: its change tracking was reset");
+    source.disks().resize(VM, "scsi1", "+1M", Optional.empty(), false, progress);
+    assertThat(sync()).noneMatch(line -> line.contains("whole disk"));
+  }
+
+  private List<String> sync() throws Exception {
+    BackupLog log = new BackupLog();
+    assertThat(source.replication().copy(VM, 0, NODE2, 0, Optional.empty(), log)).isPresent();
+    return log.lines;
+  }
+}
