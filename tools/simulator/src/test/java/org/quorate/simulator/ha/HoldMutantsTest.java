@@ -20,10 +20,11 @@ import org.quorate.simulator.ha.invariant.NoEndlessHold;
 import org.quorate.simulator.ha.invariant.NoNeedlessBarrier;
 import org.quorate.simulator.ha.invariant.NoStaleRestart;
 import org.quorate.simulator.ha.world.BrokenRules;
+import org.quorate.simulator.ha.world.Facilities;
 
 /** Held guests and their storage: each story passes, and violates an invariant with a mutant. */
 class HoldMutantsTest {
-  private static final int SEEDS_MAX = 500;
+  private static final int SEEDS_MAX = 2_000;
 
   private static final BrokenRules NO_DEADLINE =
       new BrokenRules() {
@@ -103,19 +104,32 @@ class HoldMutantsTest {
   }
 
   @Test
-  void randomRunsFindEachMutant() {
-    assertFound(NO_DEADLINE, NoEndlessHold::new);
-    assertFound(TRUSTS_OLD_READINGS, NoStaleRestart::new);
-    assertFound(IGNORES_PROGRESS, NoNeedlessBarrier::new);
+  void randomRunsFindAHoldWithoutADeadline() {
+    assertFound(NO_DEADLINE, NoEndlessHold::new, StorageAway.class);
   }
 
-  private static void assertFound(BrokenRules mutant, Supplier<Invariant> invariant) {
+  @Test
+  void randomRunsFindARestartOnAnOldReading() {
+    assertFound(TRUSTS_OLD_READINGS, NoStaleRestart::new, LateSensor.class);
+  }
+
+  @Test
+  void randomRunsFindANeedlessBarrier() {
+    assertFound(IGNORES_PROGRESS, NoNeedlessBarrier::new, SlowDrains.class);
+  }
+
+  /** Saves the time of the seeds that are unlikely to find the mutant. */
+  private static boolean isPromising(Plan plan, Class<?> fault) {
+    return plan.shape().demands().monitoring().graceMs(Facilities.STORAGE) < 60_000
+        && plan.troubles().stream().anyMatch(one -> one.fault() instanceof NetworkOutage)
+        && plan.troubles().stream().anyMatch(one -> fault.isInstance(one.fault()));
+  }
+
+  private static void assertFound(
+      BrokenRules mutant, Supplier<Invariant> invariant, Class<?> fault) {
     Run.Report found =
         LongStream.range(0, SEEDS_MAX)
-            .filter(
-                seed ->
-                    ImpairedRun.plan(seed, OptionalInt.empty()).troubles().stream()
-                        .anyMatch(trouble -> trouble.fault() instanceof NetworkOutage))
+            .filter(seed -> isPromising(ImpairedRun.plan(seed, OptionalInt.empty()), fault))
             .mapToObj(
                 seed ->
                     run(seed, ImpairedRun.terms().breaking(mutant).checkingOnly(invariant.get())))

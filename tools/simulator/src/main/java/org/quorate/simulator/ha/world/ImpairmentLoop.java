@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.ha.files.ImpairmentJson;
 import org.quorate.ha.impairment.Disturbances;
 import org.quorate.ha.impairment.Facility;
+import org.quorate.ha.impairment.Impairment;
 import org.quorate.ha.impairment.ImpairmentKind;
 import org.quorate.ha.impairment.ImpairmentReport;
 import org.quorate.ha.impairment.ImpairmentWatch;
@@ -74,7 +75,18 @@ final class ImpairmentLoop {
 
   /** As {@code ImpairmentRounds.confirmsStorageFault}. */
   boolean confirmsStorageFault() {
-    return watch.confirms(ImpairmentKind.STORAGE) && past.equals(process.holds.disturbances());
+    if (watch.tracked().isEmpty() || !past.equals(process.holds.disturbances())) {
+      return false;
+    }
+    ImpairmentReport own = watch.report(SensorReading.NOTHING, self.clock.monotonicMs());
+    return world
+        .brokenRules
+        .impairments(Impairments.NONE.with(Map.of(self.name, own)))
+        .of(self.name)
+        .stream()
+        .anyMatch(
+            one ->
+                one.kind() == ImpairmentKind.STORAGE && one.stage() == Impairment.Stage.CONFIRMED);
   }
 
   /** The impairments, as that node knows them. */
