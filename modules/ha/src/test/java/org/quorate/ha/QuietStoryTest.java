@@ -30,7 +30,7 @@ class QuietStoryTest extends ServiceStoryTest {
 
     stage.movesFail.clear();
     assertThat(stage.secondsUntil(() -> stage.runs("vm:101", "node2"))).isLessThan(120);
-    stage.rounds(2);
+    stage.secondsUntil(() -> stage.record("vm:101").running());
     assertThat(stage.record("vm:101").maintenanceNode()).isNull();
     assertThat(stage.record("vm:101").extra()).isEmpty();
   }

@@ -11,6 +11,7 @@ import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import org.quorate.fencing.ledger.ProofScope;
 import org.quorate.ha.crm.Crm;
 import org.quorate.ha.crm.CrmCommand;
 import org.quorate.ha.crm.CrmMemory;
@@ -61,7 +62,16 @@ final class Stage {
   final TreeMap<NodeName, Node> nodes = new TreeMap<>();
   final TreeMap<ServiceId, ServiceConfig> services = new TreeMap<>();
   PlacementReading placement = PlacementReading.none();
+
+  /** The nodes that are proven to have no power. */
   final Set<NodeName> provenOff = new TreeSet<>();
+
+  /** The proofs about other nodes. */
+  final Map<NodeName, ProofScope> narrowProofs = new TreeMap<>();
+
+  /** The configurations that a master has moved or rewritten. */
+  final List<CrmCommand.MoveConfig> moves = new ArrayList<>();
+
   final Set<NodeName> startsFail = new HashSet<>();
   final Set<ServiceId> movesFail = new HashSet<>();
   final Set<ServiceId> stopsFail = new HashSet<>();
@@ -177,6 +187,7 @@ final class Stage {
     node.crmShutdown = false;
     node.lrmShutdown = null;
     provenOff.remove(node(name));
+    narrowProofs.remove(node(name));
   }
 
   void rounds(int count) {
@@ -228,7 +239,7 @@ final class Stage {
             lrmStatuses,
             services,
             !queue.isEmpty(),
-            provenOff,
+            proofs(),
             placement,
             node.crmShutdown,
             attendance,
@@ -242,6 +253,12 @@ final class Stage {
     }
     node.crm = done.memory();
     done.commands().forEach(command -> carryOut(self, node, command));
+  }
+
+  private Map<NodeName, ProofScope> proofs() {
+    Map<NodeName, ProofScope> proofs = new TreeMap<>(narrowProofs);
+    provenOff.forEach(node -> proofs.put(node, ProofScope.HOST));
+    return proofs;
   }
 
   private boolean toldUnguarded(NodeName self) {
@@ -324,8 +341,10 @@ final class Stage {
       case CrmCommand.OpenWatchdog() -> node.watchdogs.add("crm");
       case CrmCommand.FeedWatchdog() -> {}
       case CrmCommand.CloseWatchdog() -> node.watchdogs.remove("crm");
-      case CrmCommand.MoveConfig(ServiceId sid, NodeName from, NodeName to) ->
-          services.computeIfPresent(sid, (id, config) -> config.withHome(to));
+      case CrmCommand.MoveConfig move -> {
+        moves.add(move);
+        services.computeIfPresent(move.service(), (id, config) -> config.withHome(move.to()));
+      }
       case CrmCommand.RequestState(ServiceId sid, RequestedState state) ->
           services.computeIfPresent(sid, (id, config) -> config.withRequested(state));
       case CrmCommand.MigrateGroups groups ->

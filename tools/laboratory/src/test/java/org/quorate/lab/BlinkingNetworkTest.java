@@ -96,7 +96,8 @@ class BlinkingNetworkTest {
     LabNode survivor = GUEST.awaitRestart(boot);
     assertThat(survivor).isNotEqualTo(host);
     assertThat(LAB.run(survivor, "ha-manager", "status"))
-        .contains("ledger " + host.name() + " lost", "proven off by lease");
+        .contains(
+            "ledger " + host.name() + " lost", "its HA guests are fenced by lease, but the host");
     LAB.run(survivor, "mv", config(host, 211), config(survivor, 211));
     GUEST.awaitHeldOn(host);
     FAULTS.healLinks();

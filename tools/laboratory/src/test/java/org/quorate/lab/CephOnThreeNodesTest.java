@@ -344,7 +344,8 @@ class CephOnThreeNodesTest {
         "the guest elsewhere",
         NODE1,
         () -> status(NODE1).matches("(?s).*vm:100 \\((?!" + host.name() + ")node., started\\).*"));
-    assertThat(status(NODE1)).contains("ledger " + host.name() + " lost", "proven off by storage");
+    assertThat(status(NODE1))
+        .contains("ledger " + host.name() + " lost", "its HA guests are fenced by storage");
     assertThat(ceph(NODE1, "osd", "blocklist", "ls")).contains(":0/0");
     LAB.waitFor("its new boot's record", NODE1, () -> RECORD.anotherBoot(NODE1, boot));
     assertThat(ceph(NODE1, "osd", "stat")).as("its OSD still serves").contains("3 up");

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.model.InvalidInput;
 import org.quorate.simulator.scenario.Agreement;
 import org.quorate.simulator.scenario.EventJson;
+import org.quorate.simulator.scenario.IntendedDifferences;
 import org.quorate.simulator.scenario.Outcome;
 import org.quorate.simulator.scenario.ScenarioError;
 import org.quorate.simulator.scenario.ScenarioFile;
@@ -32,7 +33,8 @@ import picocli.CommandLine.Spec;
       "",
       "FILE is a scenario, or a directory of them (*.json, *.scenario). If a file has expected",
       "results, every event must agree in order, time and meaning, and so must the final",
-      "cluster state. Exit 0: all agree; 1: something differs or cannot be run.",
+      "cluster state. Exit 0: all agree, or differ on purpose; 1: something else differs or",
+      "cannot be run.",
       "",
       "Examples:",
       "  ./quorate simulate scenario reboot1.json --events",
@@ -68,6 +70,9 @@ final class SimulateScenario implements Callable<Integer> {
       description = "update the expected results in the scenario files (not in recordings)")
   boolean rewrite;
 
+  /** The scenarios so far that differ on purpose. */
+  private int intended;
+
   @Override
   public Integer call() {
     PrintWriter to = spec.commandLine().getOut();
@@ -93,7 +98,12 @@ final class SimulateScenario implements Callable<Integer> {
       }
     }
     if (!events && all.size() > 1) {
-      to.println(agreeing + " of " + all.size() + " scenarios agree");
+      to.println(
+          (agreeing - intended)
+              + " of "
+              + all.size()
+              + " scenarios agree"
+              + (intended == 0 ? "" : ", " + intended + " differ on purpose"));
     }
     to.flush();
     return agreeing == all.size() ? 0 : SOMETHING_DIFFERS;
@@ -144,6 +154,14 @@ final class SimulateScenario implements Callable<Integer> {
       lines.forEach(to::println);
     }
     Agreement agreement = Agreement.of(scenario, outcome);
+    if (IntendedDifferences.explain(scenario.scenario().name(), agreement)) {
+      intended++;
+      if (!events) {
+        to.println(
+            scenario.scenario().name() + " differs on purpose: " + IntendedDifferences.REASON);
+      }
+      return true;
+    }
     if (!events && !agreement.differences().isEmpty()) {
       to.println(scenario.scenario().name() + ":");
       agreement.differences().forEach(difference -> to.println("  " + difference));

@@ -198,11 +198,17 @@ public final class HaMethods implements MethodSet {
     properties.put("state", "started");
     properties.putAll(given(call));
     resources.add(sid, properties);
+    resources.absenceWarning(sid).ifPresent(call::warn);
     return null;
   }
 
   private @Nullable Object change(Call call) throws IOException {
-    resources.change(sid(call), given(call), call.list("delete"), call.optional("digest"));
+    ServiceId sid = sid(call);
+    boolean managed = resources.managed(sid);
+    resources.change(sid, given(call), call.list("delete"), call.optional("digest"));
+    if (!managed) {
+      resources.absenceWarning(sid).ifPresent(call::warn);
+    }
     return null;
   }
 

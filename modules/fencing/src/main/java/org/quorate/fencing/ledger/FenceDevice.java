@@ -3,6 +3,8 @@ package org.quorate.fencing.ledger;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import org.quorate.model.ServiceId;
 
 /**
  * One way to keep a node from writing, as input for fencing decisions.
@@ -13,9 +15,25 @@ import java.util.Optional;
  * @param storage it cuts the node off from its guests' disks instead of cutting its power
  * @param verified see {@link DeviceCheck}; a storage needs no check
  * @param offTimeoutMs how long "off" may take, if that is longer than the policy allows
+ * @param guests for a storage, those of the node's guests whose disks it fences
  */
 public record FenceDevice(
-    String name, int priority, boolean storage, boolean verified, long offTimeoutMs) {
+    String name,
+    int priority,
+    boolean storage,
+    boolean verified,
+    long offTimeoutMs,
+    Set<ServiceId> guests) {
+  public FenceDevice {
+    guests = Set.copyOf(guests);
+  }
+
+  /** Without guests: see {@link #fencing}. */
+  public FenceDevice(
+      String name, int priority, boolean storage, boolean verified, long offTimeoutMs) {
+    this(name, priority, storage, verified, offTimeoutMs, Set.of());
+  }
+
   /** With the time limit of the policy. */
   public FenceDevice(String name, int priority, boolean storage, boolean verified) {
     this(name, priority, storage, verified, 0);
@@ -24,6 +42,13 @@ public record FenceDevice(
   /** A verified switch of the node's power. */
   public FenceDevice(String name, int priority) {
     this(name, priority, false, true);
+  }
+
+  /** A storage with the guests whose disks it fences; a power switch stays as it is. */
+  public FenceDevice fencing(Set<ServiceId> onStorage) {
+    return storage
+        ? new FenceDevice(name, priority, true, verified, offTimeoutMs, onStorage)
+        : this;
   }
 
   /**

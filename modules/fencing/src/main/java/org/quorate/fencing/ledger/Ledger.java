@@ -14,6 +14,7 @@ import org.quorate.model.NodeName;
  * @param history evidence of earlier losses that ended with a return, oldest first
  * @param nextRun number for the next agent run
  * @param absence null while the node is a member or the ledger is suspended
+ * @param proven the proof for this absence; it stays valid while a wider one is sought
  */
 public record Ledger(
     NodeName node,
@@ -23,7 +24,8 @@ public record Ledger(
     List<Evidence> evidence,
     List<List<Evidence>> history,
     long nextRun,
-    @Nullable Absence absence) {
+    @Nullable Absence absence,
+    Phase.@Nullable ProvenOff proven) {
 
   /**
    * The entries kept per loss: the first ones show how it began, and the last ones its current
@@ -47,12 +49,13 @@ public record Ledger(
 
   /** A node about which nothing is known yet. */
   public static Ledger of(NodeName node) {
-    return new Ledger(node, new Phase.Present(), UNSEEN, List.of(), List.of(), List.of(), 1, null);
+    return new Ledger(
+        node, new Phase.Present(), UNSEEN, List.of(), List.of(), List.of(), 1, null, null);
   }
 
   /** The complete proof, if there is one. Only with it may the node's locks be broken. */
   public Optional<Phase.ProvenOff> provenOff() {
-    return phase instanceof Phase.ProvenOff proven ? Optional.of(proven) : Optional.empty();
+    return Optional.ofNullable(proven);
   }
 
   /**
@@ -75,6 +78,13 @@ public record Ledger(
         .toList();
   }
 
+  /** The devices that can supply the proof that is missing. */
+  static List<FenceDevice> useful(
+      List<FenceDevice> devices, LedgerInput.View view, Phase.@Nullable ProvenOff proven) {
+    boolean powerOnly = proven != null || view.wholeHost() && !view.needed();
+    return powerOnly ? devices.stream().filter(device -> !device.storage()).toList() : devices;
+  }
+
   /** Appends, dropping from the middle when the limit is reached. */
   static List<Evidence> append(List<Evidence> entries, Evidence entry) {
     List<Evidence> longer = new ArrayList<>(entries);
@@ -87,13 +97,18 @@ public record Ledger(
 
   /** The monotonic millisecond at which a {@link LedgerInput.Tick} is due, or MAX_VALUE. */
   public long wakeAtMs(FencePolicy policy) {
-    long leaseMs = absence == null || !view.needed() ? Long.MAX_VALUE : absence.leaseEndsAtMs();
+    long leaseMs =
+        absence == null || !view.needed() || proven != null
+            ? Long.MAX_VALUE
+            : absence.leaseEndsAtMs();
     return switch (phase) {
       case Phase.Settling(long since) -> Math.min(leaseMs, since + policy.settleMs(view));
       case Phase.Fencing fencing ->
           fencing.runs().stream()
               .mapToLong(DeviceRun::wakeAtMs)
-              .reduce(Math.min(leaseMs, fencing.fallbackAtMs(devices, policy)), Math::min);
+              .reduce(
+                  Math.min(leaseMs, fencing.fallbackAtMs(useful(devices, view, proven), policy)),
+                  Math::min);
       case Phase.Waiting ignored -> leaseMs;
       case Phase.Present ignored -> Long.MAX_VALUE;
       case Phase.Suspended ignored -> Long.MAX_VALUE;

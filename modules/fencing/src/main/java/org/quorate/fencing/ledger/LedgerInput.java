@@ -19,6 +19,7 @@ public sealed interface LedgerInput {
    * @param reach whether links reached the node when it was found missing; meaningless while it is
    *     a member
    * @param delayMs the minimum time that the node must be missing before it is fenced
+   * @param wholeHost a guest waits that only a proof about the whole host covers
    */
   record View(
       boolean quorate,
@@ -26,12 +27,13 @@ public sealed interface LedgerInput {
       boolean onDuty,
       boolean needed,
       LinkReachability reach,
-      long delayMs)
+      long delayMs,
+      boolean wholeHost)
       implements LedgerInput {
     /** For a node without a fence delay. */
     public View(
         boolean quorate, boolean member, boolean onDuty, boolean needed, LinkReachability reach) {
-      this(quorate, member, onDuty, needed, reach, 0);
+      this(quorate, member, onDuty, needed, reach, 0, false);
     }
 
     /** For a node whose link state is unknown. */

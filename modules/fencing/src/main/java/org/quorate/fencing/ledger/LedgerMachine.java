@@ -27,12 +27,16 @@ import org.quorate.model.NodeName;
  * | Fencing   | Suspended | this node lost quorum                                                    |
  * | Fencing   | Waiting   | off duty, not needed any more, or no usable device left                  |
  * | Fencing   | ProvenOff | all devices of one priority proven; lease expired; or operator confirmed |
+ * | ProvenOff | Fencing   | on duty, the whole host is needed and not proven, a usable power switch  |
  * | ProvenOff | Present   | member again: the proof is void                                          |
  * | ProvenOff | Suspended | this node lost quorum: the node may return unseen                        |
  * </pre>
  *
  * A node is settled when the settle time is over, which depends on its {@link LinkReachability},
  * and so is its configured delay.
+ *
+ * <p>A proof has a {@link ProofScope}. One that does not cover the whole host stays valid while a
+ * power-off is tried for other guests, and the ledger returns to it if they no longer wait.
  *
  * <p>A device is usable when it and all others of its priority are verified ({@link DeviceCheck}).
  * No other device is switched or counts as proof. Time that a run spends waiting for its device is
@@ -87,8 +91,7 @@ public final class LedgerMachine {
       case LedgerInput.AgentAnswered answer -> turn.answered(answer);
       case LedgerInput.LeaseExpired lease -> turn.lockTaken(lease);
       case LedgerInput.Promise promise -> turn.promised(promise);
-      case LedgerInput.OperatorConfirmed operator ->
-          turn.vouched(Evidence.Kind.OPERATOR_CONFIRMED, Proof.OPERATOR, operator.user());
+      case LedgerInput.OperatorConfirmed operator -> turn.confirmed(operator.user());
       case LedgerInput.GuestsHeld(long askedMs) -> turn.guestsHeld(askedMs);
       case LedgerInput.Tick ignored -> {}
     }

@@ -1,12 +1,15 @@
 package org.quorate.fencing.ledger;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.quorate.fencing.ledger.DeviceRun.Stage;
 import org.quorate.model.NodeName;
+import org.quorate.model.ServiceId;
 
 /** One step of {@link LedgerMachine}, working on a mutable copy of the ledger's fields. */
 final class LedgerStep {
@@ -42,6 +45,9 @@ final class LedgerStep {
    */
   private @Nullable Absence absence;
 
+  /** The proof for this absence; replaced by a wider one, and reset with {@link #absence}. */
+  private Phase.@Nullable ProvenOff proven;
+
   /**
    * Whether this step found the node missing; the next step, which follows immediately, decides how
    * to proceed.
@@ -63,10 +69,11 @@ final class LedgerStep {
     this.history = ledger.history();
     this.nextRun = ledger.nextRun();
     this.absence = ledger.absence();
+    this.proven = ledger.proven();
   }
 
   Ledger ledger() {
-    return new Ledger(node, phase, view, devices, evidence, history, nextRun, absence);
+    return new Ledger(node, phase, view, devices, evidence, history, nextRun, absence, proven);
   }
 
   /**
@@ -76,7 +83,7 @@ final class LedgerStep {
   void devices(List<FenceDevice> known) {
     if (phase instanceof Phase.Fencing fencing && !sameSoFar(fencing, known)) {
       stop(fencing);
-      phase = new Phase.Waiting();
+      phase = idle();
     }
     devices = known;
   }
@@ -84,14 +91,23 @@ final class LedgerStep {
   /** Adding or removing a fallback does not disturb the runs in progress. */
   private boolean sameSoFar(Phase.Fencing fencing, List<FenceDevice> known) {
     int priority = fencing.priority();
-    return FenceDevice.usable(known).stream()
+    return FenceDevice.usable(Ledger.useful(known, view, proven)).stream()
         .filter(device -> device.priority() <= priority)
         .toList()
         .equals(usable().stream().filter(device -> device.priority() <= priority).toList());
   }
 
   private List<FenceDevice> usable() {
-    return FenceDevice.usable(devices);
+    return FenceDevice.usable(useful());
+  }
+
+  private List<FenceDevice> useful() {
+    return Ledger.useful(devices, view, proven);
+  }
+
+  /** The phase of a lost node while no device is being switched. */
+  private Phase idle() {
+    return proven == null ? new Phase.Waiting() : proven;
   }
 
   void queued(long id) {
@@ -107,7 +123,7 @@ final class LedgerStep {
     if (phase instanceof Phase.Fencing fencing
         && fencing.runs().stream()
             .anyMatch(run -> run.running() == id && run.device().priority() == fencing.priority())
-        && FenceDevice.yieldsIfSilent(devices, fencing.priority())) {
+        && FenceDevice.yieldsIfSilent(useful(), fencing.priority())) {
       phase = level(fencing.level() + 1, fencing.cycles(), now.monotonicMs(), fencing.runs());
     }
   }
@@ -136,7 +152,7 @@ final class LedgerStep {
 
   void lockTaken(LedgerInput.LeaseExpired lock) {
     if (absence != null && absence.sinceMs() <= lock.takenMs()) {
-      vouched(Evidence.Kind.LEASE_EXPIRED, Proof.LEASE, lock.detail());
+      leaseEnded(Evidence.Kind.LEASE_EXPIRED, lock.detail());
     }
   }
 
@@ -148,31 +164,43 @@ final class LedgerStep {
         && view.needed()
         && !usable().isEmpty()
         && !(phase instanceof Phase.Settling)) {
-      vouched(
+      leaseEnded(
           Evidence.Kind.GUESTS_HELD,
-          Proof.LEASE,
           "it confirmed over another network that its lease has ended and its HA guests are held");
     }
   }
 
-  /** Records external evidence that proves the node off by itself. */
-  void vouched(Evidence.Kind kind, Proof proof, String detail) {
+  private void leaseEnded(Evidence.Kind kind, String detail) {
+    vouched(kind, new Phase.ProvenOff(Proof.LEASE, ProofScope.LEASE, now), detail);
+  }
+
+  void confirmed(String user) {
+    vouched(
+        Evidence.Kind.OPERATOR_CONFIRMED,
+        new Phase.ProvenOff(Proof.OPERATOR, ProofScope.HOST, now),
+        user);
+  }
+
+  /** Records external evidence that is a proof by itself, unless it adds nothing. */
+  private void vouched(Evidence.Kind kind, Phase.ProvenOff proof, String detail) {
+    if (proven != null && !proof.scope().isWiderThan(proven.scope())) {
+      return;
+    }
     switch (phase) {
-      case Phase.Settling ignored -> prove(kind, proof, detail);
-      case Phase.Waiting ignored -> prove(kind, proof, detail);
+      case Phase.Settling _, Phase.Waiting _, Phase.ProvenOff _ -> prove(kind, proof, detail);
       case Phase.Fencing fencing -> {
         stop(fencing);
         prove(kind, proof, detail);
       }
       case Phase.Present ignored -> {}
       case Phase.Suspended ignored -> {}
-      case Phase.ProvenOff ignored -> {}
     }
   }
 
-  private void prove(Evidence.Kind kind, Proof proof, String detail) {
+  private void prove(Evidence.Kind kind, Phase.ProvenOff proof, String detail) {
     record(kind, detail);
-    phase = new Phase.ProvenOff(proof, now);
+    proven = proof;
+    phase = proof;
   }
 
   void answered(LedgerInput.AgentAnswered answer) {
@@ -269,6 +297,7 @@ final class LedgerStep {
   private Phase next() {
     if (!view.quorate()) {
       absence = null;
+      proven = null;
       if (phase instanceof Phase.Fencing fencing) {
         stop(fencing);
       }
@@ -278,7 +307,7 @@ final class LedgerStep {
       return returned();
     }
     if (view.needed() && absence != null && absence.leaseEndsAtMs() <= now.monotonicMs()) {
-      vouched(Evidence.Kind.LEASE_EXPIRED, Proof.LEASE, leaseStory(absence));
+      leaseEnded(Evidence.Kind.LEASE_EXPIRED, leaseStory(absence));
     }
     return switch (phase) {
       case Phase.Present ignored -> lost();
@@ -293,14 +322,20 @@ final class LedgerStep {
           yield drive(fencing);
         }
         stop(fencing);
-        yield new Phase.Waiting();
+        yield idle();
       }
-      case Phase.ProvenOff ignored -> phase;
+      case Phase.ProvenOff ignored -> fenceOr(phase);
     };
   }
 
   private boolean mayFence() {
-    return view.onDuty() && view.needed() && !usable().isEmpty();
+    return view.onDuty() && lacksProof() && !usable().isEmpty();
+  }
+
+  private boolean lacksProof() {
+    return proven == null
+        ? view.needed() || view.wholeHost()
+        : view.wholeHost() && ProofScope.HOST.isWiderThan(proven.scope());
   }
 
   private String leaseStory(Absence over) {
@@ -321,6 +356,7 @@ final class LedgerStep {
 
   private Phase returned() {
     absence = null;
+    proven = null;
     if (phase instanceof Phase.Fencing fencing) {
       stop(fencing);
     }
@@ -340,7 +376,7 @@ final class LedgerStep {
   }
 
   private Phase fenceOr(Phase waiting) {
-    if (view.onDuty() && view.needed()) {
+    if (view.onDuty() && lacksProof()) {
       recordUnverified();
     }
     return mayFence() ? level(0, 0, now.monotonicMs(), List.of()) : waiting;
@@ -376,8 +412,8 @@ final class LedgerStep {
       List<DeviceRun> peers = peers(fencing.runs(), run);
       if (peers.stream().allMatch(peer -> peer.stage() instanceof Stage.Proven)) {
         stop(fencing);
-        boolean storage = peers.stream().allMatch(peer -> peer.device().storage());
-        return new Phase.ProvenOff(storage ? Proof.STORAGE : Proof.FENCE_AGENT, now);
+        proven = proofBy(peers.stream().map(DeviceRun::device).toList());
+        return proven;
       }
     }
     List<DeviceRun> runs =
@@ -393,13 +429,23 @@ final class LedgerStep {
       return fencing.with(runs);
     }
     if (fencing.level() + 1 < priorities().size()) {
-      return givenUp(runs.getLast()) || fencing.fallbackAtMs(devices, policy) <= at
+      return givenUp(runs.getLast()) || fencing.fallbackAtMs(useful(), policy) <= at
           ? level(fencing.level() + 1, fencing.cycles(), at, runs)
           : fencing;
     }
     return runs.stream().allMatch(LedgerStep::givenUp)
         ? level(0, fencing.cycles() + 1, at + pauseAfterCycle(fencing.cycles()), List.of())
         : fencing;
+  }
+
+  /** The proof that these devices of one priority give together. */
+  private Phase.ProvenOff proofBy(List<FenceDevice> level) {
+    if (!level.stream().allMatch(FenceDevice::storage)) {
+      return new Phase.ProvenOff(Proof.FENCE_AGENT, ProofScope.HOST, now);
+    }
+    Set<ServiceId> guests = new HashSet<>();
+    level.forEach(device -> guests.addAll(device.guests()));
+    return new Phase.ProvenOff(Proof.STORAGE, new ProofScope.FencedDisks(guests), now);
   }
 
   /** The runs of the same priority, this one included. */

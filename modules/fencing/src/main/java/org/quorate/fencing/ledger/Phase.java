@@ -51,6 +51,6 @@ public sealed interface Phase {
     }
   }
 
-  /** Its old instances can no longer write: locks may be broken, guests recovered. */
-  record ProvenOff(Proof proof, Timestamp at) implements Phase {}
+  /** The node's locks may be broken, and the guests within the scope recovered. */
+  record ProvenOff(Proof proof, ProofScope scope, Timestamp at) implements Phase {}
 }

@@ -54,7 +54,7 @@ class LedgerMachineTest {
   @Test
   void aNodeThatIsBackWithinItsDelayKeepsItsPower() {
     LedgerInput.View lost =
-        new LedgerInput.View(true, false, true, true, LinkReachability.NONE, 4_000);
+        new LedgerInput.View(true, false, true, true, LinkReachability.NONE, 4_000, false);
     World world = new World().devices(BMC).member().give(lost).after(3_999);
     assertThat(world.ledger.wakeAtMs(World.POLICY)).isEqualTo(world.nowMs + 1);
     assertThat(world.member().give(lost).after(3_999).ran()).isEmpty();
@@ -416,7 +416,7 @@ class LedgerMachineTest {
   void aNodesOwnAnswerReplacesItsDeviceOnlyIfItWasAskedDuringThisAbsence() {
     LedgerInput promise = new LedgerInput.Promise(OptionalLong.of(50_000));
     LedgerInput spared =
-        new LedgerInput.View(true, false, false, true, LinkReachability.NONE, 4_000);
+        new LedgerInput.View(true, false, false, true, LinkReachability.NONE, 4_000, false);
     World world = new World().devices(BMC).member().give(spared);
     long lostMs = world.nowMs;
     LedgerInput held = new LedgerInput.GuestsHeld(lostMs + 1);

@@ -66,7 +66,8 @@ class LedgerTransitionsTest {
               random.nextInt(4) > 0,
               random.nextInt(5) > 0,
               LinkReachability.values()[random.nextInt(3)],
-              4_000L * random.nextInt(2));
+              4_000L * random.nextInt(2),
+              random.nextInt(3) == 0);
       case 2 ->
           new LedgerInput.Devices(
               random.nextInt(4) == 0
@@ -131,7 +132,8 @@ class LedgerTransitionsTest {
         switch (command) {
           case LedgerCommand.RunAgent run -> {
             LedgerInput.View view = world.ledger.view();
-            assertThat(view.quorate() && !view.member() && view.onDuty() && view.needed()).isTrue();
+            assertThat(view.quorate() && !view.member() && view.onDuty()).isTrue();
+            assertThat(view.needed() || view.wholeHost()).isTrue();
             assertThat(world.ledger.devices())
                 .filteredOn(device -> device.name().equals(run.device()))
                 .singleElement()

@@ -5,6 +5,8 @@ import java.util.regex.Pattern;
 import org.quorate.ha.HaEvent;
 import org.quorate.ha.status.Disarm;
 import org.quorate.ha.status.NodeState;
+import org.quorate.ha.status.RequestedState;
+import org.quorate.ha.status.ServiceConfig;
 import org.quorate.ha.status.ServiceRecord;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
@@ -57,6 +59,7 @@ final class CommandQueue {
       case "rename-node 3" -> rename(new NodeName(words[1]), new NodeName(words[2]));
       case "disarm-ha 2" -> disarm(line, words[1]);
       case "start 2" -> round.priorities.startByCommand(ServiceId.parse(words[1]));
+      case "re-add 2" -> addAgain(ServiceId.parse(words[1]));
       case "arm-ha 1" -> arm(line);
       default -> unparsable(line);
     }
@@ -85,6 +88,22 @@ final class CommandQueue {
     } else {
       round.report(HaEvent.of("command_accepted", "command", line, "service", sid));
       round.put(sid, service.withCommand(List.of("stop", seconds)));
+    }
+  }
+
+  /**
+   * The guest was outside HA, which no master may have seen. It may have been moved and started by
+   * hand, so nothing that its record says still holds.
+   */
+  private void addAgain(ServiceId sid) {
+    ServiceRecord service = round.services.get(sid);
+    if (service != null) {
+      ServiceConfig config =
+          round.configs.getOrDefault(sid, ServiceConfig.of(RequestedState.IGNORED, service.node()));
+      round.put(sid, round.newRecord(config.requested(), config.home()));
+      round.scheduling.moved(sid);
+      round.priorities.changed();
+      round.report(HaEvent.of("service_added", "service", sid, "at", config.home()));
     }
   }
 

@@ -285,7 +285,7 @@ public final class Crm {
   }
 
   private boolean takeManagerLock() {
-    LockAnswer answer = answers.lock(LockName.MANAGER, reading.provenOff());
+    LockAnswer answer = answers.lock(LockName.MANAGER, reading.proofs().keySet());
     if (answer == LockAnswer.TAKEN) {
       report(HaEvent.of("lock_acquired", "lock", LockName.MANAGER.directory()));
     }

@@ -2,8 +2,8 @@ package org.quorate.ha.crm;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.quorate.fencing.ledger.ProofScope;
 import org.quorate.ha.NodeReading;
 import org.quorate.ha.PresenceHistory;
 import org.quorate.ha.status.LrmStatus;
@@ -24,7 +24,7 @@ import org.quorate.model.ServiceId;
  * @param lrmStatuses of the nodes whose {@code lrm_status} is readable
  * @param services resources whose guest exists; null = unreadable
  * @param commandsPending {@code ha/crm_commands} has lines
- * @param provenOff nodes that the fencing ledger proves off for their current absence
+ * @param proofs the fencing ledger's proofs for the nodes' current absences
  * @param placement the inputs of service placement
  * @param shutdownRequested this daemon was asked to shut down
  * @param attendance this node's observations of the other nodes before this round
@@ -42,7 +42,7 @@ public record CrmReading(
     Map<NodeName, LrmStatus> lrmStatuses,
     @Nullable Map<ServiceId, ServiceConfig> services,
     boolean commandsPending,
-    Set<NodeName> provenOff,
+    Map<NodeName, ProofScope> proofs,
     PlacementReading placement,
     boolean shutdownRequested,
     PresenceHistory attendance,
@@ -52,7 +52,7 @@ public record CrmReading(
     nodes = List.copyOf(nodes);
     lrmStatuses = Map.copyOf(lrmStatuses);
     services = services == null ? null : Values.sorted(services);
-    provenOff = Set.copyOf(provenOff);
+    proofs = Map.copyOf(proofs);
   }
 
   /** For callers that make no observations between the master's rounds. */
@@ -68,7 +68,7 @@ public record CrmReading(
       Map<NodeName, LrmStatus> lrmStatuses,
       @Nullable Map<ServiceId, ServiceConfig> services,
       boolean commandsPending,
-      Set<NodeName> provenOff,
+      Map<NodeName, ProofScope> proofs,
       PlacementReading placement,
       boolean shutdownRequested) {
     this(
@@ -83,7 +83,7 @@ public record CrmReading(
         lrmStatuses,
         services,
         commandsPending,
-        provenOff,
+        proofs,
         placement,
         shutdownRequested,
         PresenceHistory.UNKNOWN,
@@ -104,7 +104,7 @@ public record CrmReading(
         lrmStatuses,
         services,
         commandsPending,
-        provenOff,
+        proofs,
         placement,
         shutdownRequested,
         attendance,

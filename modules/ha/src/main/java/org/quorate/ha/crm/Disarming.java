@@ -44,7 +44,8 @@ final class Disarming {
     for (ServiceId sid : List.copyOf(round.services.keySet())) {
       switch (disarm.mode()) {
         case FREEZE -> freeze(sid);
-        case IGNORE -> round.put(sid, round.record(sid).atRest());
+        case IGNORE ->
+            round.put(sid, round.keepingGuard(round.record(sid), round.record(sid).atRest()));
       }
     }
     if (!disarm.complete() && everyAgentLetGo()) {
@@ -58,7 +59,7 @@ final class Disarming {
     ServiceRecord service = round.record(sid);
     switch (service.state()) {
       case STARTED, STOPPED, REQUEST_STOP, REQUEST_START, REQUEST_START_BALANCE -> {
-        round.put(sid, service.frozen(round.uids.next()));
+        round.put(sid, round.keepingGuard(service, service.frozen(round.uids.next())));
         round.report(
             HaEvent.of(
                 "service_state",

@@ -33,6 +33,7 @@ final class Fencing {
       if (service.state() == ServiceState.FENCE
           && fenced.computeIfAbsent(service.node(), this::fence)) {
         round.change(entry.getKey(), ServiceState.RECOVERY);
+        round.put(entry.getKey(), round.record(entry.getKey()).marked(ServiceRecord.GUARDED));
         changed = true;
       }
     }
@@ -50,9 +51,9 @@ final class Fencing {
    * to recover: a stale lock would show the node as active indefinitely.
    */
   void freeLocks() {
-    round.freed.removeIf(node -> !round.isProvenOff(node));
-    for (NodeName node : new TreeSet<>(round.reading.provenOff())) {
-      if (round.isProvenOff(node)
+    round.freed.removeIf(node -> round.proof(node).isEmpty());
+    for (NodeName node : new TreeSet<>(round.reading.proofs().keySet())) {
+      if (round.proof(node).isPresent()
           && !round.freed.contains(node)
           && round.take(LockName.agent(node))) {
         round.freed.add(node);

@@ -118,11 +118,7 @@ final class Manager {
       round.configs.forEach(
           (sid, config) -> {
             if (!round.services.containsKey(sid) && config.requested() != RequestedState.IGNORED) {
-              ServiceState first =
-                  config.requested() == RequestedState.STARTED
-                      ? ServiceState.REQUEST_START
-                      : ServiceState.REQUEST_STOP;
-              added.put(sid, ServiceRecord.of(first, config.home(), round.uids.next()));
+              added.put(sid, round.newRecord(config.requested(), config.home()));
               round.report(HaEvent.of("service_added", "service", sid, "at", config.home()));
             }
           });

@@ -9,11 +9,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.quorate.fencing.ledger.ProofScope;
 import org.quorate.ha.Answers;
 import org.quorate.ha.CommandBatch;
 import org.quorate.ha.HaEvent;
@@ -51,6 +53,12 @@ final class ManagerRound {
                 : configs;
           };
 
+  /**
+   * Marks a move of a guest that had already left its node outside HA. The LRM reports success if
+   * the guest is on the target, although no lease may cover it there.
+   */
+  private static final String STRAYED = "quorate_strayed";
+
   final CrmReading reading;
   final Answers answers;
   final List<CrmCommand> commands;
@@ -79,6 +87,7 @@ final class ManagerRound {
   final RoundScheduling scheduling;
   final RoundImpairments impairments;
   final RoundPriorities priorities;
+  final Coverage coverage = new Coverage(this);
 
   /**
    * The disarm request and its progress; null = armed. Commands and {@link Disarming} change it.
@@ -177,13 +186,14 @@ final class ManagerRound {
   ManagerStatus status() {
     impairments.store(extra);
     priorities.store(extra);
+    coverage.listUncovered();
     return new ManagerStatus(
         reading.self(), reading.wallSeconds(), nodes, services, maintenanceRequests, disarm, extra);
   }
 
   /** Acquires or refreshes a lock, and reports a new acquisition. */
   boolean take(LockName lock) {
-    LockAnswer answer = answers.lock(lock, reading.provenOff());
+    LockAnswer answer = answers.lock(lock, reading.proofs().keySet());
     if (answer == LockAnswer.TAKEN && announcedLocks.add(lock)) {
       report(HaEvent.of("lock_acquired", "lock", lock.directory()));
     }
@@ -210,7 +220,10 @@ final class ManagerRound {
     return Objects.requireNonNull(disarm, "disarming requires a pending disarm request");
   }
 
-  /** Updates the service's node if its guest's configuration was moved outside the HA manager. */
+  /**
+   * Updates the service's node if its guest's configuration was moved outside the HA manager. The
+   * guest may run there without a lease, until that node says otherwise.
+   */
   void followConfiguration(ServiceId sid, String cause) {
     ServiceConfig config = configs.get(sid);
     ServiceRecord service = record(sid);
@@ -226,7 +239,7 @@ final class ManagerRound {
               config.home(),
               "cause",
               cause));
-      put(sid, service.withNode(config.home()));
+      put(sid, service.withNode(config.home()).withRunning(false).unmarked(ServiceRecord.GUARDED));
     }
   }
 
@@ -273,9 +286,9 @@ final class ManagerRound {
     return seen.up() ? NodePresence.ONLINE : NodePresence.WITHOUT_CLUSTERFS;
   }
 
-  /** Whether the ledger proves this node off and it has not come back. */
-  boolean isProvenOff(NodeName node) {
-    return reading.provenOff().contains(node) && !isMember(node);
+  /** The scope of the ledger's proof about this node, unless it has come back. */
+  Optional<ProofScope> proof(NodeName node) {
+    return Optional.ofNullable(reading.proofs().get(node)).filter(_ -> !isMember(node));
   }
 
   /** Mode of the node's LRM; null for a node the manager does not know yet. */
@@ -296,16 +309,15 @@ final class ManagerRound {
     return lrm != null && lrm.isByQuorate();
   }
 
-  /** Whether the node can become unresponsive: see {@link LrmStatus#reportsBack}. */
-  boolean reportsBack(NodeName node) {
-    LrmStatus lrm = reading.lrmStatuses().get(node);
-    return lrm != null && lrm.reportsBack();
+  /** See {@link ServiceRecord#GUARDED}. */
+  boolean isGuarded(ServiceRecord service) {
+    LrmStatus lrm = reading.lrmStatuses().get(service.node());
+    return service.isGuarded() || lrm != null && lrm.knows(service);
   }
 
-  /** Whether the service's guest is guaranteed to stop when its node's lease expires. */
-  boolean isGuarded(ServiceRecord service) {
-    return service.isMarked(ServiceRecord.GUARDED)
-        || reportsBack(service.node()) && (service.running() || result(service) != null);
+  /** The later record of a service on the same node, guarded if the earlier one was. */
+  ServiceRecord keepingGuard(ServiceRecord before, ServiceRecord after) {
+    return isGuarded(before) ? after.marked(ServiceRecord.GUARDED) : after;
   }
 
   /** The observation may be older than this round's files. */
@@ -371,6 +383,13 @@ final class ManagerRound {
     }
   }
 
+  /** The first record of a service; it knows nothing about the guest. */
+  ServiceRecord newRecord(RequestedState requested, NodeName home) {
+    boolean stops = requested == RequestedState.STOPPED || requested == RequestedState.DISABLED;
+    return ServiceRecord.of(
+        stops ? ServiceState.REQUEST_STOP : ServiceState.REQUEST_START, home, uids.next());
+  }
+
   void remove(List<ServiceId> gone) {
     if (!gone.isEmpty()) {
       Map<ServiceId, ServiceRecord> left = new LinkedHashMap<>(services);
@@ -400,8 +419,12 @@ final class ManagerRound {
     ServiceRecord after =
         before.changedTo(next, uids.next()).withTarget(target).withTimeout(timeout);
     after = before.proof().map(after::withProof).orElse(after);
-    if (next != ServiceState.FREEZE && isGuarded(before)) {
-      after = after.marked(ServiceRecord.GUARDED);
+    if (!before.isMarked(STRAYED)) {
+      after = keepingGuard(before, after);
+    }
+    ServiceConfig config = configs.get(sid);
+    if (target != null && config != null && !config.home().equals(before.node())) {
+      after = after.marked(STRAYED);
     }
     put(sid, at == null ? after : after.withNode(at));
     scheduling.moved(sid);

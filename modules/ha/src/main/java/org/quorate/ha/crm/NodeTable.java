@@ -8,6 +8,7 @@ import org.quorate.ha.status.LrmStatus;
 import org.quorate.ha.status.NodeState;
 import org.quorate.ha.status.ServiceRecord;
 import org.quorate.model.NodeName;
+import org.quorate.model.ServiceId;
 
 /**
  * States of the nodes. A node without an entry counts as unknown, and one whose LRM is unresponsive
@@ -119,20 +120,23 @@ final class NodeTable {
   }
 
   /**
-   * Whether the service counts as lost with its node. That is the case if the node is proven off,
-   * was powered off cleanly, or is not unguarded and has been offline for {@link #fenceDelayMs} as
-   * observed by this node. An unresponsive node loses only the services that its lease covered,
-   * unless it is proven off.
+   * Whether the service counts as lost with its node. That is the case if the ledger's proof covers
+   * it; or if the node's lease does, and the node is unresponsive, was powered off cleanly, or has
+   * been offline for {@link #fenceDelayMs} as observed by this node.
    */
-  boolean isLost(ServiceRecord service) {
-    NodeName node = service.node();
-    if (round.isUnresponsive(node)) {
-      return round.isGuarded(service) || round.isProvenOff(node);
-    }
-    return !round.isOnline(node)
-        && (round.isProvenOff(node)
-            || isSwitchedOff(node)
-            || awayFor(node, fenceDelayMs(node)) && !isUnguarded(node));
+  boolean isLost(ServiceId sid) {
+    ServiceRecord service = round.record(sid);
+    return mayHaveLost(service.node())
+        && (round.coverage.isProven(sid, service) || round.coverage.lockProves(sid, service));
+  }
+
+  /** False if none of the node's services is {@linkplain #isLost lost}. */
+  boolean mayHaveLost(NodeName node) {
+    return round.isUnresponsive(node)
+        || !round.isOnline(node)
+            && (round.proof(node).isPresent()
+                || isSwitchedOff(node)
+                || awayFor(node, fenceDelayMs(node)));
   }
 
   /** A node that returns within its lease keeps its guests, but state fence cannot be revoked. */

@@ -20,9 +20,9 @@ import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
 /**
- * States of the services. <em>Lost</em>: the node is proven off, unresponsive, or offline for 60 s.
- * A service that waits for memory ({@link RoundPriorities}) is not <em>wanted started</em>. {@code
- * TransitionsTest} reads this table:
+ * States of the services. <em>Lost</em>: see {@link NodeTable#isLost}. A service that waits for
+ * memory ({@link RoundPriorities}) is not <em>wanted started</em>. {@code TransitionsTest} reads
+ * this table:
  *
  * <pre>
  * | from                  | to                    | trigger                                                 |
@@ -166,7 +166,7 @@ final class ServiceTable {
   }
 
   private void fenceIfLost(ServiceId sid) {
-    if (nodes.isLost(round.record(sid))) {
+    if (nodes.isLost(sid)) {
       round.change(sid, ServiceState.FENCE);
     }
   }
@@ -251,7 +251,7 @@ final class ServiceTable {
     if (requested == RequestedState.DISABLED) {
       return;
     }
-    if (nodes.isLost(round.record(sid)) && round.node(node) != NodeState.MAINTENANCE) {
+    if (nodes.isLost(sid) && round.node(node) != NodeState.MAINTENANCE) {
       round.change(sid, ServiceState.FENCE);
     } else if (wanted(sid) == ServiceState.STARTED) {
       round.change(sid, ServiceState.REQUEST_START, node, null, null);
@@ -329,7 +329,7 @@ final class ServiceTable {
   private void started(ServiceId sid) {
     NodeName node = round.record(sid).node();
     if (!round.isOnline(node)) {
-      if (nodes.isLost(round.record(sid))) {
+      if (nodes.isLost(sid)) {
         round.change(sid, ServiceState.FENCE);
       }
       if (round.node(node) != NodeState.MAINTENANCE) {
@@ -415,7 +415,7 @@ final class ServiceTable {
     List<NodeName> failed = new ArrayList<>(service.failedNodes());
     failed.add(service.node());
     ServiceRecord down = service.withRunning(false).withFailedNodes(failed);
-    round.put(sid, round.isGuarded(service) ? down.marked(ServiceRecord.GUARDED) : down);
+    round.put(sid, round.keepingGuard(service, down));
     if (result != ExitCode.ERROR && result != ExitCode.WRONG_NODE) {
       round.report(HaEvent.problem("unrecoverable_exit_code", "service", sid, "exit_code", result));
       round.change(sid, ServiceState.ERROR);
@@ -520,21 +520,23 @@ final class ServiceTable {
     }
     round.report(HaEvent.of("recovery", "service", sid, "from", service.node(), "to", to));
     round.scheduling.reportReplica(sid, to);
-    round.commands.add(new CrmCommand.MoveConfig(sid, config.home(), to));
+    // A guest that stays may be held there, with the operation that has locked it. A write of its
+    // configuration would end both.
+    if (!to.equals(config.home()) || !round.isByQuorate(to)) {
+      round.commands.add(new CrmCommand.MoveConfig(sid, config.home(), to));
+    }
     round.configs.put(sid, config.withHome(to));
     round.put(sid, service.withNode(to));
     round.change(
         sid, round.priorities.keepsDown(sid) ? ServiceState.STOPPED : wanted(sid), to, null, null);
     round.priorities.recovered(sid);
     boolean container = GuestType.CONTAINER.matches(sid);
-    if (round.isProvenOff(service.node()) || round.isUnresponsive(service.node())) {
+    if (round.coverage.isProven(sid, service) || round.isUnresponsive(service.node())) {
       Optional<NodeName> fenced = container ? Optional.of(service.node()) : Optional.empty();
       round.put(sid, round.record(sid).withProof(new RecoveryProof(fenced)));
     } else if (container) {
       round.put(sid, round.record(sid).withoutProof()); // that of an earlier recovery
     }
-    if (round.reportsBack(to)) {
-      round.put(sid, round.record(sid).marked(ServiceRecord.GUARDED));
-    }
+    round.put(sid, round.record(sid).marked(ServiceRecord.GUARDED));
   }
 }

@@ -92,7 +92,6 @@ final class SettledServices {
         && !round.rules.compiled().mentions(sid);
   }
 
-  /** Only on an unresponsive node does the answer differ between services. */
   private boolean isOnlyOffline(ServiceRecord service) {
     NodeName node = service.node();
     Boolean known = offline.get(node);
@@ -101,7 +100,7 @@ final class SettledServices {
           !round.isOperational(node)
               && !round.isUnresponsive(node)
               && round.lrmMode(node) != LrmMode.RESTART
-              && !nodes.isLost(service);
+              && !nodes.mayHaveLost(node);
       offline.put(node, known);
     }
     return known;

@@ -7,6 +7,7 @@ import java.util.stream.Collectors;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.fencing.ceph.CephRecovery;
+import org.quorate.fencing.ledger.ProofScope;
 import org.quorate.ha.fencing.driver.HostPrograms;
 import org.quorate.ha.fencing.driver.PowerProof;
 import org.quorate.ha.files.LedgerFile;
@@ -62,7 +63,7 @@ final class CephRounds implements Rounds.Round, CephRecovery.Losses {
 
   @Override
   public boolean isPoweredOff(NodeName lost) {
-    if (!node.fencer().provenOff().contains(lost) || !lost().contains(lost)) {
+    if (!ProofScope.HOST.equals(node.fencer().proofs().get(lost)) || !lost().contains(lost)) {
       return false;
     }
     LedgerFile ledger =

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BooleanSupplier;
@@ -252,7 +253,7 @@ final class CrmRounds implements Rounds.Round {
         lrms,
         resources == null ? null : resources.managed(),
         pending != null && pending,
-        node.fencer().provenOff(),
+        node.fencer().proofs(),
         placement,
         shutdown,
         watched.attendance(known),
@@ -347,8 +348,19 @@ final class CrmRounds implements Rounds.Round {
       rewriting.writing();
       moves.applyWith(status);
       rewriting.written(status.withTimestamp(0), status.timestampSeconds(), now);
+      logUncovered(status);
       known = status;
       watched.written(status);
+    }
+  }
+
+  private void logUncovered(ManagerStatus status) {
+    Set<ServiceId> fresh = new TreeSet<>(status.uncovered());
+    fresh.removeAll(known.uncovered());
+    if (!fresh.isEmpty()) {
+      LOG.warn(
+          "no lease covers {}: a failover needs the power-off of the node, see 'ha-manager why'",
+          fresh);
     }
   }
 
@@ -369,7 +381,7 @@ final class CrmRounds implements Rounds.Round {
     }
     if (event.event().equals("fence_acknowledged")
         && event.fields().get("subject") instanceof NodeName subject
-        && !node.fencer().provenOff().contains(subject)) {
+        && !node.fencer().proofs().containsKey(subject)) {
       node.locks()
           .beganMs(LockName.agent(subject))
           .ifPresent(takenMs -> node.fencer().leaseExpired(subject, takenMs));

@@ -13,7 +13,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.fencing.agent.FenceConfig;
@@ -96,6 +95,7 @@ final class FencerRounds implements Rounds.Round {
     Set<NodeName> linked = info.map(now -> departures.among(now.nodes())).orElse(Set.of());
     Map<NodeName, Map<LockName, String>> locks = info.map(this::locks).orElse(Map.of());
     FenceStates devices = states();
+    Map<NodeName, Map<ServiceId, Set<StorageAgent.Disk>>> fenceable = Map.copyOf(disks);
     return node.fencer()
         .round(
             new Fencer.Reading(
@@ -106,7 +106,9 @@ final class FencerRounds implements Rounds.Round {
                 leasesCount.getAsBoolean(),
                 Map.copyOf(told),
                 linked,
-                withStorages(devices.config(), locks),
+                withStorages(devices.config(), fenceable, locks),
+                fenceable.entrySet().stream()
+                    .collect(Collectors.toMap(Map.Entry::getKey, one -> one.getValue().keySet())),
                 devices,
                 sites,
                 selfFencing.answers()));
@@ -121,9 +123,11 @@ final class FencerRounds implements Rounds.Round {
    * storage.
    */
   private FenceConfig withStorages(
-      FenceConfig devices, Map<NodeName, Map<LockName, String>> locks) {
+      FenceConfig devices,
+      Map<NodeName, Map<ServiceId, Set<StorageAgent.Disk>>> fenceable,
+      Map<NodeName, Map<LockName, String>> locks) {
     FenceConfig all = devices;
-    for (Map.Entry<NodeName, Map<ServiceId, Set<StorageAgent.Disk>>> lost : disks.entrySet()) {
+    for (Map.Entry<NodeName, Map<ServiceId, Set<StorageAgent.Disk>>> lost : fenceable.entrySet()) {
       Map<ServiceId, Set<StorageAgent.Disk>> its = lost.getValue();
       Set<LockName> held = locks.getOrDefault(lost.getKey(), Map.of()).keySet();
       if (StorageFencing.suffices(lost.getKey(), crm.status(), held, its::containsKey)) {
@@ -222,14 +226,12 @@ final class FencerRounds implements Rounds.Round {
     Optional<LrmStatus> status =
         new Reader(once).read(HaFiles.lrmPath(lost), () -> node.files().lrmStatus(lost));
     if (status != null) {
-      LedgerFile.Proven proof = proof(lost);
       told.put(
           lost,
           new Fencer.LostNodeFacts(
               status.map(LrmStatus::promise).orElse(OptionalLong.empty()),
               status.filter(LrmStatus::unguarded).isPresent(),
-              proof == null ? null : proof.locks(),
-              proof == null ? 0 : proof.wallMs(),
+              proof(lost),
               reach,
               beganMs));
       readDisks(lost, status);
@@ -280,10 +282,12 @@ final class FencerRounds implements Rounds.Round {
   }
 
   /** An unreadable ledger counts as having no proof. */
-  private LedgerFile.@Nullable Proven proof(NodeName lost) {
+  private Optional<Loss.PastProof> proof(NodeName lost) {
     LedgerFile ledger =
         new Reader(once).read(LedgerFile.path(lost), () -> node.files().ledger(lost));
-    return ledger == null ? null : ledger.proven();
+    return Optional.ofNullable(ledger)
+        .map(LedgerFile::proven)
+        .map(proof -> new Loss.PastProof(proof.scope(), proof.locks(), proof.wallMs()));
   }
 
   /** The manager lock and agent locks that lost nodes hold. */

@@ -29,6 +29,7 @@ import org.quorate.ha.lrm.ShutdownRequest;
 import org.quorate.ha.order.OrderFile;
 import org.quorate.ha.profile.ProfileSettings;
 import org.quorate.ha.readiness.Readiness;
+import org.quorate.ha.round.GuardedGuests;
 import org.quorate.ha.round.StartBurst;
 import org.quorate.ha.round.StatusRewriting;
 import org.quorate.ha.status.JobResult;
@@ -258,17 +259,9 @@ final class LrmRounds implements Rounds.Round {
     if (status == null || reading.services() == null) {
       return;
     }
-    Set<ServiceId> own = new TreeSet<>(reading.runningGuests());
-    own.addAll(guests.arriving(status.services().keySet()));
-    status
-        .services()
-        .forEach(
-            (sid, service) -> {
-              // An incoming guest is recorded before it arrives: its migration waits for that.
-              if (service.node().equals(node.self()) || node.self().equals(service.target())) {
-                own.add(sid);
-              }
-            });
+    Set<ServiceId> present = new TreeSet<>(reading.runningGuests());
+    present.addAll(guests.arriving(status.services().keySet()));
+    Set<ServiceId> own = GuardedGuests.of(present, status, node.self());
     if (reading.fresh()) {
       guard.protect(own);
     } else {

@@ -64,9 +64,8 @@ final class SelfFencingRounds implements Rounds.Round {
   }
 
   /**
-   * The missing nodes that have just promised or confirmed to hold their guests. One that has had
-   * no time for an answer counts as pending, as when its Corosync has left before its links failed.
-   * May be called at any time.
+   * The missing nodes that have just answered. One that has had no time for an answer counts as
+   * pending, as when its Corosync has left before its links failed. May be called at any time.
    */
   Map<NodeName, QuerySocket.Answer> answers() {
     Map<NodeName, QuerySocket.Answer> answers = new HashMap<>();
@@ -76,7 +75,6 @@ final class SelfFencingRounds implements Rounds.Round {
         peers
             .answerOf(other)
             .or(() -> Optional.of(assumed).filter(_ -> isEarly(other.name())))
-            .filter(QuerySocket.Answer::spares)
             .ifPresent(answer -> answers.put(other.name(), answer));
       }
     }
@@ -112,7 +110,11 @@ final class SelfFencingRounds implements Rounds.Round {
       }
     }
     Set<NodeName> before = spared;
-    spared = answers().keySet();
+    spared =
+        answers().entrySet().stream()
+            .filter(answer -> answer.getValue().spares())
+            .map(Map.Entry::getKey)
+            .collect(Collectors.toSet());
     if (!spared.containsAll(before)) {
       wakeFencer.run();
     }

@@ -1,6 +1,7 @@
 package org.quorate.ha.explain;
 
 import java.util.Optional;
+import java.util.Set;
 import org.quorate.ha.NodePresence;
 import org.quorate.ha.placement.StartConstraints;
 import org.quorate.ha.status.Displacement;
@@ -111,6 +112,20 @@ public record Downtime(String state, Message why) {
                           : Message.of("downtime.paused", "is paused: {why}", why)));
     }
     return notRunning(sid, record, starts, observed);
+  }
+
+  /** Empty unless a guest that is requested to run waits for the power-off of its lost node. */
+  public static Optional<Downtime> ofUncovered(
+      ServiceId sid, NodeName node, ServiceConfig config, Set<ServiceId> uncovered) {
+    return config.requested() == RequestedState.STARTED && uncovered.contains(sid)
+        ? Optional.of(
+            new Downtime(
+                "unknown",
+                Message.of(
+                    "downtime.uncovered",
+                    "may still run on {node}, whose lease does not cover it: it fails over only after that node is powered off",
+                    node)))
+        : Optional.empty();
   }
 
   /** Empty unless a lack of memory keeps down a guest that is requested to run. */

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.fencing.lease.Lease;
 import org.quorate.ha.NodePresence;
 import org.quorate.ha.crm.NodeReasons;
+import org.quorate.ha.fencing.FencingDuty;
 import org.quorate.ha.order.StartWait;
 import org.quorate.ha.placement.Ranking;
 import org.quorate.ha.placement.StartConstraints;
@@ -694,6 +695,10 @@ public final class Explainer {
     if (member != null) {
       because.addAll(member.fenceWarnings());
     }
+    if (situation.status().uncovered().contains(sid)) {
+      uncovered(node, member);
+      return;
+    }
     LrmStatus lrm = situation.lrms().get(node);
     if (lrm != null && !lrm.stopsByItself()) {
       unguarded(
@@ -750,6 +755,39 @@ public final class Explainer {
                 left));
   }
 
+  private void uncovered(NodeName node, Situation.@Nullable Member member) {
+    because.add(
+        Message.of(
+            "why.uncovered",
+            "it may still be running on {node}: that node is not known to have had it under its HA lease, and nothing has shown that the whole host is off",
+            node));
+    waitsFor.add(
+        Message.of("why.awaits-power-off", "{node} to return, or to be powered off", node));
+    if (member != null && member.presence() != NodePresence.OFFLINE) {
+      next.add(
+          Message.of(
+              "why.uncovered-member",
+              "{node} is still a cluster member, so it is not powered off: run 'quorate doctor' there",
+              node));
+    } else if (member != null && member.fenceable()) {
+      next.add(
+          Message.of(
+              "why.uncovered-device",
+              "for a guest that is to run, {node} is powered off after {seconds} s unless it answers on another network; 'quorate fence off {node}' does it now, and ends all of its guests",
+              node,
+              FencingDuty.UNCOVERED_WAIT_MS / 1000));
+    } else {
+      next.add(confirmFencing(node));
+    }
+  }
+
+  private static Message confirmFencing(NodeName node) {
+    return Message.of(
+        "why.confirm-fencing",
+        "it stays on that node; if you are sure that {node} is powered off, run 'quorate fence confirm {node}'",
+        node);
+  }
+
   /** No timeout proves anything for an unguarded node, because no watchdog resets it. */
   private void unguarded(NodeName node, boolean device, Message why) {
     waitsFor.add(
@@ -765,10 +803,7 @@ public final class Explainer {
                 "why.failover-when-fenced",
                 "it fails over as soon as {node} is fenced; it stays on {node} if that node returns first",
                 node)
-            : Message.of(
-                "why.confirm-fencing",
-                "it stays on that node; if you are sure that {node} is powered off, run 'quorate fence confirm {node}'",
-                node));
+            : confirmFencing(node));
     because.add(
         Message.of(
             "why.may-still-run",

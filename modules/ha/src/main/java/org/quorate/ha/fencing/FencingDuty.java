@@ -4,10 +4,14 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.quorate.fencing.lease.SelfFencing;
+import org.quorate.fencing.ledger.ProofScope;
 import org.quorate.ha.LockName;
 import org.quorate.ha.NodeReading;
 import org.quorate.ha.status.ManagerStatus;
@@ -40,6 +44,10 @@ import org.quorate.model.config.Sites;
  * lease or lock expires, and its other workloads keep running. A node whose tree may be outdated
  * powers nobody off: it could recover nothing, and the lost node may be the only one that can.
  *
+ * <p>A guest that no lease covers ({@link ManagerStatus#uncovered}) needs a power-off, also after a
+ * narrower proof. That begins after {@link #UNCOVERED_WAIT_MS}, and never while the node answers:
+ * the guest is then likely to run, like the node's other guests.
+ *
  * <p>Once any node has proven it off, no node powers it off again for the same loss: a device that
  * later reports "on" indicates a booting node. The proof is stored in the shared ledger with the
  * locks that the node held, which distinguish one loss from the next. For a node without locks, the
@@ -59,6 +67,12 @@ public final class FencingDuty {
   static final long LEDGER_MAX_MS = 10_000;
 
   /**
+   * How long a guest waits before a node is powered off for it alone. The node can answer or return
+   * meanwhile, and an administrator who has just added the guest can take that back.
+   */
+  public static final long UNCOVERED_WAIT_MS = 60_000;
+
+  /**
    * The known state of the cluster.
    *
    * @param nowMs monotonic clock of this node
@@ -70,7 +84,7 @@ public final class FencingDuty {
    * @param leasesCount every lock refresh is acknowledged by a majority of the nodes, so a node
    *     that is missing from a quorate membership cannot have refreshed a lock since
    * @param sites of the nodes
-   * @param selfFencing nodes that have just answered that they hold their guests, or will
+   * @param answers what nodes have just answered on another network
    */
   public record Situation(
       long nowMs,
@@ -83,12 +97,12 @@ public final class FencingDuty {
       Map<NodeName, Loss> losses,
       boolean leasesCount,
       Sites sites,
-      Set<NodeName> selfFencing) {
+      Map<NodeName, SelfFencing> answers) {
     public Situation {
       nodes = List.copyOf(nodes);
       unwanted = Set.copyOf(unwanted);
       losses = Map.copyOf(losses);
-      selfFencing = Set.copyOf(selfFencing);
+      answers = Map.copyOf(answers);
     }
 
     /** For a single-site cluster without a QDevice. */
@@ -112,7 +126,7 @@ public final class FencingDuty {
           losses,
           leasesCount,
           Sites.NONE,
-          Set.of());
+          Map.of());
     }
 
     Loss loss(NodeName lost) {
@@ -141,6 +155,16 @@ public final class FencingDuty {
           .anyMatch(service -> waitsForProof(service.state()));
     }
 
+    private boolean hasUncoveredGuests(NodeName lost) {
+      return status.uncovered().stream()
+          .anyMatch(
+              sid ->
+                  !unwanted.contains(sid)
+                      && status.services().get(sid) instanceof ServiceRecord service
+                      && service.node().equals(lost)
+                      && waitsForProof(service.state()));
+    }
+
     private Stream<ServiceRecord> wanted() {
       return status.services().entrySet().stream()
           .filter(entry -> !unwanted.contains(entry.getKey()))
@@ -167,24 +191,27 @@ public final class FencingDuty {
    * @param lostSinceMs when each absent node was first seen missing
    * @param leased nodes that were last seen while leases could be trusted
    * @param outage the last loss of quorum
-   * @param proven lock digests of the nodes that this node proved off, until they rejoin
+   * @param proven this node's proofs, until their nodes rejoin
    * @param firstProofs the {@link Loss#proof} of each absent node when its ledger was first read
+   * @param uncoveredSinceMs since when guests wait for the power-off of each absent node
    */
   public record Memory(
       Map<NodeName, Long> lostSinceMs,
       Set<NodeName> leased,
       Outage outage,
-      Map<NodeName, Set<String>> proven,
-      Map<NodeName, OptionalLong> firstProofs) {
+      Map<NodeName, Loss.PastProof> proven,
+      Map<NodeName, OptionalLong> firstProofs,
+      Map<NodeName, Long> uncoveredSinceMs) {
     public Memory {
       lostSinceMs = Map.copyOf(lostSinceMs);
       leased = Set.copyOf(leased);
       proven = Map.copyOf(proven);
       firstProofs = Map.copyOf(firstProofs);
+      uncoveredSinceMs = Map.copyOf(uncoveredSinceMs);
     }
 
     public static Memory initial() {
-      return new Memory(Map.of(), Set.of(), Outage.NONE, Map.of(), Map.of());
+      return new Memory(Map.of(), Set.of(), Outage.NONE, Map.of(), Map.of(), Map.of());
     }
 
     /** For a node without locks, no digest distinguishes one loss from the next. */
@@ -201,8 +228,10 @@ public final class FencingDuty {
    * @param onDuty lost nodes for which this node is responsible
    * @param toSwitchOff those of them that it must power off
    * @param needed lost nodes that must be proven off before their services can be recovered quickly
+   * @param wholeHost those of {@code toSwitchOff} for which only a power-off is enough
    * @param byLease lost nodes that may be proven off by the expiry of their published lease
-   * @param provenBefore lost nodes that any node has proven off and that have been inactive since
+   * @param provenBefore lost nodes that any node has proven off and that have been inactive since,
+   *     each with the scope of that proof
    * @param askAgainAtMs when this node's turn comes; empty = nothing to wait for
    */
   public record Decision(
@@ -210,14 +239,29 @@ public final class FencingDuty {
       Set<NodeName> onDuty,
       Set<NodeName> toSwitchOff,
       Set<NodeName> needed,
+      Set<NodeName> wholeHost,
       Set<NodeName> byLease,
-      Set<NodeName> provenBefore,
+      Map<NodeName, ProofScope> provenBefore,
       OptionalLong askAgainAtMs) {
 
     /** The value before the first decision. */
     public static Decision initial() {
       return new Decision(
-          Memory.initial(), Set.of(), Set.of(), Set.of(), Set.of(), Set.of(), OptionalLong.empty());
+          Memory.initial(),
+          Set.of(),
+          Set.of(),
+          Set.of(),
+          Set.of(),
+          Set.of(),
+          Map.of(),
+          OptionalLong.empty());
+    }
+
+    /** Whether the node may have to be fenced, so that its answers matter. */
+    public boolean needsProof(NodeName node) {
+      return needed.contains(node)
+          || memory.outage().awaited().contains(node)
+          || memory.uncoveredSinceMs().containsKey(node);
     }
   }
 
@@ -232,14 +276,19 @@ public final class FencingDuty {
         lostSince.put(node.name(), memory.lostSinceMs().getOrDefault(node.name(), now.nowMs()));
       }
     }
-    Map<NodeName, Set<String>> proven = proven(memory, now);
-    Set<NodeName> provenBefore = new TreeSet<>(lostSince.keySet());
-    provenBefore.removeIf(
-        lost ->
-            !now.loss(lost).isProven(proven.get(lost))
-                && !memory.sawTheProofCome(lost, now.loss(lost)));
+    Map<NodeName, Loss.PastProof> proven = proven(memory, now);
+    Map<NodeName, ProofScope> provenBefore = new TreeMap<>();
+    Map<NodeName, Long> uncoveredSince = new TreeMap<>();
+    for (NodeName lost : lostSince.keySet()) {
+      scope(memory, lost, now.loss(lost)).ifPresent(scope -> provenBefore.put(lost, scope));
+      if (now.quorate()
+          && now.hasUncoveredGuests(lost)
+          && !ProofScope.HOST.equals(provenBefore.get(lost))) {
+        uncoveredSince.put(lost, memory.uncoveredSinceMs().getOrDefault(lost, now.nowMs()));
+      }
+    }
     Set<NodeName> needed = new TreeSet<>(lostSince.keySet());
-    needed.removeIf(lost -> !now.isNeeded(lost) || provenBefore.contains(lost));
+    needed.removeIf(lost -> !now.isNeeded(lost) || provenBefore.containsKey(lost));
 
     Set<NodeName> onDuty = new TreeSet<>();
     Set<NodeName> toSwitchOff = new TreeSet<>();
@@ -273,37 +322,77 @@ public final class FencingDuty {
     }
     toSwitchOff.removeIf(
         lost -> now.mayBeOutdated() || !needed.contains(lost) || !now.isUrgent(lost));
+    Set<NodeName> wholeHost = new TreeSet<>();
+    for (Map.Entry<NodeName, Long> waiting : uncoveredSince.entrySet()) {
+      NodeName lost = waiting.getKey();
+      int turn = turns(now, lost).indexOf(now.self());
+      long dueAt = waiting.getValue() + UNCOVERED_WAIT_MS + turn * NEXT_TURN_MS;
+      if (dueAt > now.nowMs()) {
+        again = OptionalLong.of(Math.min(dueAt, again.orElse(dueAt)));
+      } else if (turn >= 0
+          && !now.mayBeOutdated()
+          && !outage.awaited().contains(lost)
+          && !now.answers().containsKey(lost)) {
+        wholeHost.add(lost);
+      }
+    }
+    toSwitchOff.addAll(wholeHost);
     // The groups can report a node's return before quorum does, and it may run guests by then.
     now.nodes().stream()
         .filter(NodeReading::online)
         .map(NodeReading::name)
         .forEach(toSwitchOff::remove);
     if (now.leasesCount()) { // otherwise it may have quorum too, and its lease would never end
-      toSwitchOff.removeAll(now.selfFencing());
+      toSwitchOff.removeIf(
+          lost -> now.answers().getOrDefault(lost, SelfFencing.NONE) != SelfFencing.NONE);
     }
+    wholeHost.retainAll(toSwitchOff);
     return new Decision(
         new Memory(
             lostSince,
             leased,
             outage,
             proven,
-            now.quorate() ? firstProofs(memory, now, lostSince.keySet()) : Map.of()),
+            now.quorate() ? firstProofs(memory, now, lostSince.keySet()) : Map.of(),
+            uncoveredSince),
         onDuty,
         toSwitchOff,
         needed,
+        wholeHost,
         byLease,
         provenBefore,
         again);
   }
 
-  /** This node's own proofs, including those that it could not publish for lack of quorum. */
-  private static Map<NodeName, Set<String>> proven(Memory memory, Situation now) {
-    Map<NodeName, Set<String>> proven = new HashMap<>(memory.proven());
+  /** The widest proof that holds for the node's present absence. */
+  private static Optional<ProofScope> scope(Memory memory, NodeName lost, Loss loss) {
+    return Stream.of(
+            loss.provenHere(),
+            loss.shared()
+                .filter(proof -> loss.isAsItWas(proof) || memory.sawTheProofCome(lost, loss))
+                .map(Loss.PastProof::scope),
+            Optional.ofNullable(memory.proven().get(lost))
+                .filter(loss::isAsItWas)
+                .map(Loss.PastProof::scope))
+        .flatMap(Optional::stream)
+        .reduce(ProofScope::wider);
+  }
+
+  /**
+   * This node's own proofs, including those that it could not publish for lack of quorum. None is
+   * kept for the whole host, which may return unseen and start other guests without a lock.
+   */
+  private static Map<NodeName, Loss.PastProof> proven(Memory memory, Situation now) {
+    Map<NodeName, Loss.PastProof> proven = new HashMap<>(memory.proven());
     for (NodeReading node : now.nodes()) {
       if (node.member()) {
         proven.remove(node.name());
-      } else if (now.loss(node.name()).provenHere()) {
-        proven.putIfAbsent(node.name(), Set.copyOf(now.loss(node.name()).locks().values()));
+      } else {
+        Loss loss = now.loss(node.name());
+        loss.provenHere()
+            .map(scope -> scope.equals(ProofScope.HOST) ? ProofScope.LEASE : scope)
+            .map(scope -> new Loss.PastProof(scope, Set.copyOf(loss.locks().values()), now.nowMs()))
+            .ifPresent(proof -> proven.putIfAbsent(node.name(), proof));
       }
     }
     return proven;

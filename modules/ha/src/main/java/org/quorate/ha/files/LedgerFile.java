@@ -6,14 +6,17 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.quorate.fencing.ledger.Evidence;
 import org.quorate.fencing.ledger.Ledger;
 import org.quorate.fencing.ledger.Phase;
 import org.quorate.fencing.ledger.Proof;
+import org.quorate.fencing.ledger.ProofScope;
 import org.quorate.fencing.ledger.Timestamp;
 import org.quorate.model.NodeName;
+import org.quorate.model.ServiceId;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -39,12 +42,19 @@ public record LedgerFile(
 
   /**
    * @param proof a label of {@link Proof}
+   * @param scope the guests that it applies to
    * @param locks digests of the HA locks that the node held at that time; while they are unchanged,
    *     it has been inactive since
    */
-  public record Proven(String proof, long wallMs, long sinceLossMs, String by, Set<String> locks) {
+  public record Proven(
+      String proof, ProofScope scope, long wallMs, long sinceLossMs, String by, Set<String> locks) {
     public Proven {
       locks = Collections.unmodifiableSet(new TreeSet<>(locks));
+    }
+
+    /** Whether the other proof is about the same absence, and covers no more. */
+    private boolean includes(Proven other) {
+      return locks.containsAll(other.locks) && !other.scope.isWiderThan(scope);
     }
   }
 
@@ -76,7 +86,7 @@ public record LedgerFile(
    */
   public LedgerFile with(Ledger ledger, NodeName self, Set<String> locks) {
     Proven proof = ledger.provenOff().map(p -> proven(p, ledger, self, locks)).orElse(null);
-    boolean known = proof == null || proven != null && proven.locks().containsAll(proof.locks());
+    boolean known = proof == null || proven != null && proven.includes(proof);
     Proven first = known ? proven : proof;
     List<Entry> mine =
         entries(ledger.evidence()).stream().filter(entry -> !knownLoss(entry)).toList();
@@ -94,8 +104,9 @@ public record LedgerFile(
    * an older proof may be of an earlier loss, so it is replaced.
    */
   public LedgerFile proven(Proof proof, long wallMs, String by, Set<String> locks) {
-    Proven fresh = new Proven(proof.label(), wallMs, sinceFirstEntry(wallMs), by, locks);
-    boolean known = proven != null && !locks.isEmpty() && proven.locks().containsAll(locks);
+    Proven fresh =
+        new Proven(proof.label(), scope(proof.label()), wallMs, sinceFirstEntry(wallMs), by, locks);
+    boolean known = proven != null && !locks.isEmpty() && proven.includes(fresh);
     return known ? this : new LedgerFile(node, open, fresh, history);
   }
 
@@ -107,6 +118,7 @@ public record LedgerFile(
       Phase.ProvenOff proof, Ledger ledger, NodeName by, Set<String> locks) {
     return new Proven(
         proof.proof().label(),
+        proof.scope(),
         proof.at().wallMs(),
         sinceLoss(ledger.evidence(), proof.at()),
         by.value(),
@@ -179,12 +191,27 @@ public record LedgerFile(
         proven.isObject()
             ? new Proven(
                 Json.text(proven, "proof"),
+                scope(proven),
                 Json.number(proven, "at_ms", 0),
                 Json.number(proven, "since_loss_ms", 0),
                 Json.text(proven, "by"),
                 texts(proven.path("locks")))
             : null,
         history);
+  }
+
+  /** Earlier releases list no guests for a storage; they have checked all that HA had there. */
+  private static ProofScope scope(JsonNode proven) {
+    return proven.path("guests").isArray()
+        ? new ProofScope.FencedDisks(
+            texts(proven.path("guests")).stream().map(ServiceId::parse).collect(Collectors.toSet()))
+        : scope(Json.text(proven, "proof"));
+  }
+
+  private static ProofScope scope(String label) {
+    return label.equals(Proof.FENCE_AGENT.label()) || label.equals(Proof.OPERATOR.label())
+        ? ProofScope.HOST
+        : ProofScope.LEASE;
   }
 
   private static Set<String> texts(JsonNode json) {
@@ -219,6 +246,9 @@ public record LedgerFile(
           .put("since_loss_ms", proven.sinceLossMs())
           .put("by", proven.by());
       proven.locks().forEach(proof.putArray("locks")::add);
+      if (proven.scope() instanceof ProofScope.FencedDisks(Set<ServiceId> guests)) {
+        guests.stream().sorted().map(ServiceId::toString).forEach(proof.putArray("guests")::add);
+      }
     }
     ArrayNode losses = json.putArray("history");
     history.forEach(loss -> put(losses.addArray(), loss));

@@ -14,6 +14,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import org.quorate.fencing.ledger.ProofScope;
 import org.quorate.ha.HaEvent;
 import org.quorate.ha.LockAnswer;
 import org.quorate.ha.LockName;
@@ -123,7 +124,7 @@ final class ForecastCluster {
   final TreeSet<NodeName> lost = new TreeSet<>();
 
   /** Lost nodes that are proven off by now. */
-  final Set<NodeName> provenOff = new HashSet<>();
+  final Map<NodeName, ProofScope> proofs = new HashMap<>();
 
   /** Completed guest operations, in order. */
   final List<GuestAction> done = new ArrayList<>();
@@ -235,7 +236,7 @@ final class ForecastCluster {
     runningRead.putAll(original.runningRead);
     runningBytes.putAll(original.runningBytes);
     lost.addAll(original.lost);
-    provenOff.addAll(original.provenOff);
+    proofs.putAll(original.proofs);
     original.underWay.forEach(action -> begin(action.goingOn(nowMs + pace.moveMs())));
     startedMs.putAll(original.startedMs);
     proofsMs.putAll(original.proofsMs);
@@ -252,6 +253,12 @@ final class ForecastCluster {
     drop(action -> nodes.contains(action.node()));
     for (NodeName node : nodes) {
       there(node).forEach(sid -> setRunning(sid, node, false));
+      if (situation.online().contains(node)) {
+        // A real LRM acknowledges its services at once; the simulated one only with a result.
+        List<String> uids =
+            status.servicesOn(node).stream().map(one -> one.getValue().uid()).toList();
+        lrms.computeIfPresent(node, (_, lrm) -> lrm.guarding(uids));
+      }
       proofMs(node).ifPresent(after -> proofsMs.put(node, nowMs + after));
     }
     wakeAll();
@@ -569,10 +576,16 @@ final class ForecastCluster {
     for (Map.Entry<NodeName, Long> proof : Map.copyOf(proofsMs).entrySet()) {
       if (proof.getValue() <= nowMs) {
         proofsMs.remove(proof.getKey());
-        provenOff.add(proof.getKey());
+        proofs.put(proof.getKey(), scope(proof.getKey()));
         daemons.values().forEach(ForecastDaemons::wakeCrm);
       }
     }
+  }
+
+  private ProofScope scope(NodeName lost) {
+    Situation.Member member = situation.members().get(lost);
+    boolean poweredOff = pace.everyNodeProven() || member != null && member.fenceable();
+    return poweredOff ? ProofScope.HOST : ProofScope.LEASE;
   }
 
   /** Whether {@link #take} would be refused, which changes nothing. */

@@ -161,7 +161,7 @@ final class ForecastDaemons {
     return crm.state() == CrmState.SLAVE
         && !world.services.isEmpty()
         && world.status.fenced(node) == 0
-        && world.isRefused(LockName.MANAGER, node, world.provenOff);
+        && world.isRefused(LockName.MANAGER, node, world.proofs.keySet());
   }
 
   private boolean mayRebalance() {
@@ -184,15 +184,17 @@ final class ForecastDaemons {
             world.lrms,
             world.services,
             false,
-            world.provenOff,
+            world.proofs,
             world.placement,
             false,
             world.attendance(),
             false);
     Answers known =
-        crm.state() == CrmState.MASTER ? taking(LockName.MANAGER, world.provenOff) : Answers.none();
+        crm.state() == CrmState.MASTER
+            ? taking(LockName.MANAGER, world.proofs.keySet())
+            : Answers.none();
     for (NodeName lost : world.lost) {
-      if (world.isRefused(LockName.agent(lost), node, world.provenOff)) {
+      if (world.isRefused(LockName.agent(lost), node, world.proofs.keySet())) {
         known = known.with(LockName.agent(lost), LockAnswer.REFUSED);
       }
     }

@@ -26,8 +26,8 @@ import org.quorate.ha.status.NodeState;
  *
  * <p>States and every legal change between them ({@code TransitionsTest} reads this table).
  * <em>Fence request</em>: the master fences this node. <em>Work</em>: services that are active or
- * frozen here; it is expected when a lost node has some, or the master lists this node as
- * unresponsive.
+ * frozen here, or that it has not acknowledged; it is expected when a lost node has some, or the
+ * master lists this node as unresponsive.
  *
  * <pre>
  * | from                | to                  | trigger                                              |
@@ -275,7 +275,8 @@ public final class Lrm {
                 || mustArmFirst()
                 || guests().runsUnfrozen()
                 || mayRecoverSoon()
-                || mustReportBack();
+                || mustReportBack()
+                || !unacknowledged().isEmpty();
         boolean disarmed =
             mode == LrmMode.DISARM
                 || reading.armsFirst() && shutdown != null && seen.disarm() != null;
@@ -638,9 +639,23 @@ public final class Lrm {
             reading.rechecks() ? LrmStatus.RECHECKING : Map.of());
     commands.add(
         new LrmCommand.WriteLrmStatus(
-            status.unguardedIf(isUnguarded()).switchedOffIf(switchedOff)));
+            status
+                .unguardedIf(isUnguarded())
+                .switchedOffIf(switchedOff)
+                .guarding(hasLease() ? unacknowledged() : List.of())));
     statusWritten = true;
     return true;
+  }
+
+  private boolean hasLease() {
+    return watchdogOpen && (state == LrmState.ACTIVE || state == LrmState.MAINTENANCE);
+  }
+
+  /** Only after a complete reading are the guests on the list that a lost lease stops. */
+  private List<String> unacknowledged() {
+    return reading.fresh() && reading.services() != null && reading.managerStatus() != null
+        ? guests().unacknowledged(jobs.results().keySet())
+        : List.of();
   }
 
   private void exit() {

@@ -1,9 +1,12 @@
 package org.quorate.ha.lrm;
 
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.quorate.ha.status.ManagerStatus;
+import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
 import org.quorate.model.ServiceId;
 
@@ -30,6 +33,22 @@ record OwnGuests(LrmReading reading, ManagerStatus status) {
   boolean runsWithoutOrder() {
     return status.disarm() == null
         && runs(state -> state == ServiceState.STOPPED || state == ServiceState.REQUEST_START);
+  }
+
+  /**
+   * The uids of the services of which the master cannot know that this node has seen them.
+   *
+   * @param reported the uids that have a result
+   */
+  List<String> unacknowledged(Set<String> reported) {
+    if (!reading.armsFirst()) {
+      return List.of();
+    }
+    return status.servicesOn(reading.self()).stream()
+        .map(Map.Entry::getValue)
+        .filter(service -> !service.isGuarded() && !reported.contains(service.uid()))
+        .map(ServiceRecord::uid)
+        .toList();
   }
 
   private boolean runs(Predicate<ServiceState> states) {

@@ -29,6 +29,7 @@ public record LrmStatus(
   private static final String QUORATE = "quorate";
   private static final String LEASE_MS = "lease_ms";
   private static final String READY = "ready";
+  private static final String GUARDS = "guards";
   private static final String UNGUARDED = "unguarded";
   private static final String SWITCHED_OFF = "switched_off";
   private static final String NO_WATCHDOG = "no_watchdog";
@@ -120,15 +121,35 @@ public record LrmStatus(
 
   /** Services on this node that are ready for their dependents. */
   public Set<ServiceId> ready() {
-    Set<ServiceId> ready = new TreeSet<>();
-    if (extra.get(READY) instanceof List<?> names) {
+    return services(extra.get(READY));
+  }
+
+  /** The valid IDs in a field that lists services. */
+  static Set<ServiceId> services(@Nullable Object field) {
+    Set<ServiceId> services = new TreeSet<>();
+    if (field instanceof List<?> names) {
       names.stream()
           .map(String::valueOf)
           .filter(LrmStatus::isService)
           .map(ServiceId::parse)
-          .forEach(ready::add);
+          .forEach(services::add);
     }
-    return ready;
+    return services;
+  }
+
+  /**
+   * Returns a copy that acknowledges services which have no result yet.
+   *
+   * @param uids of their records; this node has them under its lease
+   */
+  public LrmStatus guarding(List<String> uids) {
+    return with(GUARDS, uids.isEmpty() ? null : List.copyOf(uids));
+  }
+
+  /** Whether this node has had the service under its lease since the record was written. */
+  public boolean knows(ServiceRecord service) {
+    return results.containsKey(service.uid())
+        || extra.get(GUARDS) instanceof List<?> uids && uids.contains(service.uid());
   }
 
   private static boolean isService(String name) {

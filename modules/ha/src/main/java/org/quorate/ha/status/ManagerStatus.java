@@ -36,6 +36,9 @@ public record ManagerStatus(
   /** The field that lists the {@link #unresponsive} nodes. */
   public static final String UNRESPONSIVE = "quorate_unresponsive";
 
+  /** The field that lists the {@link #uncovered} services. */
+  public static final String UNCOVERED = "quorate_uncovered";
+
   private static final Function<Map<ServiceId, ServiceRecord>, Set<String>> UIDS =
       services -> {
         Set<String> uids = HashSet.newHashSet(services.size());
@@ -83,6 +86,14 @@ public record ManagerStatus(
     Set<NodeName> listed = new TreeSet<>();
     names.forEach(name -> NodeName.of(String.valueOf(name)).ifPresent(listed::add));
     return listed;
+  }
+
+  /**
+   * Services on lost nodes that neither a lease nor the ledger's proof covers. They fail over only
+   * after a power-off or an operator's confirmation.
+   */
+  public Set<ServiceId> uncovered() {
+    return LrmStatus.services(extra.get(UNCOVERED));
   }
 
   public NodeState node(NodeName node) {

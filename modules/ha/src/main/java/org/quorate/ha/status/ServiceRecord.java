@@ -47,8 +47,9 @@ public record ServiceRecord(
   private static final String FENCED_NODE = "quorate_fenced_node";
 
   /**
-   * Marks a service that is not confirmed as running and whose guest can only be running under its
-   * node's agent lock. A guest added to HA while that LRM was inactive lacks the mark.
+   * Marks a service that is not confirmed as running, and whose guest can run only under its node's
+   * lease: that node has {@linkplain LrmStatus#knows acknowledged} it, or HA has brought it there.
+   * A guest that was added to HA or moved by hand lacks the mark until then.
    */
   public static final String GUARDED = "quorate_guarded";
 
@@ -213,6 +214,11 @@ public record ServiceRecord(
 
   public boolean isMarked(String field) {
     return extra.containsKey(field);
+  }
+
+  /** Whether this record alone shows what {@link #GUARDED} stands for. */
+  public boolean isGuarded() {
+    return running || isMarked(GUARDED);
   }
 
   /** The proof that lets the guest ignore what its former node left on its disks. */

@@ -4,9 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.quorate.fencing.lease.SelfFencing;
+import org.quorate.fencing.ledger.ProofScope;
 import org.quorate.ha.LockName;
 import org.quorate.ha.NodeReading;
 import org.quorate.ha.fencing.FencingDuty.Decision;
@@ -52,7 +56,11 @@ class FencingDutyTest {
   }
 
   private static Loss held(Map<LockName, String> locks) {
-    return new Loss(locks, false, false, true, null);
+    return new Loss(locks, false, Optional.empty(), true, Optional.empty());
+  }
+
+  private static Optional<Loss.PastProof> poweredOff(Set<String> locks) {
+    return Optional.of(new Loss.PastProof(ProofScope.HOST, locks, 0));
   }
 
   private static ManagerStatus status(
@@ -134,7 +142,7 @@ class FencingDutyTest {
                 lost.losses(),
                 true,
                 Sites.NONE,
-                Set.of()));
+                Map.of()));
 
     assertThat(readOnly.toSwitchOff()).isEmpty();
     assertThat(FencingDuty.decide(readOnly.memory(), lost).toSwitchOff()).containsExactly(THREE);
@@ -171,7 +179,7 @@ class FencingDutyTest {
         with(
             with(lost, status(ONE, disarm, ServiceRecord.of(state, TWO, "uid"))),
             TWO,
-            new Loss(Map.of(), true, false, true, null)));
+            new Loss(Map.of(), true, Optional.empty(), true, Optional.empty())));
   }
 
   @Test
@@ -212,16 +220,26 @@ class FencingDutyTest {
     Situation lost = at(60_000, TWO, TWO, true, true, false);
     Map<LockName, String> locks = Map.of(LockName.agent(THREE), "a3");
     Decision told =
-        decide(with(lost, THREE, new Loss(locks, false, false, true, Set.of("a3", "m3"))));
+        decide(
+            with(
+                lost,
+                THREE,
+                new Loss(locks, false, Optional.empty(), true, poweredOff(Set.of("a3", "m3")))));
     assertThat(told.toSwitchOff()).isEmpty();
-    assertThat(told.provenBefore()).containsExactly(THREE);
+    assertThat(told.provenBefore()).containsOnlyKeys(THREE);
 
-    Decision next = decide(with(lost, THREE, new Loss(locks, false, false, true, Set.of("a2"))));
+    Decision next =
+        decide(
+            with(
+                lost,
+                THREE,
+                new Loss(locks, false, Optional.empty(), true, poweredOff(Set.of("a2")))));
     assertThat(next.toSwitchOff()).as("it took its lock since: a second loss").hasSize(1);
     assertThat(next.provenBefore()).isEmpty();
 
     Map<LockName, String> unread = Map.of(LockName.agent(THREE), Loss.UNKNOWN_DIGEST);
-    Loss unknown = new Loss(unread, false, false, true, Set.of(Loss.UNKNOWN_DIGEST));
+    Loss unknown =
+        new Loss(unread, false, Optional.empty(), true, poweredOff(Set.of(Loss.UNKNOWN_DIGEST)));
     assertThat(decide(with(lost, THREE, unknown)).provenBefore()).isEmpty();
   }
 
@@ -229,12 +247,14 @@ class FencingDutyTest {
   void theProofOfANodeWithoutLocksCountsForWhoSawItCome() {
     ServiceRecord there = ServiceRecord.of(ServiceState.STARTED, TWO, "uid");
     Situation lost = with(at(0, ONE, ONE, true, false, true), status(ONE, null, there));
-    Situation unproven = with(lost, TWO, new Loss(Map.of(), true, false, true, null));
-    Situation proven = with(lost, TWO, new Loss(Map.of(), true, false, true, Set.of()));
+    Situation unproven =
+        with(lost, TWO, new Loss(Map.of(), true, Optional.empty(), true, Optional.empty()));
+    Situation proven =
+        with(lost, TWO, new Loss(Map.of(), true, Optional.empty(), true, poweredOff(Set.of())));
     Decision first = decide(unproven);
     assertThat(first.toSwitchOff()).containsExactly(TWO);
     Decision told = FencingDuty.decide(first.memory(), proven);
-    assertThat(told.provenBefore()).containsExactly(TWO);
+    assertThat(told.provenBefore()).containsOnlyKeys(TWO);
     assertThat(told.toSwitchOff()).isEmpty();
 
     Decision newcomer = decide(proven);
@@ -248,11 +268,17 @@ class FencingDutyTest {
   void whatThisNodeProvedStandsWhenItCouldNotTellTheOthersForWantOfQuorum() {
     Situation lost = at(0, ONE, ONE, true, true, false);
     Map<LockName, String> locks = Map.of(LockName.agent(THREE), "a3");
-    Memory proved = decide(with(lost, THREE, new Loss(locks, false, true, true, null))).memory();
+    Memory proved =
+        decide(
+                with(
+                    lost,
+                    THREE,
+                    new Loss(locks, false, Optional.of(ProofScope.HOST), true, Optional.empty())))
+            .memory();
     Memory alone = FencingDuty.decide(proved, withoutQuorum(lost)).memory();
     Situation again = at(20_000, ONE, ONE, true, true, false);
     Decision quorateAgain = FencingDuty.decide(alone, again);
-    assertThat(quorateAgain.provenBefore()).containsExactly(THREE);
+    assertThat(quorateAgain.provenBefore()).containsOnlyKeys(THREE);
     assertThat(quorateAgain.toSwitchOff()).isEmpty();
 
     Memory back = FencingDuty.decide(alone, at(20_000, ONE, ONE, true, true, true)).memory();
@@ -264,7 +290,9 @@ class FencingDutyTest {
   @Test
   void whoHasNotReadTheLedgerYetWaitsForItButNotForEver() {
     Situation lost = at(0, ONE, ONE, true, true, false);
-    Loss unread = new Loss(Map.of(LockName.agent(THREE), "a3"), false, false, false, null);
+    Loss unread =
+        new Loss(
+            Map.of(LockName.agent(THREE), "a3"), false, Optional.empty(), false, Optional.empty());
     Decision first = decide(with(lost, THREE, unread));
     assertThat(first.toSwitchOff()).isEmpty();
     assertThat(first.askAgainAtMs()).hasValue(FencingDuty.LEDGER_MAX_MS);
@@ -346,7 +374,7 @@ class FencingDutyTest {
         now.losses(),
         now.leasesCount(),
         Sites.NONE,
-        selfFencing);
+        selfFencing.stream().collect(Collectors.toMap(node -> node, _ -> SelfFencing.PENDING)));
   }
 
   @Test
@@ -388,5 +416,71 @@ class FencingDutyTest {
     assertThat(FencingDuty.decide(complete, at(26_000, TWO, TWO, true, true, false)).toSwitchOff())
         .as("a new failure")
         .containsExactly(THREE);
+  }
+
+  /** node3 has no lock any more, and a guest that the master lists as uncovered. */
+  private static Situation uncovered(
+      long nowMs, ProofScope proof, Map<NodeName, SelfFencing> answers) {
+    Situation lost = at(nowMs, TWO, TWO, true, true, false);
+    ManagerStatus status =
+        new ManagerStatus(
+            TWO,
+            0,
+            Map.of(),
+            lost.status().services(),
+            Set.of(),
+            null,
+            Map.of(ManagerStatus.UNCOVERED, List.of(GUEST.toString())));
+    Loss loss = new Loss(Map.of(), false, Optional.of(proof), true, Optional.empty());
+    return new Situation(
+        nowMs,
+        TWO,
+        true,
+        false,
+        lost.nodes(),
+        status,
+        Set.of(),
+        Map.of(THREE, loss),
+        true,
+        Sites.NONE,
+        answers);
+  }
+
+  @Test
+  void aSilentNodeIsPoweredOffForAnUncoveredGuestAfterAWait() {
+    Decision first = decide(uncovered(0, ProofScope.LEASE, Map.of()));
+    assertThat(first.toSwitchOff()).isEmpty();
+    assertThat(first.needsProof(THREE)).as("it is asked meanwhile").isTrue();
+
+    long dueMs = first.askAgainAtMs().orElseThrow();
+    Decision due = FencingDuty.decide(first.memory(), uncovered(dueMs, ProofScope.LEASE, Map.of()));
+
+    assertThat(dueMs).isEqualTo(FencingDuty.UNCOVERED_WAIT_MS);
+    assertThat(due.toSwitchOff()).containsExactly(THREE);
+    assertThat(due.wholeHost()).containsExactly(THREE);
+  }
+
+  @Test
+  void aNodeThatAnswersOrIsOffIsNotPoweredOffForAnUncoveredGuest() {
+    Memory waited = decide(uncovered(0, ProofScope.LEASE, Map.of())).memory();
+    long dueMs = FencingDuty.UNCOVERED_WAIT_MS;
+
+    for (SelfFencing answer : SelfFencing.values()) {
+      Situation alive = uncovered(dueMs, ProofScope.LEASE, Map.of(THREE, answer));
+      assertThat(FencingDuty.decide(waited, alive).toSwitchOff()).isEmpty();
+    }
+    Situation off = uncovered(dueMs, ProofScope.HOST, Map.of());
+    assertThat(FencingDuty.decide(waited, off).toSwitchOff()).isEmpty();
+  }
+
+  @Test
+  void aRememberedPowerOffNoLongerCoversTheWholeHost() {
+    Situation lost = at(0, TWO, TWO, true, true, false);
+    Map<LockName, String> locks = Map.of(LockName.agent(THREE), "a3");
+    Loss proven = new Loss(locks, false, Optional.of(ProofScope.HOST), true, Optional.empty());
+
+    Decision later = FencingDuty.decide(decide(with(lost, THREE, proven)).memory(), lost);
+
+    assertThat(later.provenBefore()).containsEntry(THREE, ProofScope.LEASE);
   }
 }

@@ -115,6 +115,20 @@ public record HaChecks(
                     .notifiedAfter(Duration.ofMinutes(2)));
   }
 
+  /** It needs a decision of its own, so the failure of its node does not stand for it. */
+  private static Optional<Finding> uncovered(HaDownRow row, ManagerStatus manager) {
+    return manager.uncovered().contains(row.sid())
+        ? Optional.of(downFinding(row))
+        : Optional.empty();
+  }
+
+  private static Finding downFinding(HaDownRow row) {
+    return guest(
+        row.sid(),
+        Message.of("finding.ha.guest.down", "{sid} {reason}", row.sid(), row.reason()),
+        Message.EMPTY);
+  }
+
   private Optional<Finding> finding(
       HaStatusRow any, ManagerStatus manager, Set<String> members, ClusterInfo info) {
     return switch (any) {
@@ -125,7 +139,9 @@ public record HaChecks(
       case HaLine row when row.type().equals("lrm") -> silent(row.node().value(), members, info);
       case HaServiceRow row -> Optional.ofNullable(service(row, info));
       case HaDownRow row ->
-          displaced(row, manager, info).or(() -> Optional.ofNullable(down(row, info)));
+          displaced(row, manager, info)
+              .or(() -> uncovered(row, manager))
+              .or(() -> Optional.ofNullable(down(row, info)));
       case HaProbeRow row -> Optional.ofNullable(probe(row));
       default -> Optional.empty();
     };
@@ -200,10 +216,7 @@ public record HaChecks(
     String node = row.head().node().value();
     return row.state().equals("paused") || row.state().equals(Downtime.HELD)
         ? null
-        : guest(
-                row.sid(),
-                Message.of("finding.ha.guest.down", "{sid} {reason}", row.sid(), row.reason()),
-                Message.EMPTY)
+        : downFinding(row)
             .causedBy(QuorumChecks.offlineOrSick(info, node))
             .causedBy("ha/daemon:" + node)
             .causedBy(storagesIn(row.head().status().text()));

@@ -142,7 +142,7 @@ final class Fleet {
         lrmStatuses,
         services,
         false,
-        Set.of(),
+        Map.of(),
         placement,
         false);
   }

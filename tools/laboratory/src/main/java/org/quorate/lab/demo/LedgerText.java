@@ -41,7 +41,7 @@ final class LedgerText {
       Mark mark =
           new Mark(
               proven.path("at_ms").asLong(0),
-              "recovery decided: proven off by %s (on %s)"
+              "recovery decided: fenced by %s (on %s)"
                   .formatted(proven.path("proof").asString("?"), proven.path("by").asString("?")));
       return mark.atMs() >= sinceMs ? Optional.of(mark) : Optional.empty();
     } catch (JacksonException torn) {

@@ -23,7 +23,7 @@ class LedgerTextTest {
             new Mark(5000, "evidence: membership-lost (2 of 3, seen by node2)"),
             new Mark(6500, "evidence: read-back-off (bmc1, 2 of 2, seen by node2)"));
     assertThat(LedgerText.proof(LEDGER, 4000))
-        .contains(new Mark(6501, "recovery decided: proven off by fence-device (on node2)"));
+        .contains(new Mark(6501, "recovery decided: fenced by fence-device (on node2)"));
   }
 
   @Test

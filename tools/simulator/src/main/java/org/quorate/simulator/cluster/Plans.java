@@ -30,6 +30,7 @@ import org.quorate.simulator.ha.DrawnHolds;
 import org.quorate.simulator.ha.Plan;
 import org.quorate.simulator.ha.fault.AnsweringNodes;
 import org.quorate.simulator.ha.fault.ApiCrash;
+import org.quorate.simulator.ha.fault.BackedUpGuest;
 import org.quorate.simulator.ha.fault.ClockStep;
 import org.quorate.simulator.ha.fault.DaemonCrash;
 import org.quorate.simulator.ha.fault.DropOneWay;
@@ -39,6 +40,7 @@ import org.quorate.simulator.ha.fault.MovedBack;
 import org.quorate.simulator.ha.fault.MovedGuest;
 import org.quorate.simulator.ha.fault.NetworkOutage;
 import org.quorate.simulator.ha.fault.NodeFault;
+import org.quorate.simulator.ha.fault.OutsideHa;
 import org.quorate.simulator.ha.fault.Partition;
 import org.quorate.simulator.ha.fault.PausedApi;
 import org.quorate.simulator.ha.fault.PausedProcess;
@@ -110,7 +112,7 @@ final class Plans {
           case 4, 5 -> 5;
           default -> 3;
         };
-    return new Plans(random, nodes.orElse(drawn)).plan();
+    return new Plans(random, nodes.orElse(drawn)).plan().administered(seed);
   }
 
   private Plan plan() {
@@ -242,7 +244,7 @@ final class Plans {
   /** A clock step is no excuse even on its own node. */
   private static Set<NodeName> hit(Fault fault, World.Shape shape) {
     return switch (fault) {
-      case ClockStep _, MovedGuest _, AnsweringNodes _ -> Set.of();
+      case ClockStep _, MovedGuest _, OutsideHa _, BackedUpGuest _, AnsweringNodes _ -> Set.of();
       case NetworkOutage _, MovedBack _ -> Set.copyOf(names(shape.nodes()));
       case DropOneWay(NodeName from, NodeName to) -> Set.of(from, to);
       case Partition _ when shape.nodes() == 2 -> Set.copyOf(names(2)); // either may get the vote

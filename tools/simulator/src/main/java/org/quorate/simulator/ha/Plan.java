@@ -143,7 +143,20 @@ public record Plan(World.Shape shape, List<Trouble> troubles, long healedAtMs) {
 
   /** The plan of a seed. A negative seed has containers beside its VMs. */
   static Plan of(long seed) {
+    return ofFaults(seed).administered(seed);
+  }
+
+  /** The same without what an administrator does around the faults. */
+  static Plan ofFaults(long seed) {
     return random(new SplittableRandom(seed), seed < 0);
+  }
+
+  /** Adds an administrator's actions; they come from a random stream of their own. */
+  public Plan administered(long seed) {
+    List<Trouble> all = new ArrayList<>(troubles);
+    SplittableRandom random = new SplittableRandom(Long.reverse(seed));
+    all.addAll(new DrawnAdministration(random, shape).troubles(troubles));
+    return new Plan(shape, all, healedAtMs);
   }
 
   /** The same on that many nodes, with one or two guests for each, so that most faults hit one. */
@@ -154,7 +167,7 @@ public record Plan(World.Shape shape, List<Trouble> troubles, long healedAtMs) {
     SplittableRandom random = new SplittableRandom(seed);
     int guests = random.nextInt(nodes.getAsInt(), Math.min(2 * nodes.getAsInt(), Long.SIZE - 1));
     long containers = seed < 0 ? random.nextLong(1, 1L << guests) : 0;
-    return new Draw(random, nodes.getAsInt(), guests, containers).plan();
+    return new Draw(random, nodes.getAsInt(), guests, containers).plan().administered(seed);
   }
 
   private static Plan random(SplittableRandom random, boolean containers) {

@@ -70,7 +70,7 @@ final class CrmHost {
         machine.filesWork ? store.lrmStatuses : Map.of(),
         machine.filesWork ? store.configs() : null,
         !store.commandLines.isEmpty(),
-        Set.of(),
+        Map.of(),
         Placements.read(store),
         shutdownRequested);
   }

@@ -376,7 +376,8 @@ class HeldGuestsTest {
                 really.leased(),
                 FencingDuty.Memory.initial().outage(),
                 really.proven(),
-                really.firstProofs());
+                really.firstProofs(),
+                really.uncoveredSinceMs());
           }
         };
     Plan plan = plan(3, true, outage());

@@ -10,10 +10,13 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.quorate.fencing.ledger.ProofScope;
 import org.quorate.ha.CommandBatch;
+import org.quorate.ha.fencing.Loss;
 import org.quorate.ha.lrm.ShutdownRequest;
 import org.quorate.ha.order.OrderFile;
 import org.quorate.ha.probe.HealthAction;
@@ -128,8 +131,10 @@ class MutantsTest {
         NoStartBeforeProof::new,
         new BrokenRules() {
           @Override
-          public Set<NodeName> provenOff(Set<NodeName> byLedger, Set<NodeName> notMembers) {
-            return notMembers;
+          public Map<NodeName, ProofScope> provenOff(
+              Map<NodeName, ProofScope> byLedger, Set<NodeName> notMembers) {
+            return notMembers.stream()
+                .collect(Collectors.toMap(node -> node, _ -> ProofScope.HOST));
           }
         });
   }
@@ -334,7 +339,7 @@ class MutantsTest {
     BrokenRules deaf =
         new NobodyRecovers() {
           @Override
-          public Map<NodeName, Set<String>> proofs(Map<NodeName, Set<String>> really) {
+          public Map<NodeName, Loss.PastProof> proofs(Map<NodeName, Loss.PastProof> really) {
             return Map.of();
           }
         };

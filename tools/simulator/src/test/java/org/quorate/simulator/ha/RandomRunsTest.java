@@ -14,7 +14,7 @@ import org.quorate.testing.Seeds;
 class RandomRunsTest {
   private static final int SEEDS = Seeds.repetitions(300, 2000);
   private static final int INVARIANTS = 19;
-  private static final int KINDS_OF_FAULTS = 41;
+  private static final int KINDS_OF_FAULTS = 43;
 
   @Test
   void consecutiveSeeds() {
@@ -51,37 +51,43 @@ class RandomRunsTest {
   /** The storage of the nearer node came back while it was off, and it has not reported that. */
   @Test
   void aRecoveryMayAvoidANodeWhoseLastReportWasAMissingStorage() {
-    assertThat(Run.of(1_203_255_281_283L).violation()).isEmpty();
+    assertThat(withoutAdministrator(1_203_255_281_283L).violation()).isEmpty();
   }
 
   /** The same for a storage that was full. */
   @Test
   void aRecoveryMayAvoidANodeWhoseLastReportWasAFullStorage() {
-    assertThat(Run.of(1_900_724_154_930L).violation()).isEmpty();
+    assertThat(withoutAdministrator(1_900_724_154_930L).violation()).isEmpty();
   }
 
   /** All nodes lose power when only one has the master's status, and that one boots last. */
   @Test
   void aCommandIsExecutedAgainIfTheClusterDiscardedItsRound() {
-    assertThat(Run.of(1_002_750_276L).violation()).isEmpty();
+    assertThat(withoutAdministrator(1_002_750_276L).violation()).isEmpty();
   }
 
   /** With a QDevice, HA is disarmed between a node's loss and the end of its settle time. */
   @Test
   void aNodeIsNotPoweredOffForGuestsThatWereFrozenMeanwhile() {
-    assertThat(Run.of(1_900_724_162_315L).violation()).isEmpty();
+    assertThat(withoutAdministrator(1_900_724_162_315L).violation()).isEmpty();
   }
 
   /** HA is disarmed and armed again while the LRM of a waiting guest is paused. */
   @Test
   void aStartOrderTimeoutRunsOnOverAFreezeThatTheNodeNeverSaw() {
-    assertThat(Run.of(1_829_837_545_329L).violation()).isEmpty();
+    assertThat(withoutAdministrator(1_829_837_545_329L).violation()).isEmpty();
   }
 
   /** An idle LRM with a round every 10 s takes its lock only after the migration has begun. */
   @Test
   void aMigrationWaitsForTheLrmOfItsTarget() {
-    assertThat(Run.of(2_593_701_156_387L).violation()).isEmpty();
+    assertThat(withoutAdministrator(2_593_701_156_387L).violation()).isEmpty();
+  }
+
+  private static Run.Report withoutAdministrator(long seed) {
+    Plan plan = Plan.ofFaults(seed);
+    return Run.of(
+        seed, plan, plan.lies() ? Run.Terms.usual().withALyingDevice() : Run.Terms.usual());
   }
 
   private static void fail(Run.Report report) {

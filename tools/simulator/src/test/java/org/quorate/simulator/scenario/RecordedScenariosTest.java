@@ -14,8 +14,8 @@ import org.quorate.testing.SharedData;
 
 /**
  * The state machines match the original in each recorded scenario, event for event and second for
- * second, and reach the same final state. The recordings are stored next to the repository; without
- * them this test is skipped.
+ * second, and reach the same final state, except for the {@link IntendedDifferences}. The
+ * recordings are stored next to the repository; without them this test is skipped.
  */
 class RecordedScenariosTest {
   @ParameterizedTest
@@ -29,10 +29,14 @@ class RecordedScenariosTest {
     }
     for (Path file : files) {
       ScenarioFile scenario = ScenarioFile.parse("unnamed", Files.readString(file));
-      List<String> differences =
-          Agreement.of(scenario, ScenarioRun.of(scenario.scenario())).differences();
-      if (!differences.isEmpty()) {
-        differing.add(file.getFileName() + ": " + differences);
+      String name = scenario.scenario().name();
+      Agreement agreement = Agreement.of(scenario, ScenarioRun.of(scenario.scenario()));
+      boolean asIntended =
+          IntendedDifferences.RECORDINGS.contains(name)
+              ? IntendedDifferences.explain(name, agreement)
+              : agreement.differences().isEmpty();
+      if (!asIntended) {
+        differing.add(file.getFileName() + ": " + agreement.differences());
       }
     }
     assertThat(files).isNotEmpty();

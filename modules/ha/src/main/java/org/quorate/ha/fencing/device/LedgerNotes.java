@@ -8,6 +8,7 @@ import java.util.Set;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.fencing.ledger.Evidence;
 import org.quorate.fencing.ledger.Proof;
+import org.quorate.fencing.ledger.ProofScope;
 import org.quorate.ha.LockName;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.LedgerFile;
@@ -97,7 +98,9 @@ public final class LedgerNotes {
       }
       requireAbsent(node);
       LedgerFile.Proven written = read(node).proven();
-      if (written != null && written.locks().containsAll(held)) {
+      if (written != null
+          && written.scope().equals(ProofScope.HOST)
+          && written.locks().containsAll(held)) {
         return;
       }
     }

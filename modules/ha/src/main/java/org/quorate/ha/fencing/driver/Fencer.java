@@ -30,6 +30,8 @@ import org.quorate.fencing.ledger.LedgerCommand;
 import org.quorate.fencing.ledger.LedgerInput;
 import org.quorate.fencing.ledger.LedgerMachine;
 import org.quorate.fencing.ledger.LinkReachability;
+import org.quorate.fencing.ledger.Phase;
+import org.quorate.fencing.ledger.ProofScope;
 import org.quorate.fencing.ledger.Timestamp;
 import org.quorate.ha.LockName;
 import org.quorate.ha.fencing.FencingDuty;
@@ -64,16 +66,14 @@ public final class Fencer implements AutoCloseable {
    *
    * @param victimEndMs how long it may act, according to its published lease
    * @param unguarded it may run services indefinitely, because no watchdog resets it
-   * @param provenWith see {@link Loss}
-   * @param provenAtMs see {@link Loss}
+   * @param proof in the shared ledger
    * @param reach whether links to it were up when it was found missing
    * @param readAtMs when reading began, on the ledgers' clock
    */
   public record LostNodeFacts(
       OptionalLong victimEndMs,
       boolean unguarded,
-      @Nullable Set<String> provenWith,
-      long provenAtMs,
+      Optional<Loss.PastProof> proof,
       LinkReachability reach,
       long readAtMs) {}
 
@@ -89,9 +89,10 @@ public final class Fencer implements AutoCloseable {
    * @param told the data about lost nodes, as read from the tree
    * @param linked the lost nodes that a link still reached when they left
    * @param devices the configured switches, and the storages that can fence a lost node
+   * @param onStorage the guests of each lost node whose disks those storages fence
    * @param states which switches are verified, and the delays
    * @param sites of the nodes
-   * @param answers of the nodes that are alive and fence themselves
+   * @param answers of the lost nodes that are alive
    */
   public record Reading(
       Optional<ClusterInfo> info,
@@ -102,6 +103,7 @@ public final class Fencer implements AutoCloseable {
       Map<NodeName, LostNodeFacts> told,
       Set<NodeName> linked,
       FenceConfig devices,
+      Map<NodeName, Set<ServiceId>> onStorage,
       FenceStates states,
       Sites sites,
       Map<NodeName, QuerySocket.Answer> answers) {
@@ -115,6 +117,7 @@ public final class Fencer implements AutoCloseable {
             Map.of(),
             Set.of(),
             FenceConfig.empty(),
+            Map.of(),
             FenceStates.NONE,
             Sites.NONE,
             Map.of());
@@ -183,14 +186,14 @@ public final class Fencer implements AutoCloseable {
   private LeaseStart leaseStart = LeaseStart.NONE;
 
   /** The nodes that are proven off, and the states of their locks to which that applies. */
-  private record Proofs(Set<NodeName> off, AbsentLocks locks) {}
+  private record Proofs(Map<NodeName, ProofScope> off, AbsentLocks locks) {}
 
   /** For other threads; replaced at the end of each round. */
-  private volatile Proofs proofs = new Proofs(Set.of(), AbsentLocks.NONE);
+  private volatile Proofs proofs = new Proofs(Map.of(), AbsentLocks.NONE);
 
   /**
    * @param wake asks for a round soon
-   * @param proofChanged called after {@link #provenOff} changed
+   * @param proofChanged called after {@link #proofs} changed
    */
   public Fencer(
       NodeName self,
@@ -213,15 +216,15 @@ public final class Fencer implements AutoCloseable {
     this.proofChanged = proofChanged;
   }
 
-  /** Nodes known here to be proven off for their current absence. May be called at any time. */
-  public Set<NodeName> provenOff() {
+  /** The proofs known here for the nodes' current absences. May be called at any time. */
+  public Map<NodeName, ProofScope> proofs() {
     return proofs.off();
   }
 
   /** Whether the holder is proven off since its lock has had this digest. */
   public boolean mayBreak(NodeName holder, LockName lock, String digest) {
     Proofs now = proofs;
-    return now.off().contains(holder) && now.locks().covers(holder, lock, digest);
+    return now.off().containsKey(holder) && now.locks().covers(holder, lock, digest);
   }
 
   /** Inspects the agents of these devices before they are needed; may take seconds. */
@@ -248,8 +251,7 @@ public final class Fencer implements AutoCloseable {
 
   /** Whether the node is lost, and may have to be fenced. May be called at any time. */
   public boolean needsProof(NodeName node) {
-    FencingDuty.Decision now = duty;
-    return now.needed().contains(node) || now.memory().outage().awaited().contains(node);
+    return duty.needsProof(node);
   }
 
   /** Lost nodes that this node must power off. May be called at any time. */
@@ -296,7 +298,8 @@ public final class Fencer implements AutoCloseable {
                 losses(reading),
                 reading.leasesCount(),
                 reading.sites(),
-                reading.answers().keySet()));
+                reading.answers().entrySet().stream()
+                    .collect(Collectors.toMap(Map.Entry::getKey, one -> one.getValue().state()))));
     read = reading;
     OpenEpoch epoch = info.map(ClusterInfo::epoch).orElse(OpenEpoch.NONE);
     leaseStart = leaseStart.seeing(epoch.number(), epoch.formingMs(), now.monotonicMs());
@@ -318,7 +321,8 @@ public final class Fencer implements AutoCloseable {
               duty.toSwitchOff().contains(node),
               duty.needed().contains(node),
               reading.reach(node),
-              reading.states().delayMs(node)),
+              reading.states().delayMs(node),
+              duty.wholeHost().contains(node)),
           now);
       if (!epoch.device()) {
         promised(node, told, now);
@@ -336,7 +340,12 @@ public final class Fencer implements AutoCloseable {
     }
     ledgers.keySet().stream().toList().forEach(node -> step(node, new LedgerInput.Tick(), now));
     probes.follow(
-        ledgers.values().stream().filter(one -> !duty.provenBefore().contains(one.node())).toList(),
+        ledgers.values().stream()
+            .filter(
+                one ->
+                    !duty.provenBefore().containsKey(one.node())
+                        || duty.wholeHost().contains(one.node()))
+            .toList(),
         reading.devices());
     run(reading.devices());
     publishProofs(quorate, absent);
@@ -349,7 +358,8 @@ public final class Fencer implements AutoCloseable {
   private Map<NodeName, Loss> losses(Reading reading) {
     Set<NodeName> lost = new HashSet<>(reading.locks().keySet());
     lost.addAll(reading.told().keySet());
-    lost.addAll(provenHere());
+    Map<NodeName, ProofScope> provenHere = provenHere();
+    lost.addAll(provenHere.keySet());
     Map<NodeName, Loss> losses = new TreeMap<>();
     for (NodeName node : lost) {
       LostNodeFacts told = reading.told().get(node);
@@ -358,19 +368,18 @@ public final class Fencer implements AutoCloseable {
           new Loss(
               reading.locks().getOrDefault(node, Map.of()),
               told != null && told.unguarded(),
-              provenHere().contains(node),
+              Optional.ofNullable(provenHere.get(node)),
               told != null,
-              told == null ? null : told.provenWith(),
-              told == null ? 0 : told.provenAtMs()));
+              told == null ? Optional.empty() : told.proof()));
     }
     return losses;
   }
 
-  private Set<NodeName> provenHere() {
-    return ledgers.values().stream()
-        .filter(ledger -> ledger.provenOff().isPresent())
-        .map(Ledger::node)
-        .collect(Collectors.toUnmodifiableSet());
+  private Map<NodeName, ProofScope> provenHere() {
+    Map<NodeName, ProofScope> scopes = new TreeMap<>();
+    ledgers.forEach(
+        (node, ledger) -> ledger.provenOff().ifPresent(proof -> scopes.put(node, proof.scope())));
+    return scopes;
   }
 
   private LedgerInput promiseInEpoch(@Nullable LostNodeFacts told) {
@@ -407,6 +416,7 @@ public final class Fencer implements AutoCloseable {
     return new LedgerInput.Devices(
         reading.devices().of(node).stream()
             .map(one -> reading.states().device(node, one))
+            .map(one -> one.fencing(reading.onStorage().getOrDefault(node, Set.of())))
             .toList());
   }
 
@@ -437,7 +447,7 @@ public final class Fencer implements AutoCloseable {
         }
       }
       case FENCE_AGENT_OFF, READ_BACK_OFF -> {
-        if (ledger.provenOff().isPresent()) {
+        if (ledger.phase() instanceof Phase.ProvenOff) {
           writer.open(ledger, read.digests(ledger.node()));
         } else {
           writer.gather(ledger, read.digests(ledger.node()));
@@ -507,14 +517,14 @@ public final class Fencer implements AutoCloseable {
 
   /** Without quorum nothing is decided: a node that was proven off may have returned unnoticed. */
   private void publishProofs(boolean quorate, AbsentLocks absent) {
-    Set<NodeName> proven = new HashSet<>(provenHere());
+    Map<NodeName, ProofScope> proven = provenHere();
     if (quorate) {
-      proven.addAll(duty.provenBefore());
+      duty.provenBefore().forEach((node, scope) -> proven.merge(node, scope, ProofScope::wider));
     }
     boolean changed = !proven.equals(proofs.off());
-    proofs = new Proofs(Set.copyOf(proven), absent);
+    proofs = new Proofs(Map.copyOf(proven), absent);
     if (changed) {
-      LOG.info("nodes confirmed as fenced: {}", proven);
+      LOG.info("nodes confirmed as fenced: {}", proven.keySet());
       proofChanged.run();
     }
   }

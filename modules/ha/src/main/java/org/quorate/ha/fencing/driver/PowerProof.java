@@ -1,7 +1,6 @@
 package org.quorate.ha.fencing.driver;
 
-import java.util.Set;
-import org.quorate.fencing.ledger.Proof;
+import org.quorate.fencing.ledger.ProofScope;
 import org.quorate.ha.files.LedgerFile;
 import org.quorate.model.NodeName;
 
@@ -14,9 +13,6 @@ public final class PowerProof {
   /** Longer than Ceph's monitors need to elect a leader, and shorter than a server's boot. */
   static final long FRESH_MS = 30_000;
 
-  private static final Set<String> OF_POWER =
-      Set.of(Proof.FENCE_AGENT.label(), Proof.OPERATOR.label());
-
   private PowerProof() {}
 
   /**
@@ -25,7 +21,7 @@ public final class PowerProof {
   public static boolean isFresh(LedgerFile ledger, NodeName self, long wallMs) {
     LedgerFile.Proven proven = ledger.proven();
     return proven != null
-        && OF_POWER.contains(proven.proof())
+        && proven.scope().equals(ProofScope.HOST)
         && proven.by().equals(self.value())
         && wallMs >= proven.wallMs()
         && wallMs - proven.wallMs() < FRESH_MS;

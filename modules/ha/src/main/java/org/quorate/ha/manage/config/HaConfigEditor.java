@@ -1,6 +1,7 @@
 package org.quorate.ha.manage.config;
 
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -22,6 +23,7 @@ import org.quorate.ha.rules.RulesFile;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.Refused;
+import org.quorate.model.ServiceId;
 import org.quorate.model.config.SectionConfig;
 import org.quorate.model.config.Sites;
 import org.quorate.model.io.ErrorText;
@@ -80,9 +82,40 @@ public final class HaConfigEditor {
           write(PriorityFile.PATH, priorities.text(), prioritize.of(kept).text());
           new PlacementFiles(files).keepEmptied(rules, after.rules());
           writeRules(rules, after.rules());
+          announceReturns(resources, after.resources());
           write(HaFiles.RESOURCES, resources.text(), after.resources().text());
           return after;
         });
+  }
+
+  /**
+   * Tells the master of guests that return to HA while it still has their former records, which
+   * would claim that a lease covers them.
+   */
+  private void announceReturns(SectionConfig before, SectionConfig after) throws IOException {
+    Set<String> entering = managedIds(after);
+    entering.removeAll(managedIds(before));
+    if (entering.isEmpty()) {
+      return;
+    }
+    Set<ServiceId> recorded;
+    try {
+      recorded = files.managerStatus().services().keySet();
+    } catch (InvalidInput damaged) {
+      return; // no master can use those records either
+    }
+    for (ServiceId sid : recorded) {
+      if (entering.contains(sid.toString())) {
+        files.queueCommand("re-add " + sid);
+      }
+    }
+  }
+
+  private static Set<String> managedIds(SectionConfig resources) {
+    return resources.sections().stream()
+        .filter(section -> !HaResources.isIgnored(section))
+        .map(section -> section.type() + ":" + section.id())
+        .collect(Collectors.toCollection(HashSet::new));
   }
 
   private static Set<String> ids(SectionConfig resources) {

@@ -12,8 +12,11 @@ import java.util.stream.Collectors;
 import org.quorate.clusterfs.client.ClusterDaemon;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.ClusterView;
+import org.quorate.fencing.ledger.ProofScope;
+import org.quorate.ha.fencing.FencingDuty;
 import org.quorate.ha.files.ContainerSupport;
 import org.quorate.ha.files.HaFiles;
+import org.quorate.ha.files.LedgerFile;
 import org.quorate.ha.files.PlacementFiles;
 import org.quorate.ha.files.PriorityFile;
 import org.quorate.ha.locks.EditLock;
@@ -27,6 +30,7 @@ import org.quorate.ha.status.ServiceConfig;
 import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
 import org.quorate.model.GuestType;
+import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.ObjectKind;
@@ -237,6 +241,33 @@ public final class HaResources {
     }
   }
 
+  /** The warning for a guest that has just come under HA, if its node cannot learn of that. */
+  public Optional<Message> absenceWarning(ServiceId sid) throws IOException {
+    NodeName home = files.homes().get(sid);
+    if (home == null
+        || !managed(sid)
+        || cluster.info().node(home).filter(ClusterNode::online).isPresent()
+        || isPoweredOff(home)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        Message.of(
+            "ha.added-on-absent-node",
+            "{node} is offline, and {sid} may still be running there. It fails over only after that node is powered off, which a fence device does after {seconds} s unless the node answers. See 'ha-manager why {sid}'",
+            home,
+            sid,
+            FencingDuty.UNCOVERED_WAIT_MS / 1000));
+  }
+
+  private boolean isPoweredOff(NodeName node) throws IOException {
+    try {
+      LedgerFile.Proven proven = files.ledger(node).proven();
+      return proven != null && proven.scope().equals(ProofScope.HOST);
+    } catch (InvalidInput damaged) {
+      return false;
+    }
+  }
+
   private boolean waitsForMemory(ServiceId sid) {
     try {
       return Displacement.waiting(files.managerStatus(), sid).isPresent();
@@ -438,7 +469,7 @@ public final class HaResources {
     return section(sid).isPresent();
   }
 
-  private static boolean isIgnored(Section section) {
+  static boolean isIgnored(Section section) {
     return section.get(STATE).orElse("started").equals("ignored");
   }
 

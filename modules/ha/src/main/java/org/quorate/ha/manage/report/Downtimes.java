@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.clusterfs.client.status.GuestState;
@@ -89,7 +90,9 @@ public final class Downtimes {
                                     "downtime.qemu-state",
                                     "QEMU reports '{state}'",
                                     guest.qmpStatus()))));
-    return Downtime.of(sid, record, config, new StartConstraints(ties, reports), observed)
+    return Downtime.ofUncovered(
+            sid, node, config, observed.online() ? Set.of() : status.uncovered())
+        .or(() -> Downtime.of(sid, record, config, new StartConstraints(ties, reports), observed))
         .or(() -> Downtime.ofMemory(sid, status, config));
   }
 

@@ -19,6 +19,7 @@ import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.fencing.ledger.Evidence;
+import org.quorate.fencing.ledger.ProofScope;
 import org.quorate.ha.explain.Downtime;
 import org.quorate.ha.files.FenceStates;
 import org.quorate.ha.files.HaFileNotices;
@@ -477,15 +478,22 @@ public final class HaStatus {
     boolean held =
         file.open().stream()
             .anyMatch(entry -> entry.kind().equals(Evidence.Kind.GUESTS_HELD.label()));
-    String verdict =
-        proven == null
-            ? "not proven off"
-            : held ? "its HA guests are proven held" : "proven off by " + proven.proof();
+    String verdict = proven == null ? "not proven off" : verdict(proven, held);
     return Optional.of(
         HaLine.plain(
             "ledger",
             "ledger:" + node,
             node,
             node + " lost (" + String.join(", ", entries) + "; " + verdict + ")"));
+  }
+
+  /** Only a host without power is called off: its other guests may be moved by hand. */
+  private static String verdict(LedgerFile.Proven proven, boolean held) {
+    if (proven.scope().equals(ProofScope.HOST)) {
+      return "proven off by " + proven.proof();
+    }
+    String guests =
+        held ? "its HA guests are proven held" : "its HA guests are fenced by " + proven.proof();
+    return guests + ", but the host may still run other guests";
   }
 }

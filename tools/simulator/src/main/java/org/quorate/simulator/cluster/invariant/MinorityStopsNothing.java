@@ -40,7 +40,8 @@ public final class MinorityStopsNothing extends Invariant {
     ServiceRecord record = node.knows().managerStatus().services().get(guest);
     boolean migrates =
         record != null && record.state() == ServiceState.MIGRATE && node.hasJob(guest);
-    if (node.on() && !migrates) {
+    boolean byHand = node.hasJob(guest) && node.knows().isOutsideHa(guest);
+    if (node.on() && !migrates && !byHand) {
       requireFaulty(node, guest + " was stopped on " + node.name);
     }
   }

@@ -10,14 +10,17 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.quorate.clusterfs.Digest;
 import org.quorate.clusterfs.FsException;
 import org.quorate.clusterfs.LockHolder;
 import org.quorate.clusterfs.View;
 import org.quorate.ha.LockName;
+import org.quorate.ha.fencing.Loss;
 import org.quorate.ha.locks.ClusterLocks;
 import org.quorate.ha.status.LrmStatus;
 import org.quorate.ha.status.ManagerStatus;
+import org.quorate.ha.status.RequestedState;
 import org.quorate.ha.status.ServiceConfig;
 import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
@@ -109,11 +112,15 @@ final class TreeFiles {
       case Tree.Write.SetManagerStatus _ -> replace(MANAGER_STATUS, write);
       case Tree.Write.SetLrmStatus lrm -> replace("nodes/" + lrm.node() + LRM_STATUS, write);
       case Tree.Write.SetRequested set -> replace(REQUESTED + "/" + set.service(), write);
+      case Tree.Write.RemoveResource gone -> replace(REQUESTED + "/" + gone.service(), write);
       case Tree.Write.RecordProof proof -> replace(PROOFS + "/" + proof.node(), write);
       case Tree.Write.CloseLoss(NodeName node) ->
           List.of(new BatchStep.Remove(PROOFS + "/" + node));
       case Tree.Write.MoveConfig(ServiceId sid, NodeName from, NodeName to, boolean _) ->
-          List.of(new BatchStep.Move(config(sid, from), config(sid, to)));
+          List.of(
+              from.equals(to)
+                  ? new BatchStep.Replace(config(sid, from), new byte[0])
+                  : new BatchStep.Move(config(sid, from), config(sid, to)));
       case Tree.Write.TakeCommands(String batch) ->
           List.of(new BatchStep.Move(COMMANDS, TAKEN + "/" + batch));
       case Tree.Write.ForgetCommands(String batch) ->
@@ -170,7 +177,8 @@ final class TreeFiles {
         changed.contains(Part.COMMANDS) ? commands(view) : before.commands(),
         changed.contains(Part.LOCKS) ? locks(view) : before.locks(),
         changed.contains(Part.PROOFS) ? proofs(view) : before.proofs(),
-        Map.of());
+        Map.of(),
+        changed.contains(Part.SERVICES) ? removed(view) : before.removed());
   }
 
   private ManagerStatus managerStatus(View view) {
@@ -192,15 +200,32 @@ final class TreeFiles {
     Map<ServiceId, ServiceConfig> all = new TreeMap<>();
     services.forEach(
         (sid, first) -> {
-          List<Tree.Write.SetRequested> set =
-              file(view, REQUESTED + "/" + sid, Tree.Write.SetRequested.class);
           ServiceConfig config =
-              set.isEmpty() ? first : first.withRequested(set.getFirst().state());
+              request(view, sid)
+                  .map(
+                      write ->
+                          write instanceof Tree.Write.SetRequested set
+                              ? set.state()
+                              : RequestedState.IGNORED)
+                  .map(first::withRequested)
+                  .orElse(first);
           nodes.stream()
               .filter(node -> bytes(view, config(sid, node)).isPresent())
               .forEach(node -> all.put(sid, config.withHome(node)));
         });
     return all;
+  }
+
+  private Set<ServiceId> removed(View view) {
+    Set<ServiceId> removed = new TreeSet<>(services.keySet());
+    removed.removeIf(
+        sid -> request(view, sid).filter(Tree.Write.RemoveResource.class::isInstance).isEmpty());
+    return removed;
+  }
+
+  /** The last edit of the guest's resource. */
+  private Optional<Tree.Write> request(View view, ServiceId sid) {
+    return file(view, REQUESTED + "/" + sid, Tree.Write.class).stream().findFirst();
   }
 
   private Tree.Commands commands(View view) {
@@ -228,11 +253,11 @@ final class TreeFiles {
     return all;
   }
 
-  private Map<NodeName, Set<String>> proofs(View view) {
-    Map<NodeName, Set<String>> all = new TreeMap<>();
+  private Map<NodeName, Loss.PastProof> proofs(View view) {
+    Map<NodeName, Loss.PastProof> all = new TreeMap<>();
     for (String name : names(view, PROOFS)) {
       file(view, PROOFS + "/" + name, Tree.Write.RecordProof.class)
-          .forEach(proof -> all.put(proof.node(), proof.locks()));
+          .forEach(proof -> all.put(proof.node(), proof.proof()));
     }
     return all;
   }

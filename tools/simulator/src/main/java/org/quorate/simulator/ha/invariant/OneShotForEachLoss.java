@@ -2,6 +2,7 @@ package org.quorate.simulator.ha.invariant;
 
 import java.util.HashMap;
 import java.util.Map;
+import org.quorate.ha.status.ManagerStatus;
 import org.quorate.model.NodeName;
 import org.quorate.simulator.ha.world.SimNode;
 import org.quorate.simulator.ha.world.World;
@@ -10,7 +11,8 @@ import org.quorate.simulator.ha.world.World;
  * A node that was proven off is not powered off again until it has rejoined the cluster, since it
  * is booting until then. The node that proved it knows immediately, the others as soon as they can
  * read the proof, or should have been able to. For a node without locks, only nodes that were
- * quorate members at the time of the proof can know.
+ * quorate members at the time of the proof can know. A guest that the proof does not cover
+ * justifies another power-off.
  */
 public final class OneShotForEachLoss extends Invariant {
   /** Within this time a node has read what its file system received. */
@@ -55,11 +57,18 @@ public final class OneShotForEachLoss extends Invariant {
     return by.knows().locks().values().stream().anyMatch(held -> held.holder().equals(lost.name));
   }
 
+  private static boolean hasUncoveredGuest(SimNode lost, SimNode by) {
+    ManagerStatus status = by.knows().managerStatus();
+    return status.servicesOn(lost.name).stream()
+        .anyMatch(service -> status.uncovered().contains(service.getKey()));
+  }
+
   @Override
   public void switchedOff(World world, SimNode by, SimNode lost) {
     Proof proof = proofs.get(lost.name);
     boolean again =
         proof != null
+            && !hasUncoveredGuest(lost, by)
             && proof.ring() == lost.lastQuorateRing()
             && (proof.isReadBy(by, lost) || proof.isKnownTo(by, by.nowMs()))
             && (hasLocks(lost, by) || by.hears(proof.by(), by.nowMs() - proof.atMs()));

@@ -4,10 +4,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.quorate.fencing.lease.SelfFencing;
+import org.quorate.fencing.ledger.ProofScope;
 import org.quorate.fencing.storage.Reservation;
 import org.quorate.ha.CommandBatch;
 import org.quorate.ha.PresenceHistory;
 import org.quorate.ha.fencing.FencingDuty;
+import org.quorate.ha.fencing.Loss;
 import org.quorate.ha.hold.ResumeRule;
 import org.quorate.ha.impairment.Disturbances;
 import org.quorate.ha.impairment.Impairments;
@@ -33,9 +35,20 @@ public interface BrokenRules {
     return holderProvenOff || expired;
   }
 
-  /** The nodes reported to the machines as proven off. */
-  default Set<NodeName> provenOff(Set<NodeName> byLedger, Set<NodeName> notMembers) {
+  /** The proofs that are reported to the machines. */
+  default Map<NodeName, ProofScope> provenOff(
+      Map<NodeName, ProofScope> byLedger, Set<NodeName> notMembers) {
     return byLedger;
+  }
+
+  /** Whether the master is told of a guest that returns to HA before it has seen it leave. */
+  default boolean announcesReturns() {
+    return true;
+  }
+
+  /** Whether the master removes the lock of a guest that it recovers to the same node. */
+  default boolean unlocksInPlace() {
+    return false;
   }
 
   /** Whether a fence device has passed its check. */
@@ -44,7 +57,7 @@ public interface BrokenRules {
   }
 
   /** The ledgers' proofs about lost nodes. */
-  default Map<NodeName, Set<String>> proofs(Map<NodeName, Set<String>> really) {
+  default Map<NodeName, Loss.PastProof> proofs(Map<NodeName, Loss.PastProof> really) {
     return really;
   }
 

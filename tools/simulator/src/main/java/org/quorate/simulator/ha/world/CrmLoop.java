@@ -149,7 +149,7 @@ final class CrmLoop {
         self.readNodes(),
         tree == null ? null : world.brokenRules.managerStatus(tree.managerStatus()),
         tree == null ? Map.of() : tree.lrmStatuses(),
-        tree == null ? null : tree.services(),
+        tree == null ? null : tree.resources(),
         tree != null && tree.hasCommands(),
         process.provenOff(),
         placement(rules, tree, self),
@@ -255,26 +255,38 @@ final class CrmLoop {
         watchdog.close();
         later(true, round, index);
       }
-      case CrmCommand.MoveConfig(ServiceId sid, NodeName from, NodeName to) -> {
-        var config = self.tree.services().get(sid);
-        if (config != null && config.home().equals(to)) {
-          later(true, round, index); // a repeated action counts as done
-        } else {
-          write(new Tree.Write.MoveConfig(sid, from, to, true), round, index);
-        }
-      }
+      case CrmCommand.MoveConfig move -> move(move, round, index);
       case CrmCommand.RequestState(ServiceId sid, RequestedState state) ->
           write(new Tree.Write.SetRequested(sid, state), round, index);
       case CrmCommand.MigrateGroups groups -> throw new IllegalStateException("no groups here");
       case CrmCommand.Report(HaEvent event) -> {
         story.add(event);
         world.trace(() -> self.name + " crm " + event);
-        carryOut(round, index + 1);
+        if (world.brokenRules.unlocksInPlace()
+            && event.event().equals("recovery")
+            && event.fields().get("service") instanceof ServiceId sid
+            && event.fields().get("to") instanceof NodeName to
+            && to.equals(event.fields().get("from"))) {
+          move(new CrmCommand.MoveConfig(sid, to, to), round, index);
+        } else {
+          carryOut(round, index + 1);
+        }
       }
       case CrmCommand.Exit() -> {
         ended = true;
         later(true, round, index);
       }
+    }
+  }
+
+  private void move(CrmCommand.MoveConfig move, Step.Done<CrmMemory, CrmCommand> round, int index) {
+    ServiceId sid = move.service();
+    var config = self.tree.services().get(sid);
+    boolean unlocks = move.from().equals(move.to()) && world.node(move.to()).backups.contains(sid);
+    if (config != null && config.home().equals(move.to()) && !unlocks) {
+      later(true, round, index); // a repeated action counts as done
+    } else {
+      write(new Tree.Write.MoveConfig(sid, move.from(), move.to(), true), round, index);
     }
   }
 

@@ -3,6 +3,7 @@ package org.quorate.simulator.ha.world;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
@@ -22,6 +23,7 @@ import org.quorate.fencing.ledger.LedgerInput;
 import org.quorate.fencing.ledger.LedgerMachine;
 import org.quorate.fencing.ledger.LinkReachability;
 import org.quorate.fencing.ledger.Phase;
+import org.quorate.fencing.ledger.ProofScope;
 import org.quorate.fencing.ledger.Timestamp;
 import org.quorate.fencing.storage.Reservation;
 import org.quorate.ha.LockName;
@@ -50,8 +52,8 @@ final class FencingLoop {
   private final DeviceCheckLoop checks;
   private final Map<NodeName, Ledger> ledgers = new TreeMap<>();
   private FencingDuty.Memory duty = FencingDuty.Memory.initial();
-  private Set<NodeName> provenBefore = Set.of();
-  private Set<NodeName> needed = Set.of();
+  private Map<NodeName, ProofScope> provenBefore = Map.of();
+  private FencingDuty.Decision decided = FencingDuty.Decision.initial();
   private AbsentLocks absentLocks = AbsentLocks.NONE;
   private LeaseStart leaseStart = LeaseStart.NONE;
   private long wakeAtMs = Long.MAX_VALUE;
@@ -76,14 +78,13 @@ final class FencingLoop {
     process.later(ROUND_MS, this::start);
   }
 
-  Set<NodeName> provenOff() {
-    Set<NodeName> proven = new TreeSet<>(provenBefore);
+  Map<NodeName, ProofScope> provenOff() {
+    Map<NodeName, ProofScope> proven = new TreeMap<>(provenBefore);
     ledgers.forEach(
-        (node, ledger) -> {
-          if (ledger.provenOff().isPresent()) {
-            proven.add(node);
-          }
-        });
+        (node, ledger) ->
+            ledger
+                .provenOff()
+                .ifPresent(proof -> proven.merge(node, proof.scope(), ProofScope::wider)));
     return proven;
   }
 
@@ -94,7 +95,7 @@ final class FencingLoop {
   }
 
   boolean needsProof(NodeName node) {
-    return needed.contains(node) || duty.outage().awaited().contains(node);
+    return decided.needsProof(node);
   }
 
   void observe() {
@@ -125,16 +126,17 @@ final class FencingLoop {
                 losses(nodes),
                 !self.seesForeigners(),
                 world.around.sites(),
-                answers.keySet()));
+                answers.entrySet().stream()
+                    .collect(Collectors.toMap(Map.Entry::getKey, one -> one.getValue().state()))));
     duty = world.brokenRules.fencingMemory(decision.memory());
-    needed = decision.needed();
+    decided = decision;
     Membership now = self.membership;
     leaseStart =
         now == null || !now.quorate()
             ? LeaseStart.NONE
             : leaseStart.seeing(now.epoch(), now.formingMs(), self.clock.monotonicMs());
-    Set<NodeName> before = provenBefore;
-    provenBefore = self.quorate() ? decision.provenBefore() : Set.of();
+    Map<NodeName, ProofScope> before = provenBefore;
+    provenBefore = self.quorate() ? decision.provenBefore() : Map.of();
     if (!before.equals(provenBefore)) {
       process.proofChanged();
     }
@@ -156,7 +158,9 @@ final class FencingLoop {
                 node.member(),
                 decision.toSwitchOff().contains(node.name()),
                 decision.needed().contains(node.name()),
-                reach()));
+                reach(),
+                0,
+                decision.wholeHost().contains(node.name())));
         if (!world.around.witness() && self.synced()) {
           promised(node.name(), promise);
         }
@@ -200,7 +204,17 @@ final class FencingLoop {
                 locks(node.name).keySet(),
                 guest -> world.brokenRules.isInStorage(world.around.inStorage().contains(guest)));
     if (storage) {
-      devices.add(new FenceDevice(STORAGE, 2, true, true));
+      Set<ServiceId> checked = new TreeSet<>();
+      self.tree
+          .managerStatus()
+          .services()
+          .forEach(
+              (guest, service) -> {
+                if (service.node().equals(node.name) || node.name.equals(service.target())) {
+                  checked.add(guest);
+                }
+              });
+      devices.add(new FenceDevice(STORAGE, 2, true, true).fencing(checked));
     }
     return devices;
   }
@@ -250,7 +264,7 @@ final class FencingLoop {
   }
 
   private Map<NodeName, Loss> losses(List<NodeReading> nodes) {
-    Map<NodeName, Set<String>> proofs = world.brokenRules.proofs(self.tree.proofs());
+    Map<NodeName, Loss.PastProof> proofs = world.brokenRules.proofs(self.tree.proofs());
     Map<NodeName, Loss> losses = new TreeMap<>();
     for (NodeName node : absent(nodes)) {
       LrmStatus told = self.tree.lrmStatuses().get(node);
@@ -259,9 +273,9 @@ final class FencingLoop {
           new Loss(
               locks(node),
               told != null && told.unguarded(),
-              ledgers.getOrDefault(node, Ledger.of(node)).provenOff().isPresent(),
+              ledgers.getOrDefault(node, Ledger.of(node)).provenOff().map(Phase.ProvenOff::scope),
               self.synced() || !self.quorate(),
-              proofs.get(node)));
+              Optional.ofNullable(proofs.get(node))));
     }
     return losses;
   }
@@ -281,12 +295,12 @@ final class FencingLoop {
   }
 
   /** Retries until the others can read it, as the real writer does. */
-  private void tell(NodeName lost, Set<String> locks) {
+  private void tell(NodeName lost, Loss.PastProof proof) {
     process.write(
-        new Tree.Write.RecordProof(lost, locks),
+        new Tree.Write.RecordProof(lost, proof),
         done -> {
           if (!done) {
-            process.later(ROUND_MS, () -> tell(lost, locks));
+            process.later(ROUND_MS, () -> tell(lost, proof));
           }
         });
   }
@@ -334,11 +348,12 @@ final class FencingLoop {
       }
     }
     wakeAt(step.ledger().wakeAtMs(FencePolicy.DEFAULT));
-    if (before.provenOff().isEmpty() && step.ledger().provenOff().isPresent()) {
-      world.witnesses.provenOff(world, self, world.node(node));
-      tell(node, Set.copyOf(locks(node).values()));
-    }
-    if (before.provenOff().isPresent() != step.ledger().provenOff().isPresent()) {
+    if (!before.provenOff().equals(step.ledger().provenOff())) {
+      if (step.ledger().proven() instanceof Phase.ProvenOff proof) {
+        world.witnesses.provenOff(world, self, world.node(node));
+        Set<String> locks = Set.copyOf(locks(node).values());
+        tell(node, new Loss.PastProof(proof.scope(), locks, world.schedule.nowMs()));
+      }
       process.proofChanged();
     }
   }

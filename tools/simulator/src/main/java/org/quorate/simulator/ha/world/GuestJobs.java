@@ -125,6 +125,26 @@ final class GuestJobs {
         over -> afterEnd(guest, over, () -> world.cluster.write(node, move, over)));
   }
 
+  /** Starts a guest that HA does not control. */
+  void startManually(ServiceId guest) {
+    exclusively(
+        guest,
+        0,
+        _ -> {},
+        over -> {
+          if (node.hasOpenEpoch()
+              && node.tree.isOutsideHa(guest)
+              && node.tree.services().get(guest) instanceof ServiceConfig config
+              && config.home().equals(node.name)
+              && !node.activeGuests().contains(guest)
+              && !isHeld(node, guest)
+              && node.isStartable(guest)) {
+            node.opened(guest);
+          }
+          over.accept(true);
+        });
+  }
+
   /** The API neither starts nor migrates a guest that has the record of a hold. */
   private static boolean isHeld(SimNode host, ServiceId guest) {
     return host.held.guests().contains(guest);
@@ -193,7 +213,7 @@ final class GuestJobs {
         && config.home().equals(there.name)
         && !there.runs(guest)
         && !isHeld(there, guest)
-        && isProtected(there.name);
+        && isProtected(there.name, guest);
   }
 
   /** A running guest needs its disks on the target immediately; local disks are not copied. */
@@ -217,15 +237,16 @@ final class GuestJobs {
   }
 
   private boolean mayReceive(NodeName target, ServiceId guest) {
-    return GuestType.CONTAINER.matches(guest) || isProtected(target);
+    return GuestType.CONTAINER.matches(guest) || isProtected(target, guest);
   }
 
-  private boolean isProtected(NodeName target) {
+  private boolean isProtected(NodeName target, ServiceId guest) {
     SimNode there = world.node(target);
     Tree.Lock lock = node.tree.locks().get(LockName.agent(target));
     return lock != null
         && lock.holder().equals(target)
-        && (there.profile() == Profile.COMPATIBLE || there.watchdog.armedBy(Watchdog.Client.LRM));
+        && (there.profile() == Profile.COMPATIBLE
+            || there.watchdog.armedBy(Watchdog.Client.LRM) && there.guarded.contains(guest));
   }
 
   /** One job of a guest at a time; a second one is refused. */

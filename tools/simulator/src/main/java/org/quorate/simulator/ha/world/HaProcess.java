@@ -1,11 +1,13 @@
 package org.quorate.simulator.ha.world;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.quorate.fencing.ledger.ProofScope;
 import org.quorate.ha.Answers;
 import org.quorate.ha.CommandBatch;
 import org.quorate.ha.LockName;
@@ -287,7 +289,7 @@ final class HaProcess {
     crm.wake();
   }
 
-  Set<NodeName> provenOff() {
+  Map<NodeName, ProofScope> provenOff() {
     Set<NodeName> absent = new TreeSet<>();
     node.readNodes().stream().filter(n -> !n.member()).forEach(n -> absent.add(n.name()));
     return world.brokenRules.provenOff(fencing.provenOff(), absent);

@@ -148,7 +148,10 @@ final class HoldLoop {
     released.clear();
     waits.clear();
     for (ServiceId guest : self.running) {
-      if (!shuttingDown && held.stamps.containsKey(guest) && world.brokenRules.holdsGuests()) {
+      if (!shuttingDown
+          && self.guarded.contains(guest)
+          && held.stamps.containsKey(guest)
+          && world.brokenRules.holdsGuests()) {
         held.begin(guest);
       }
     }

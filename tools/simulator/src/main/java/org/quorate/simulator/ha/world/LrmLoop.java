@@ -24,6 +24,7 @@ import org.quorate.ha.lrm.LrmReading;
 import org.quorate.ha.lrm.Remedy;
 import org.quorate.ha.round.ActiveGuests;
 import org.quorate.ha.round.AgentLock;
+import org.quorate.ha.round.GuardedGuests;
 import org.quorate.ha.round.StartBurst;
 import org.quorate.ha.status.LrmState;
 import org.quorate.ha.status.LrmStatus;
@@ -65,6 +66,10 @@ final class LrmLoop {
   private boolean polling;
 
   private @Nullable Round last;
+
+  /** The guests that have a resource; kept while the files are unreadable. */
+  private Set<ServiceId> resources;
+
   private Witnesses.Cause cause;
   private ManagerStatus statusSeen = ManagerStatus.empty();
 
@@ -74,6 +79,7 @@ final class LrmLoop {
     this.self = process.node;
     this.lock = LockName.agent(self.name);
     this.jobs = new GuestJobs(self);
+    this.resources = Set.copyOf(self.guarded);
     this.cause = new Witnesses.Cause(process.profile, 0, Map.of());
     this.order = new SimulatedStartOrder(process, this::wake);
     this.health = new HealthLoop(process, this);
@@ -163,7 +169,17 @@ final class LrmLoop {
     if (tree != null) {
       cause = new Witnesses.Cause(process.profile, world.schedule.nowMs(), tree.services());
     }
+    if (tree != null) {
+      resources = tree.resources().keySet();
+    }
     LrmReading reading = reading(tree);
+    if (tree != null) {
+      if (reading.fresh()) {
+        self.guarded.clear();
+      }
+      self.guarded.addAll(
+          GuardedGuests.of(reading.runningGuests(), tree.managerStatus(), self.name));
+    }
     process.later(world.between(1, THINKING_MAX_MS), () -> step(reading, Answers.none()));
   }
 
@@ -178,10 +194,10 @@ final class LrmLoop {
         world.brokenRules.lrmSeesQuorum(process.quorate()),
         tree != null && process.isFresh(),
         tree == null ? null : tree.managerStatus(),
-        tree == null ? null : tree.services(),
+        tree == null ? null : tree.resources(),
         ActiveGuests.of(
-            self.running,
-            world.brokenRules.stopsWithoutRelease() ? Set.of() : self.attached.known(),
+            listed(self.running),
+            world.brokenRules.stopsWithoutRelease() ? Set.of() : listed(self.attached.known()),
             tree == null ? null : tree.managerStatus(),
             self.name),
         List.copyOf(finished),
@@ -193,9 +209,16 @@ final class LrmLoop {
         tree != null && toldUnguarded(tree),
         remedies(),
         memory.state() == LrmState.WAIT_FOR_AGENT_LOCK && self.busy.isEmpty() && holdsLock(),
-        Set.of(),
+        Set.copyOf(self.backups),
         missing(),
         process.holds.guests());
+  }
+
+  /** The LRM does not see guests that have no resource. */
+  private Set<ServiceId> listed(Set<ServiceId> guests) {
+    Set<ServiceId> listed = new TreeSet<>(guests);
+    listed.retainAll(resources);
+    return listed;
   }
 
   private Set<NodeName> missing() {

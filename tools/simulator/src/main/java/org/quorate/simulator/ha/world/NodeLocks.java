@@ -73,7 +73,7 @@ final class NodeLocks {
 
     boolean proven =
         breakIfHeldBy.contains(now.holder())
-            && process.provenOff().contains(now.holder())
+            && process.provenOff().containsKey(now.holder())
             && process.fencing.covers(lock, now);
     boolean expired = !proven && process.world.cluster.hasExpired(self, lock);
     if (!process.world.brokenRules.mayBreak(proven, expired)) {

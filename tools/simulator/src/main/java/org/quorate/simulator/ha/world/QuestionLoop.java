@@ -25,10 +25,10 @@ final class QuestionLoop {
     this.self = process.node;
   }
 
-  /** The answers of the nodes that have just promised or confirmed to hold their guests. */
+  /** The answers that have not expired. */
   Map<NodeName, Answer> valid() {
     Map<NodeName, Answer> valid = new HashMap<>(answers);
-    valid.values().removeIf(answer -> answer.state() == SelfFencing.NONE || hasExpired(answer));
+    valid.values().removeIf(this::hasExpired);
     return valid;
   }
 

@@ -50,6 +50,12 @@ public final class SimNode {
 
   final AttachedVolumes attached;
 
+  /** The guests that the end of the lease concerns; set by the LRM, and emptied by a reboot. */
+  final Set<ServiceId> guarded = new TreeSet<>();
+
+  /** The guests that a backup has locked; emptied by a reboot. */
+  final Set<ServiceId> backups = new TreeSet<>();
+
   /** Guests with an API job in progress. */
   final Set<ServiceId> busy = new TreeSet<>();
 
@@ -214,6 +220,8 @@ public final class SimNode {
       pausedUntilMs = 0;
       interruption = Interruption.NONE;
       busy.clear();
+      guarded.clear();
+      backups.clear();
       watchdog.disarm();
       for (ServiceId guest : List.copyOf(running)) {
         closed(guest);
@@ -450,8 +458,12 @@ public final class SimNode {
     return !unstartable.contains(guest) && !hasObstacle(guest);
   }
 
-  /** Kills the other guests' processes; false while one may still write, or be about to run. */
-  boolean stopGuestsExcept(Set<ServiceId> spared) {
+  /** Kills the other HA guests' processes; false while one may still write, or be about to run. */
+  boolean stopGuestsExcept(Set<ServiceId> others) {
+    Set<ServiceId> spared = new TreeSet<>(tree.services().keySet());
+    spared.removeAll(guarded);
+    spared.removeAll(held.guests());
+    spared.addAll(others);
     List.copyOf(running).stream().filter(guest -> !spared.contains(guest)).forEach(this::giveUp);
     boolean ended =
         spared.containsAll(world.brokenRules.provesWithoutRelease() ? running : activeGuests());
@@ -493,9 +505,10 @@ public final class SimNode {
     return busy.contains(guest);
   }
 
-  /** Whether any guest runs here without a proven hold, or has volumes attached. */
+  /** Whether any HA guest runs here without a proven hold, or has volumes attached. */
   public boolean runsGuests() {
-    return !running.stream().allMatch(held::isProven) || !attached.known().isEmpty();
+    return !running.stream().filter(guarded::contains).allMatch(held::isProven)
+        || attached.known().stream().anyMatch(guarded::contains);
   }
 
   /** Whether the guest's processes have ended here, and the release of its volumes hangs. */
@@ -516,6 +529,22 @@ public final class SimNode {
   /** An administrator stops the guest here, and moves its configuration without HA. */
   public void moveManually(ServiceId guest, NodeName target) {
     new GuestJobs(this).moveManually(guest, target);
+  }
+
+  /** An administrator starts a guest that is outside HA, if it is on this node. */
+  public void startManually(ServiceId guest) {
+    new GuestJobs(this).startManually(guest);
+  }
+
+  /** Locks a guest that runs here, until {@link #endBackup}. */
+  public void beginBackup(ServiceId guest) {
+    if (runs(guest) && quorate() && !busy.contains(guest)) {
+      backups.add(guest);
+    }
+  }
+
+  public void endBackup(ServiceId guest) {
+    backups.remove(guest);
   }
 
   /** Kills the guest's process. */

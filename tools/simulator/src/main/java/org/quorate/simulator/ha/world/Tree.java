@@ -6,9 +6,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ha.HaEvent;
 import org.quorate.ha.LockName;
+import org.quorate.ha.fencing.Loss;
 import org.quorate.ha.status.LrmStatus;
 import org.quorate.ha.status.ManagerStatus;
 import org.quorate.ha.status.RequestedState;
@@ -20,10 +22,10 @@ import org.quorate.model.ServiceId;
  * One node's copy of the replicated tree, as far as HA uses it.
  *
  * @param version counts the writes that led to it
- * @param proofs for nodes that the ledgers prove off and that have not returned, the digests of the
- *     locks that they held
+ * @param proofs for nodes that the ledgers prove off and that have not returned
  * @param moves the version at which each guest last moved; empty for the real file system, whose
  *     entries have versions
+ * @param removed the guests without a resource; {@code services} has them as ignored
  */
 public record Tree(
     long version,
@@ -32,8 +34,9 @@ public record Tree(
     Map<ServiceId, ServiceConfig> services,
     Commands commands,
     Map<LockName, Lock> locks,
-    Map<NodeName, Set<String>> proofs,
-    Map<ServiceId, Long> moves) {
+    Map<NodeName, Loss.PastProof> proofs,
+    Map<ServiceId, Long> moves,
+    Set<ServiceId> removed) {
 
   /**
    * Administrators' commands.
@@ -69,7 +72,10 @@ public record Tree(
     record MoveConfig(ServiceId service, NodeName from, NodeName to, boolean recovery)
         implements Write {}
 
+    /** Adds the resource if there is none. */
     record SetRequested(ServiceId service, RequestedState state) implements Write {}
+
+    record RemoveResource(ServiceId service) implements Write {}
 
     record AppendCommand(Line line) implements Write {}
 
@@ -90,8 +96,8 @@ public record Tree(
     /** Refused unless that node holds the lock at the write's place in the order. */
     record Holding(LockName lock, NodeName by, Write change) implements Write {}
 
-    /** A ledger's proof; the first one of a loss stays. */
-    record RecordProof(NodeName node, Set<String> locks) implements Write {}
+    /** A ledger's proof; the first one of a loss stays, unless it is narrower. */
+    record RecordProof(NodeName node, Loss.PastProof proof) implements Write {}
 
     /** The node has returned, which closes its ledger entry. */
     record CloseLoss(NodeName node) implements Write {}
@@ -102,7 +108,15 @@ public record Tree(
 
   static Tree initial(Map<ServiceId, ServiceConfig> services) {
     return new Tree(
-        0, ManagerStatus.empty(), Map.of(), services, Commands.NONE, Map.of(), Map.of(), Map.of());
+        0,
+        ManagerStatus.empty(),
+        Map.of(),
+        services,
+        Commands.NONE,
+        Map.of(),
+        Map.of(),
+        Map.of(),
+        Set.of());
   }
 
   /** The tree after the write; null when the write is refused. */
@@ -110,7 +124,15 @@ public record Tree(
     return switch (write) {
       case Write.SetManagerStatus round ->
           new Tree(
-              version + 1, round.status(), lrmStatuses, services, commands, locks, proofs, moves);
+              version + 1,
+              round.status(),
+              lrmStatuses,
+              services,
+              commands,
+              locks,
+              proofs,
+              moves,
+              removed);
       case Write.SetLrmStatus(NodeName node, LrmStatus status) ->
           new Tree(
               version + 1,
@@ -120,19 +142,16 @@ public record Tree(
               commands,
               locks,
               proofs,
-              moves);
+              moves,
+              removed);
       case Write.MoveConfig(ServiceId sid, NodeName from, NodeName to, boolean ignored) -> {
         ServiceConfig config = services.get(sid);
         yield config == null || !config.home().equals(from)
             ? null
             : withServices(with(services, sid, config.withHome(to)), with(moves, sid, version + 1));
       }
-      case Write.SetRequested(ServiceId sid, RequestedState state) -> {
-        ServiceConfig config = services.get(sid);
-        yield config == null
-            ? null
-            : withServices(with(services, sid, config.withRequested(state)), moves);
-      }
+      case Write.SetRequested(ServiceId sid, RequestedState state) -> requested(sid, state, true);
+      case Write.RemoveResource(ServiceId sid) -> requested(sid, RequestedState.IGNORED, false);
       case Write.AppendCommand(Line line) -> {
         List<Line> lines = new ArrayList<>(commands.waiting());
         lines.add(line);
@@ -161,17 +180,50 @@ public record Tree(
         Lock held = locks.get(lock);
         yield held == null || held.digest() != digest ? null : withLocks(without(lock));
       }
-      case Write.RecordProof(NodeName node, Set<String> digests) ->
+      case Write.RecordProof(NodeName node, Loss.PastProof proof) ->
           withProofs(
-              proofs.containsKey(node) && proofs.get(node).containsAll(digests)
+              proofs.get(node) instanceof Loss.PastProof known
+                      && known.locks().containsAll(proof.locks())
+                      && !proof.scope().isWiderThan(known.scope())
                   ? proofs
-                  : with(proofs, node, digests));
+                  : with(proofs, node, proof));
       case Write.CloseLoss(NodeName node) -> {
-        Map<NodeName, Set<String>> fewer = new TreeMap<>(proofs);
+        Map<NodeName, Loss.PastProof> fewer = new TreeMap<>(proofs);
         fewer.remove(node);
         yield withProofs(fewer);
       }
     };
+  }
+
+  private @Nullable Tree requested(ServiceId sid, RequestedState state, boolean listed) {
+    ServiceConfig config = services.get(sid);
+    if (config == null) {
+      return null;
+    }
+    Set<ServiceId> others = new TreeSet<>(removed);
+    others.remove(sid);
+    if (!listed) {
+      others.add(sid);
+    }
+    Map<ServiceId, ServiceConfig> changed = with(services, sid, config.withRequested(state));
+    return new Tree(
+        version + 1, managerStatus, lrmStatuses, changed, commands, locks, proofs, moves, others);
+  }
+
+  /** The guests in {@code ha/resources.cfg}. */
+  Map<ServiceId, ServiceConfig> resources() {
+    if (removed.isEmpty()) {
+      return services;
+    }
+    Map<ServiceId, ServiceConfig> listed = new TreeMap<>(services);
+    listed.keySet().removeAll(removed);
+    return listed;
+  }
+
+  /** Whether the guest is left to its administrator. */
+  public boolean isOutsideHa(ServiceId guest) {
+    return services.get(guest) instanceof ServiceConfig config
+        && config.requested() == RequestedState.IGNORED;
   }
 
   public Optional<NodeName> holder(LockName lock) {
@@ -184,22 +236,38 @@ public record Tree(
 
   private Tree withCommands(Commands changed) {
     return new Tree(
-        version + 1, managerStatus, lrmStatuses, services, changed, locks, proofs, moves);
+        version + 1, managerStatus, lrmStatuses, services, changed, locks, proofs, moves, removed);
   }
 
   private Tree withServices(Map<ServiceId, ServiceConfig> changed, Map<ServiceId, Long> moved) {
     return new Tree(
-        version + 1, managerStatus, lrmStatuses, changed, commands, locks, proofs, moved);
+        version + 1, managerStatus, lrmStatuses, changed, commands, locks, proofs, moved, removed);
   }
 
   private Tree withLocks(Map<LockName, Lock> changed) {
     return new Tree(
-        version + 1, managerStatus, lrmStatuses, services, commands, changed, proofs, moves);
+        version + 1,
+        managerStatus,
+        lrmStatuses,
+        services,
+        commands,
+        changed,
+        proofs,
+        moves,
+        removed);
   }
 
-  private Tree withProofs(Map<NodeName, Set<String>> changed) {
+  private Tree withProofs(Map<NodeName, Loss.PastProof> changed) {
     return new Tree(
-        version + 1, managerStatus, lrmStatuses, services, commands, locks, changed, moves);
+        version + 1,
+        managerStatus,
+        lrmStatuses,
+        services,
+        commands,
+        locks,
+        changed,
+        moves,
+        removed);
   }
 
   private Map<LockName, Lock> without(LockName lock) {

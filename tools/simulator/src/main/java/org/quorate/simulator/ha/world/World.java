@@ -230,7 +230,7 @@ public final class World {
   /** A guest's configuration has moved; called once for each move. */
   public void configMoved(Tree.Write.MoveConfig move) {
     tell(() -> "config of " + move.service() + " moves " + move.from() + " -> " + move.to());
-    if (move.recovery()) {
+    if (move.recovery() && !move.from().equals(move.to())) {
       recoveries++;
       witnesses.recovered(
           this,
@@ -248,13 +248,22 @@ public final class World {
 
   /** An administrator's command line, given on that node. */
   public void command(NodeName at, String line) {
+    command(at, line, () -> {});
+  }
+
+  private void command(NodeName at, String line, Runnable whenQueued) {
     long order = orders.size() + 1L;
     orders.put(order, false);
     tell(() -> "order " + order + ": " + line);
     cluster.write(
         node(at),
         new Tree.Write.AppendCommand(new Line(order, line)),
-        done -> orders.put(order, done));
+        done -> {
+          orders.put(order, done);
+          if (done) {
+            whenQueued.run();
+          }
+        });
   }
 
   /** The commands so far, each with whether it was confirmed as queued. */
@@ -271,7 +280,32 @@ public final class World {
   public void request(NodeName at, ServiceId guest, RequestedState state) {
     witnesses.stirred();
     tell(() -> "requested: " + guest + " " + state.text());
-    cluster.write(node(at), new Tree.Write.SetRequested(guest, state), done -> {});
+    Runnable write =
+        () -> cluster.write(node(at), new Tree.Write.SetRequested(guest, state), done -> {});
+    Tree known = node(at).tree;
+    if (state != RequestedState.IGNORED
+        && known.isOutsideHa(guest)
+        && known.managerStatus().services().containsKey(guest)
+        && brokenRules.announcesReturns()) {
+      command(at, "re-add " + guest, write); // as ha.manage.config.HaConfigEditor does
+    } else {
+      write.run();
+    }
+  }
+
+  /** An administrator's {@code ha-manager remove}. */
+  public void remove(NodeName at, ServiceId guest) {
+    witnesses.stirred();
+    tell(() -> "removed from HA: " + guest);
+    cluster.write(node(at), new Tree.Write.RemoveResource(guest), done -> {});
+  }
+
+  /** A node on which an administrator's commands work; that one, if they do. */
+  public NodeName console(NodeName preferred) {
+    List<SimNode> quorate = nodes().stream().filter(SimNode::hasOpenEpoch).toList();
+    return quorate.isEmpty() || quorate.contains(node(preferred))
+        ? preferred
+        : quorate.getFirst().name;
   }
 
   private Tree newestTree() {

@@ -1,0 +1,138 @@
+package org.quorate.simulator.ha;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.quorate.fencing.ledger.ProofScope;
+import org.quorate.ha.status.RequestedState;
+import org.quorate.ha.status.ServiceConfig;
+import org.quorate.model.NodeName;
+import org.quorate.model.ServiceId;
+import org.quorate.simulator.ha.fault.AnsweringNodes;
+import org.quorate.simulator.ha.fault.BackedUpGuest;
+import org.quorate.simulator.ha.fault.FailingFiles;
+import org.quorate.simulator.ha.fault.OutsideHa;
+import org.quorate.simulator.ha.fault.Partition;
+import org.quorate.simulator.ha.fault.PowerCut;
+import org.quorate.simulator.ha.world.BrokenRules;
+import org.quorate.simulator.ha.world.Demands;
+import org.quorate.simulator.ha.world.World;
+
+/** An administrator acts while a node is cut off. */
+class AdministratorTest {
+  private static final int SEEDS = 4;
+  private static final NodeName ONE = new NodeName("node1");
+  private static final NodeName TWO = new NodeName("node2");
+  private static final NodeName VICTIM = new NodeName("node3");
+  private static final ServiceId LEASED = ServiceId.parse("vm:100");
+  private static final Plan.Trouble CUT_OFF =
+      new Plan.Trouble(100_000, 350_000, new Partition(Set.of(VICTIM)));
+
+  private static final BrokenRules EVERY_PROOF_COVERS_THE_HOST =
+      new BrokenRules() {
+        @Override
+        public Map<NodeName, ProofScope> provenOff(
+            Map<NodeName, ProofScope> byLedger, Set<NodeName> notMembers) {
+          return byLedger.keySet().stream()
+              .collect(Collectors.toMap(node -> node, _ -> ProofScope.HOST));
+        }
+      };
+
+  private static ServiceConfig on(NodeName node) {
+    return ServiceConfig.of(RequestedState.STARTED, node);
+  }
+
+  private static List<String> violations(Plan plan, BrokenRules broken) {
+    return LongStream.rangeClosed(1, SEEDS)
+        .mapToObj(seed -> Run.of(seed, plan, Run.Terms.usual().breaking(broken)).violation())
+        .flatMap(Optional::stream)
+        .toList();
+  }
+
+  private static Plan forgotten(ServiceId guest, boolean withBmc, Plan.Trouble... more) {
+    World.Shape shape = World.Shape.of(3, Map.of(LEASED, on(VICTIM), guest, on(VICTIM)), withBmc);
+    OutsideHa outside = new OutsideHa(ONE, guest, true, Optional.empty(), 1_000);
+    List<Plan.Trouble> troubles = new ArrayList<>(List.of(more));
+    troubles.addAll(List.of(new Plan.Trouble(70_000, 180_000, outside), CUT_OFF));
+    return new Plan(shape, troubles);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"vm:101,false", "ct:101,false", "vm:101,true"})
+  void aGuestThatIsAddedOnAnIsolatedNodeGetsNoSecondInstance(String guest, boolean withBmc) {
+    Plan.Trouble answers = new Plan.Trouble(60_000, 400_000, AnsweringNodes.RELIABLY);
+    Plan plan = forgotten(ServiceId.parse(guest), withBmc, answers);
+
+    assertThat(violations(plan, BrokenRules.NONE)).isEmpty();
+    assertThat(violations(plan, EVERY_PROOF_COVERS_THE_HOST))
+        .hasSize(SEEDS)
+        .allMatch(violation -> violation.startsWith("NoStartBeforeProof"));
+  }
+
+  @Test
+  void itFailsOverWhenItsNodeFallsSilentAndIsPoweredOff() {
+    Plan.Trouble answers = new Plan.Trouble(60_000, 200_000, AnsweringNodes.RELIABLY);
+    Plan plan = forgotten(ServiceId.parse("vm:101"), true, answers);
+
+    Run.Report report = Run.of(1, plan, Run.Terms.usual());
+
+    assertThat(report.violation()).isEmpty();
+    assertThat(report.recoveries()).isEqualTo(2);
+  }
+
+  /** No HA daemon can read its files, so the node's lease ends and no master sees the removal. */
+  @Test
+  void aGuestThatLeftHaUnnoticedIsNotCoveredByItsFormerLease() {
+    World.Shape shape = World.Shape.of(3, Map.of(LEASED, on(VICTIM)), false);
+    Plan plan =
+        new Plan(
+            shape,
+            List.of(
+                new Plan.Trouble(60_000, 200_000, new FailingFiles(ONE)),
+                new Plan.Trouble(60_000, 200_000, new FailingFiles(TWO)),
+                new Plan.Trouble(60_000, 350_000, new FailingFiles(VICTIM)),
+                new Plan.Trouble(
+                    61_000, 190_000, new OutsideHa(ONE, LEASED, true, Optional.empty(), 55_000)),
+                new Plan.Trouble(90_000, 100_000, new PowerCut(VICTIM)),
+                new Plan.Trouble(180_000, 350_000, new Partition(Set.of(VICTIM)))));
+    BrokenRules silent =
+        new BrokenRules() {
+          @Override
+          public boolean announcesReturns() {
+            return false;
+          }
+        };
+
+    assertThat(violations(plan, BrokenRules.NONE)).isEmpty();
+    assertThat(violations(plan, silent)).anyMatch(one -> one.startsWith("NoStartBeforeProof"));
+  }
+
+  @Test
+  void aHeldGuestThatWaitsForItsOwnNodeResumesWithItsBackup() {
+    World.Shape shape =
+        World.Shape.of(3, Map.of(LEASED, on(VICTIM)), false)
+            .with(Demands.NONE.withLocalDisks(Map.of(LEASED, VICTIM)));
+    Plan plan =
+        new Plan(
+            shape, List.of(new Plan.Trouble(90_000, 380_000, new BackedUpGuest(LEASED)), CUT_OFF));
+    BrokenRules unlocking =
+        new BrokenRules() {
+          @Override
+          public boolean unlocksInPlace() {
+            return true;
+          }
+        };
+
+    assertThat(violations(plan, BrokenRules.NONE)).isEmpty();
+    assertThat(violations(plan, unlocking)).anyMatch(one -> one.startsWith("GuestsKeepMemory"));
+  }
+}
