@@ -37,6 +37,7 @@ public record ClaimControl(
             throw onlyReplica(guest);
           }
           requireNoReplicaInUse(claim);
+          requireNoIncompleteCopy(claim);
           return table.put(Steps.after(claim, new ClaimInput.KeepHere(), clock.millis()));
         });
   }
@@ -84,6 +85,7 @@ public record ClaimControl(
 
   /** A migration's copy that has no permanent lock would start by HA or {@code onboot}. */
   private void end(ClaimTable table, StoredClaim claim) throws IOException {
+    requireNoIncompleteCopy(claim);
     if (claim.migration()
         && claim.state().isPassive()
         && cluster.exists(claim.vmid())
@@ -96,6 +98,13 @@ public record ClaimControl(
               claim.remote()));
     }
     table.end(claim);
+  }
+
+  /** Only the node that receives a copy knows that it is complete, and then accepts it. */
+  private void requireNoIncompleteCopy(StoredClaim claim) throws IOException {
+    if (claim.incomplete() && cluster.exists(claim.vmid())) {
+      throw new Refused(ClaimMessages.incomplete(claim));
+    }
   }
 
   /** Without its remote, a claim could be neither confirmed nor settled. */

@@ -12,6 +12,9 @@ final class ClaimMessages {
     if (claim.state().mayStart()) {
       return Optional.empty();
     }
+    if (claim.incomplete()) {
+      return Optional.of(incomplete(claim));
+    }
     return Optional.of(
         switch (claim.state().role()) {
           case RELEASED, STANDBY, SUPERSEDED -> role(claim);
@@ -37,6 +40,14 @@ final class ClaimMessages {
         "both this cluster and remote '{remote}' claim guest {vmid}. Run 'quorate remote resolve {vmid} --keep here' or '--keep there'",
         claim.remote(),
         claim.vmid());
+  }
+
+  static Message incomplete(StoredClaim claim) {
+    return Message.of(
+        "ownership.incomplete-copy",
+        "guest {vmid} is the copy of a migration from remote '{remote}' that this cluster has not accepted, so its disks may be incomplete. The original is on that remote. If the migration has ended, unlock and destroy this copy",
+        claim.vmid(),
+        claim.remote());
   }
 
   static Message role(StoredClaim claim) {

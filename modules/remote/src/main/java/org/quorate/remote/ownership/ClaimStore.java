@@ -179,7 +179,8 @@ public final class ClaimStore {
                       vmid,
                       claim.state(),
                       claim.ending(),
-                      claim.migration()));
+                      claim.migration(),
+                      claim.incomplete()));
     } catch (InvalidInput damaged) {
       throw new Refused(
           Message.of(

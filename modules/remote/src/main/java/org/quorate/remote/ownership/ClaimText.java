@@ -33,6 +33,7 @@ final class ClaimText {
         .withUnlessZero("since", state.ownedSinceMs())
         .withFlag("ending", claim.ending())
         .withFlag("migration", claim.migration())
+        .withFlag("incomplete", claim.incomplete())
         .line();
   }
 
@@ -51,7 +52,8 @@ final class ClaimText {
             0,
             conflicts(fields)),
         fields.has("ending"),
-        fields.has("migration"));
+        fields.has("migration"),
+        fields.has("incomplete"));
   }
 
   /** The rest. It names the version of the claim that it is about. */

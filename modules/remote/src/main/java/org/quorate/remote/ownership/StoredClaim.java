@@ -3,6 +3,7 @@ package org.quorate.remote.ownership;
 import org.quorate.model.VmId;
 import org.quorate.model.remote.GuestIdentity;
 import org.quorate.model.remote.GuestOwnership.Claim;
+import org.quorate.model.remote.GuestOwnership.Role;
 import org.quorate.model.remote.RemoteName;
 import org.quorate.remote.ownership.machine.ClaimState;
 
@@ -11,6 +12,7 @@ import org.quorate.remote.ownership.machine.ClaimState;
  *
  * @param ending nothing needs it any more, but it still keeps a guest here from starting
  * @param migration a migration has made it, and ends it; replication never uses it
+ * @param incomplete the guest here is the copy of a migration whose target has not accepted it
  */
 public record StoredClaim(
     GuestIdentity identity,
@@ -18,17 +20,19 @@ public record StoredClaim(
     VmId vmid,
     ClaimState state,
     boolean ending,
-    boolean migration) {
+    boolean migration,
+    boolean incomplete) {
   public Claim claim() {
     return new Claim(
         identity, remote, vmid, state.generation(), state.role(), state.conflicts().isOpen());
   }
 
   StoredClaim with(ClaimState next) {
-    return new StoredClaim(identity, remote, vmid, next, ending, migration);
+    return new StoredClaim(
+        identity, remote, vmid, next, ending, migration, incomplete && next.role() != Role.OWNER);
   }
 
   StoredClaim withEnding(boolean now) {
-    return new StoredClaim(identity, remote, vmid, state, now, migration);
+    return new StoredClaim(identity, remote, vmid, state, now, migration, incomplete);
   }
 }

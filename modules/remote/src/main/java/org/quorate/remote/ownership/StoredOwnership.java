@@ -309,7 +309,8 @@ public final class StoredOwnership implements GuestOwnership {
               vmid,
               old));
     }
-    return new StoredClaim(identity, remote, vmid, state, false, migration);
+    return new StoredClaim(
+        identity, remote, vmid, state, false, migration, migration && state.role() == Role.STANDBY);
   }
 
   private static StoredClaim require(ClaimTable table, GuestIdentity guest) {

@@ -397,6 +397,20 @@ class StoredOwnershipTest {
   }
 
   @Test
+  void nobodyCanDecideForACopyThatItsMigrationHasNotAccepted() throws Exception {
+    beginMigration();
+    b.guests.add(MOVING);
+
+    assertThat(b.obstacle(MOVING)).contains("may be incomplete");
+    assertThatThrownBy(() -> b.control.keepHere(MOVING)).hasMessageContaining("may be incomplete");
+    assertThatThrownBy(() -> b.control.forget(MOVING)).hasMessageContaining("may be incomplete");
+
+    b.ownership.accept(MIGRATION, OTHER, a.ownership.release(MIGRATION).generation());
+    b.control.keepThere(MOVING);
+    b.control.keepHere(MOVING);
+  }
+
+  @Test
   void replicationWaitsForAMigrationThatTheTargetHasAccepted() throws Exception {
     beginMigration();
     b.ownership.accept(MIGRATION, OTHER, a.ownership.release(MIGRATION).generation());
