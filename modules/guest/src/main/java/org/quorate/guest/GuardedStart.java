@@ -24,6 +24,17 @@ public final class GuardedStart {
     void require(VmId vmid) throws IOException;
   }
 
+  /** Refuses a guest whose volumes a migration has not brought here. */
+  @FunctionalInterface
+  public interface CopyRule {
+    /**
+     * It runs with the guest's lock held, and may change the configuration.
+     *
+     * @param undone the consequence of a refusal: {@code cannot start VM 100}
+     */
+    void require(VmId vmid, Message undone) throws IOException, InterruptedException;
+  }
+
   /** What differs between the types of guest. It runs with the guest's lock held. */
   @FunctionalInterface
   public interface Launch {
@@ -43,6 +54,7 @@ public final class GuardedStart {
   private final BootQueue bootQueue;
   private final Ownership ownership;
   private final MisplacedGuests misplaced;
+  private final CopyRule copies;
 
   /** Refuses until {@link #enforce} replaces it: HA's objects are built from the guests'. */
   private volatile HaRule ha =
@@ -59,12 +71,14 @@ public final class GuardedStart {
       GuestLocker locker,
       BootQueue bootQueue,
       Ownership ownership,
-      MisplacedGuests misplaced) {
+      MisplacedGuests misplaced,
+      CopyRule copies) {
     this.store = store;
     this.locker = locker;
     this.bootQueue = bootQueue;
     this.ownership = ownership;
     this.misplaced = misplaced;
+    this.copies = copies;
   }
 
   /** As {@link GuestDriver#enforce}. */
@@ -140,6 +154,7 @@ public final class GuardedStart {
 
   private void startLocked(VmId vmid, StartOptions options, Launch launch)
       throws IOException, InterruptedException {
+    copies.require(vmid, ownership.notStarted(vmid));
     GuestConfig config = store.require(vmid);
     ownership.claims().require(vmid, ownership.notStarted(vmid));
     boolean skips = options.ignoreLock() && !ConfigLock.isKeptSource(config);

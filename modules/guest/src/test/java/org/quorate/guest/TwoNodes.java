@@ -221,7 +221,16 @@ public abstract class TwoNodes {
         throws IOException {
       surely(
           () -> {
-            there.liveMigration().allocateDisks(migration, rooms);
+            there.liveMigration().allocateDisks(migration, rooms, true);
+            return true;
+          });
+    }
+
+    @Override
+    public void confirmDisks(Migration migration) throws IOException {
+      surely(
+          () -> {
+            there.liveMigration().confirmDisks(migration);
             return true;
           });
     }
@@ -321,6 +330,11 @@ public abstract class TwoNodes {
     public void allocateDisks(Migration migration, SortedMap<String, DiskRequest> rooms)
         throws IOException {
       way.allocateDisks(migration, rooms);
+    }
+
+    @Override
+    public void confirmDisks(Migration migration) throws IOException {
+      way.confirmDisks(migration);
     }
 
     @Override

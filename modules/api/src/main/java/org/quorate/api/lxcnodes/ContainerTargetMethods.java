@@ -16,7 +16,7 @@ import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.guests.ObstacleAnswer;
 import org.quorate.guest.lxc.driver.Containers;
-import org.quorate.guest.lxc.migration.IncomingContainers;
+import org.quorate.guest.lxc.migration.ContainerReceiver;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.MigrationId;
 import org.quorate.guest.migration.nodes.VolumeRequest;
@@ -33,7 +33,7 @@ public record ContainerTargetMethods(Containers containers) implements MethodSet
 
   @Override
   public List<Method> methods() {
-    IncomingContainers incoming = containers.incoming();
+    ContainerReceiver incoming = containers.incoming();
     return List.of(
         method(
             Verb.GET,

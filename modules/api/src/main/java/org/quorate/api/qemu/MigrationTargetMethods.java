@@ -43,6 +43,9 @@ final class MigrationTargetMethods {
 
   static final String EJECTED = "ejected";
 
+  /** The source's promise to confirm its copies, which nodes of 0.3.0 do not know. */
+  static final String CONFIRMS = "confirms";
+
   /** The source retries for {@link org.quorate.guest.migration.OutgoingState#PATIENCE}. */
   static final int NOT_YET = 503;
 
@@ -109,8 +112,21 @@ final class MigrationTargetMethods {
                 .optional(
                     "storages",
                     Type.text(8192),
-                    "Target storages that differ from the source: scsi0=fast,…"),
+                    "Target storages that differ from the source: scsi0=fast,…")
+                .optional(
+                    CONFIRMS,
+                    Type.BOOLEAN,
+                    "Whether the source confirms the copies before the handover"),
             this::allocateDisks),
+        method(
+            Verb.POST,
+            INCOMING + "/confirm",
+            "Record that the copies of a VM's local disks are complete; used between nodes.",
+            identified().required("source", Type.NODE, "Source node"),
+            call -> {
+              migrations.confirmDisks(migration(call));
+              return null;
+            }),
         method(
             Verb.POST,
             INCOMING + "/open",
@@ -202,7 +218,7 @@ final class MigrationTargetMethods {
               Optional<StorageId> to = Optional.ofNullable(storages.get(disk)).map(StorageId::new);
               rooms.put(disk, new DiskRequest(Long.parseLong(bytes), to));
             });
-    migrations.allocateDisks(migration(call), rooms);
+    migrations.allocateDisks(migration(call), rooms, call.flag(CONFIRMS, false));
     return null;
   }
 

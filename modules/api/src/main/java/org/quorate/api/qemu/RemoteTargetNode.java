@@ -55,7 +55,8 @@ final class RemoteTargetNode implements TargetNode {
       List.of(
           MigrationTargetMethods.ENCRYPTED,
           MigrationTargetMethods.MULTIFD,
-          MigrationTargetMethods.EJECTED);
+          MigrationTargetMethods.EJECTED,
+          MigrationTargetMethods.CONFIRMS);
 
   private final NodeName node;
   private final NodeForwarder others;
@@ -185,7 +186,7 @@ final class RemoteTargetNode implements TargetNode {
     if (options.multifd()) {
       parameters.put(MigrationTargetMethods.MULTIFD, "1");
     }
-    Map<?, ?> answer = prepare(migration, parameters);
+    Map<?, ?> answer = offer("", migration, parameters);
     try {
       return new StreamAddress(
           String.valueOf(answer.get("address")),
@@ -199,13 +200,14 @@ final class RemoteTargetNode implements TargetNode {
   }
 
   /**
-   * A node of 0.2.0 or 0.1.0 refuses parameters that it does not know. It is asked again without
-   * them, and then encrypts, uses one connection and inserts all CD images.
+   * A node of an earlier release refuses parameters that it does not know. It is asked again
+   * without them, and then encrypts, uses one connection, inserts all CD images and awaits no
+   * confirmation.
    */
-  private Map<?, ?> prepare(Migration migration, Map<String, String> parameters)
+  private Map<?, ?> offer(String path, Migration migration, Map<String, String> parameters)
       throws IOException {
     try {
-      return ask(Verb.POST, "", migration, parameters);
+      return ask(Verb.POST, path, migration, parameters);
     } catch (Refused no) {
       Map<String, String> known = new LinkedHashMap<>(parameters);
       if (no.getCause() instanceof ApiException refusal) {
@@ -214,7 +216,7 @@ final class RemoteTargetNode implements TargetNode {
       if (known.size() == parameters.size()) {
         throw no;
       }
-      return prepare(migration, known);
+      return offer(path, migration, known);
     }
   }
 
@@ -229,7 +231,20 @@ final class RemoteTargetNode implements TargetNode {
       if (!storages.isEmpty()) { // a node of 0.1.0 knows only its own names
         parameters.put("storages", storages);
       }
-      var unused = ask(Verb.POST, "/disks", migration, parameters);
+      parameters.put(MigrationTargetMethods.CONFIRMS, "1");
+      var unused = offer("/disks", migration, parameters);
+    }
+  }
+
+  @Override
+  public void confirmDisks(Migration migration) throws IOException {
+    try {
+      var unused =
+          ask(Verb.POST, "/confirm", migration, Map.of("source", migration.source().value()));
+    } catch (Refused no) { // 0.3.0 keeps no such record
+      if (!(no.getCause() instanceof ApiException refusal && refusal.status() == NO_SUCH_METHOD)) {
+        throw no;
+      }
     }
   }
 

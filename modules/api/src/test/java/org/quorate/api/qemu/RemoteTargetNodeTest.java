@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.quorate.api.ApiException;
@@ -18,6 +19,7 @@ import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.MigrationId;
 import org.quorate.guest.migration.StreamOptions;
 import org.quorate.guest.migration.nodes.Arrival;
+import org.quorate.guest.migration.nodes.DiskRequest;
 import org.quorate.guest.migration.nodes.StreamAddress;
 import org.quorate.guest.migration.nodes.TargetNode;
 import org.quorate.guest.qemu.DeviceTopology;
@@ -65,6 +67,37 @@ class RemoteTargetNodeTest {
             "PUT /nodes/node2/qemu/100/incoming {id=0000000000000001}",
             "POST /nodes/node2/qemu/100/incoming/resume {id=0000000000000001}",
             "DELETE /nodes/node2/qemu/100/incoming {id=0000000000000001}");
+  }
+
+  @Test
+  void aTargetOfAnEarlierReleaseGetsItsDisksWithoutAConfirmation() throws IOException {
+    TargetNode earlier =
+        target(
+            (node, request) -> {
+              if (request.parameters().containsKey("confirms")) {
+                throw ApiException.parameter("confirms", Message.verbatim("unknown property"));
+              }
+              if (request.path().endsWith("/confirm")) {
+                throw new ApiException(501, Message.verbatim("not implemented"));
+              }
+              calls.add(request.path() + " " + request.parameters());
+              return null;
+            });
+
+    earlier.allocateDisks(
+        MIGRATION, new TreeMap<>(Map.of("scsi0", new DiskRequest(512, Optional.empty()))));
+    earlier.confirmDisks(MIGRATION);
+
+    assertThat(calls)
+        .containsExactly(
+            "/nodes/node2/qemu/100/incoming/disks {source=node1, disks=scsi0=512, id=0000000000000001}");
+    TargetNode refusing =
+        target(
+            (node, request) -> {
+              throw ApiException.failed(Message.verbatim("not all volumes have arrived"));
+            });
+    assertThatThrownBy(() -> refusing.confirmDisks(MIGRATION))
+        .hasMessageContaining("not all volumes");
   }
 
   @Test

@@ -11,14 +11,16 @@ import java.time.Instant;
 import java.util.List;
 import org.quorate.guest.PendingRestart;
 import org.quorate.guest.lxc.config.ContainerConfig;
-import org.quorate.guest.lxc.migration.Arrival;
 import org.quorate.guest.lxc.replication.SyncViews;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.MigrationId;
+import org.quorate.guest.migration.arrival.IncomingCopies;
 import org.quorate.guest.migration.files.DepartureRecords;
 import org.quorate.guest.migration.nodes.VolumeRequest;
+import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
+import org.quorate.operations.journal.Operation;
 import org.quorate.storage.VolumeId;
 
 /** The crashes of containers' migrations and replication. Their states are set up directly. */
@@ -76,7 +78,7 @@ final class ContainerMoveScenarios {
   /** The source has given up an incomplete copy, and has handed a complete one over. */
   private static CrashScenario arrival() {
     return GuestScenarios.staged(
-        Arrival.KIND,
+        IncomingCopies.kind(GuestType.CONTAINER),
         (node, phase) -> {
           Files.writeString(file(node, PEER), UNLOCKED);
           node.guests
@@ -86,8 +88,12 @@ final class ContainerMoveScenarios {
                   new Migration(CT, MigrationId.of(7), PEER),
                   List.of(new VolumeRequest(VOLUME, 1 << 20, VOLUME.storage())));
           assertThat(node.images(CT)).hasSize(1);
+          Operation record = node.journal.list(IncomingCopies.kind(GuestType.CONTAINER)).getFirst();
+          node.journal.write(record.inPhase(phase));
+          if (phase.equals("discarded")) {
+            node.wiring.runtime.storages.free(VolumeId.parse(record.allocated().getFirst()));
+          }
           if (phase.equals("complete")) {
-            node.journal.write(node.journal.list(Arrival.KIND).getFirst().inPhase(phase));
             Files.delete(file(node, PEER));
             Files.writeString(file(node, HERE), MIGRATING);
           }

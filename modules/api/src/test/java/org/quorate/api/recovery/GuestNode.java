@@ -171,7 +171,7 @@ final class GuestNode implements Cluster {
             new Class<?>[] {TargetNode.class},
             (proxy, method, arguments) ->
                 switch (method.getName()) {
-                  case "obstacles" -> List.of();
+                  case "obstacles", "startObstacles" -> List.of();
                   case "findVolume" ->
                       Optional.of(
                           new FoundVolume(
@@ -189,6 +189,7 @@ final class GuestNode implements Cluster {
             new Class<?>[] {ContainerTarget.class},
             (proxy, method, arguments) ->
                 switch (method.getName()) {
+                  case "obstacles" -> List.of();
                   case "arrive", "drop" -> true;
                   default -> throw new AssertionError("unexpected call to node2: " + method);
                 });

@@ -480,11 +480,17 @@ final class GuestScenarios {
         (node, phase) -> {
           node.configure(PEER, VM, UNLOCKED);
           DiskRequest disk = new DiskRequest(1 << 20, Optional.of(STORE));
-          node.wiring.migration.incomingDisks.allocateDisks(
+          node.wiring.volumes.receiver.allocateDisks(
               MIGRATION,
               node.guests.configs().requireOnAnyNode(VM),
-              new TreeMap<>(Map.of("scsi0", disk)));
+              new TreeMap<>(Map.of("scsi0", disk)),
+              true);
           assertThat(node.images(VM)).hasSize(1);
+          Operation record = node.journal.list(MigrationDiskRecords.TARGET_DISKS).getFirst();
+          node.journal.write(record.inPhase(phase));
+          if (phase.equals("discarded")) {
+            node.wiring.runtime.storages.free(VolumeId.parse(record.allocated().getFirst()));
+          }
         },
         GuestScenarios::isOnPeerOnly);
   }

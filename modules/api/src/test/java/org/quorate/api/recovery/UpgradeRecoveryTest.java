@@ -15,6 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.io.TempDirDeletionStrategy;
+import org.quorate.guest.migration.MigrationId;
 import org.quorate.guest.recovery.Reattach;
 import org.quorate.guest.replication.replica.LocalReplicas;
 import org.quorate.guest.volume.Allocation;
@@ -34,6 +35,7 @@ class UpgradeRecoveryTest {
   private static final VmId GIVER = new VmId(900_202);
   private static final VmId TAKER = new VmId(900_203);
   private static final VmId ARRIVED = new VmId(900_204);
+  private static final MigrationId ARRIVAL = new MigrationId("0123456789abcdef");
   private static final VmId DEPARTED = new VmId(900_205);
   private static final VmId INCOMING = new VmId(900_206);
   private static final VmId OUTGOING = new VmId(900_207);
@@ -82,6 +84,9 @@ class UpgradeRecoveryTest {
   }
 
   private void assertRecovered(GuestNode node) throws Exception {
+    // Nothing says that this copy is complete, until its source does.
+    assertThat(node.images(ARRIVED)).containsExactly("vm-900204-arriving-scsi0-01234567.raw");
+    var stopped = node.guests.liveMigration().resume(ARRIVED, ARRIVAL, true);
     assertThat(node.journal.pending()).isEmpty();
     assertThat(root.resolve("state/moves")).isEmptyDirectory();
     assertThat(node.settings.run()).isEmptyDirectory();

@@ -114,6 +114,14 @@ final class Enumeration {
     Statistics outcomes = new Statistics();
     Sequence sequence = new Sequence(cluster, outcomes);
     Sequence.Result result = sequence.result(scenario.setup());
+    if (scenario.subject().asks(MovedByHand.CHOICE) && result.violation().isEmpty()) {
+      String point = left.removeFirst();
+      MovedByHand moved = new MovedByHand(cluster, sequence.model(), scenario.subject(), outcomes);
+      result = moved.run(point, result.transcript());
+      boolean reached = outcomes.of(Fault.KILLED_DAEMON, "struck") > 0;
+      conclude(scenario, List.of(point), List.of(point), reached, result);
+      return;
+    }
     List<Object> prepared = sequence.situation();
     List<String> tried = new ArrayList<>();
     int struck = 0;
@@ -132,13 +140,22 @@ final class Enumeration {
     }
     // A point that did not occur after other kills gets a trial of its own.
     List<String> finished = left.subList(0, Math.max(1, struck));
-    String outcome = result.violation().isPresent() ? "failed" : struck > 0 ? "passed" : "missed";
+    conclude(scenario, tried, finished, struck > 0, result);
+    finished.clear();
+  }
+
+  private void conclude(
+      Scenario scenario,
+      List<String> tried,
+      List<String> finished,
+      boolean struck,
+      Sequence.Result result) {
+    String outcome = result.violation().isPresent() ? "failed" : struck ? "passed" : "missed";
     for (String point : finished) {
-      statistics.count("points", struck > 0 ? "tried" : "missed");
+      statistics.count("points", struck ? "tried" : "missed");
       statistics.count(scenario.name(), outcome);
       System.out.println(scenario.name() + " at " + point + ": " + outcome);
     }
-    finished.clear();
     if (result.violation().isPresent()) {
       report(scenario, String.join("|", tried), result);
     } else if (Boolean.getBoolean(Settings.PREFIX + "trace")) {

@@ -122,6 +122,19 @@ record Scenario(String name, List<Command> setup, Command subject) {
               step(WRITE),
               step(MIGRATE).to("node2")));
 
+  /** The source is lost at the kill point, and the configuration is moved: {@link MovedByHand}. */
+  private static final List<Scenario> MOVED =
+      List.of(
+          of("moved-stopped", step(CREATE).with("two disks"), moved()),
+          of("moved-unlocked", step(CREATE), moved(MovedByHand.UNLOCKED)),
+          of("moved-running", step(CREATE), step(START), step(WRITE), moved()),
+          of(
+              "moved-rebooted",
+              step(CREATE),
+              step(START),
+              step(WRITE),
+              moved(MovedByHand.REBOOTED)));
+
   private static final List<Scenario> NODE_SHUTDOWNS =
       List.of(
           replicated("node-poweroff", step(MANAGE), step(SHUT_DOWN_NODE)),
@@ -194,6 +207,14 @@ record Scenario(String name, List<Command> setup, Command subject) {
     return new Scenario(name, all.subList(0, all.size() - 1), all.getLast());
   }
 
+  private static Command moved(String... choices) {
+    return step(MIGRATE)
+        .to("node2")
+        .with(
+            Stream.concat(Stream.of(MovedByHand.CHOICE), Stream.of(choices))
+                .toArray(String[]::new));
+  }
+
   /** The guest runs, and has written since its last sync. */
   private static Scenario replicated(String name, Command... last) {
     Stream<Command> first =
@@ -234,6 +255,7 @@ record Scenario(String name, List<Command> setup, Command subject) {
             step(SHUT_DOWN_NODE));
     return Stream.of(
             ANY_GUEST,
+            MOVED,
             DATASTORES,
             NODE_SHUTDOWNS,
             List.of(shared),
@@ -246,7 +268,7 @@ record Scenario(String name, List<Command> setup, Command subject) {
   private boolean isPossibleOn(StorageKind kind) {
     return switch (kind) {
       case LVM -> !uses(SYNC) && !uses(SNAPSHOT) && !uses(TEMPLATE);
-      case RBD -> !uses(SYNC);
+      case RBD -> !uses(SYNC) && !subject.asks(MovedByHand.CHOICE); // nothing is copied
       case DIR, BTRFS, LVMTHIN, ZFS -> true;
     };
   }

@@ -25,6 +25,10 @@ record VolumeRescan<C extends GuestConfig>(GuestVolumes<C> guests, DiskOperation
       Pattern.compile(
           "(.*/)?(vm|base|subvol|basevol)-[0-9]+-(conflict|replica|arriving-replica)-[^/]+");
 
+  /** A migration's copy keeps this name unless it was adopted as complete. */
+  private static final Pattern OF_MIGRATION =
+      Pattern.compile("(.*/)?(vm|subvol)-[0-9]+-arriving-[^/]+");
+
   /** A guest that is refused only causes a warning. */
   void all(boolean dryRun, Progress progress) throws IOException, InterruptedException {
     for (VmId vmid : guests.store().local()) {
@@ -75,6 +79,8 @@ record VolumeRescan<C extends GuestConfig>(GuestVolumes<C> guests, DiskOperation
       if (!known && OF_REPLICATION.matcher(volume.name()).matches()) {
         progress.line(
             "skipped '" + volume + "': it is a replica, or a conflict copy left by replication");
+      } else if (!known && OF_MIGRATION.matcher(volume.name()).matches()) {
+        progress.line("skipped '" + volume + "': it is a migration's copy, and may be incomplete");
       } else if (!known) {
         found.add(volume);
       }

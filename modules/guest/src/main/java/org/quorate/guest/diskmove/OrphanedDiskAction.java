@@ -1,26 +1,19 @@
 package org.quorate.guest.diskmove;
 
 /**
- * Decides what happens to a disk whose migration was abandoned because a daemon or a node failed.
- * The decision requires quorum.
+ * Decides what happens to a volume on the source of a migration that was abandoned because a daemon
+ * or a node failed. The decision requires quorum.
  *
  * <pre>
- * | disk     | the guest is   | decision | why
- * | arriving | HERE_MOVING    | NAME     | its source gave it, with whole copies
- * | arriving | HERE           | FORGET   | somebody brought it: the copy need not be whole
- * | arriving | AWAY_MOVING    | WAIT     |
- * | arriving | AWAY           | FREE     |
- * | arriving | AWAY_WITH_COPY | FREE     |
- * | left     | HERE_MOVING    | FORGET   | it is the guest's disk
- * | left     | HERE           | FORGET   |
- * | left     | AWAY_MOVING    | WAIT     | it may be given back
- * | left     | AWAY           | WAIT     | this may be all that there is of the disk
- * | left     | AWAY_WITH_COPY | FREE     |
+ * | the guest is   | decision | why
+ * | HERE_MOVING    | FORGET   | it is the guest's disk
+ * | HERE           | FORGET   | it is the guest's disk
+ * | AWAY_MOVING    | WAIT     | it may be given back
+ * | AWAY           | WAIT     | this may be all that there is of the disk
+ * | AWAY_WITH_COPY | FREE     | the guest has its copy
  * </pre>
  */
 public enum OrphanedDiskAction {
-  /** It is the guest's disk and gets its final name. */
-  NAME,
   /** It is left unchanged and no longer tracked. */
   FORGET,
   WAIT,
@@ -35,16 +28,6 @@ public enum OrphanedDiskAction {
     AWAY,
     /** On another node, which reports that it has all of the guest's disks. */
     AWAY_WITH_COPY
-  }
-
-  /** Decides for the copy on the migration target. */
-  public static OrphanedDiskAction arriving(GuestLocation guest) {
-    return switch (guest) {
-      case HERE_MOVING -> NAME;
-      case HERE -> FORGET;
-      case AWAY_MOVING -> WAIT;
-      case AWAY, AWAY_WITH_COPY -> FREE;
-    };
   }
 
   /** Decides for the volume on the source, once the handover has begun. */

@@ -22,8 +22,9 @@ import org.quorate.guest.lifecycle.Hibernation;
 import org.quorate.guest.lifecycle.HibernationRecovery;
 import org.quorate.guest.lifecycle.StartRecovery;
 import org.quorate.guest.liverestore.LiveRestores;
+import org.quorate.guest.migration.disks.VmReceiver;
 import org.quorate.guest.migration.files.DepartureRecords;
-import org.quorate.guest.migration.files.MigrationDiskRecords.Side;
+import org.quorate.guest.migration.files.MigrationDiskRecords;
 import org.quorate.guest.migration.files.MigrationRecords;
 import org.quorate.guest.migration.live.IncomingQemu;
 import org.quorate.guest.migration.live.MigrationRecovery;
@@ -68,6 +69,7 @@ public record GuestRecovery(
     GuestFreeze freeze,
     CloudInit cloudInit,
     MigrationRecovery migrations,
+    VmReceiver receiver,
     OrphanedMigrationDisks migrationDisks,
     VmDepartures departures,
     LocalReplicas replicas,
@@ -150,11 +152,8 @@ public record GuestRecovery(
         MigrationRecords.INCOMING, (operation, log) -> migrations.recoverIncoming(operation));
     journal.register(MigrationRecords.OUTGOING, migrations::recoverOutgoing);
     journal.register(IncomingQemu.UNLOCK, (operation, log) -> migrations.recoverLock(operation));
-    for (Side side : Side.values()) {
-      journal.register(
-          side.kind(),
-          afterHelpers((operation, log) -> migrationDisks.recover(side, operation, log)));
-    }
+    journal.register(receiver.kind(), afterHelpers(receiver::recover));
+    journal.register(MigrationDiskRecords.SOURCE_DISKS, afterHelpers(migrationDisks::recover));
     journal.register(DepartureRecords.VM, afterHelpers(departures::recover));
     journal.register(StorageDaemon.KIND, (operation, log) -> StorageDaemon.recover(run, operation));
     journal.register(LocalReplicas.KIND, afterHelpers(replicas::recover));

@@ -62,7 +62,8 @@ public final class LifecycleWiring {
             runtime.locker,
             runtime.bootQueue,
             runtime.ownership,
-            runtime.misplacedGuests);
+            runtime.misplacedGuests,
+            volumes.receiver::requireVolumes);
     guestRemoval = new VmRemoval(volumes.vms, runtime.ownership, runtime.cleanup);
     startCheck =
         new StartCheck(

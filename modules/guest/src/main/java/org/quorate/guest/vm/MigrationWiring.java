@@ -6,7 +6,6 @@ import org.quorate.guest.firewall.GuestConnections;
 import org.quorate.guest.migration.check.ArrivalCheck;
 import org.quorate.guest.migration.check.MigrationPreconditions;
 import org.quorate.guest.migration.departure.SourceNode;
-import org.quorate.guest.migration.disks.IncomingDisks;
 import org.quorate.guest.migration.disks.SourceDiskCleanup;
 import org.quorate.guest.migration.disks.VolumeLookup;
 import org.quorate.guest.migration.live.IncomingQemu;
@@ -27,7 +26,6 @@ import org.quorate.guest.volume.OpenVolumes;
 /** Builds live and offline migration, for both the source and the target. */
 public final class MigrationWiring {
   public final MigrationPreconditions migrationPreconditions;
-  public final IncomingDisks incomingDisks;
   public final SourceDiskCleanup sourceDiskCleanup;
   public final VolumeLookup volumeLookup;
   public final IncomingQemu incomingQemu;
@@ -66,15 +64,6 @@ public final class MigrationWiring {
                 configuration.launchPlanner,
                 runtime.cluster),
             runtime.taps.filter());
-    incomingDisks =
-        new IncomingDisks(
-            runtime.settings,
-            runtime.store,
-            runtime.storages,
-            runtime.processes,
-            runtime.diskRecords,
-            volumes.diskCopy,
-            volumes.receivedDisks);
     sourceDiskCleanup = new SourceDiskCleanup(runtime.store, runtime.storages, runtime.diskRecords);
     volumeLookup =
         new VolumeLookup(runtime.settings, runtime.store, runtime.storages, runtime.diskRecords);
@@ -87,7 +76,7 @@ public final class MigrationWiring {
             runtime.cleanup,
             runtime.migrationRecords,
             runtime.journal,
-            incomingDisks,
+            volumes.receiver,
             runtime.exitWatcher::expect);
     migrationTarget =
         new MigrationTarget(
@@ -96,7 +85,7 @@ public final class MigrationWiring {
             runtime.processes,
             runtime.migrationRecords,
             runtime.cluster,
-            incomingDisks,
+            volumes.receiver,
             incomingQemu);
     orphanedMigrationDisks =
         new OrphanedMigrationDisks(
@@ -108,9 +97,7 @@ public final class MigrationWiring {
             runtime.diskRecords,
             runtime.migrationRecords,
             sourceDiskCleanup,
-            runtime.cluster,
-            incomingDisks,
-            incomingQemu);
+            runtime.cluster);
     targetPreparation =
         new TargetPreparation(
             runtime.settings,
@@ -121,7 +108,7 @@ public final class MigrationWiring {
             configuration.cloudInit,
             lifecycle.guestStart,
             runtime.cluster,
-            incomingDisks,
+            volumes.receiver,
             incomingQemu,
             migrationTarget::expect);
     outgoingDisksFactory =
@@ -130,6 +117,7 @@ public final class MigrationWiring {
             runtime.store,
             runtime.storages,
             runtime.processes,
+            runtime.cluster,
             sourceDiskCleanup);
     migrationSourceFactory =
         new MigrationSource.Factory(
@@ -151,7 +139,7 @@ public final class MigrationWiring {
             runtime.processes,
             new OpenVolumes(runtime.storages, runtime.processes),
             runtime.migrationRecords,
-            incomingDisks,
+            volumes.receiver,
             migrationTarget,
             targetPreparation,
             runtime.guestFreeze,

@@ -83,6 +83,7 @@ final class RecoveryWiring {
         runtime.guestFreeze,
         configuration.cloudInit,
         migrations,
+        volumes.receiver,
         migration.orphanedMigrationDisks,
         migration.offlineMigration.departures(),
         runtime.replicas,

@@ -6,6 +6,8 @@ import org.quorate.guest.disk.Reassignment;
 import org.quorate.guest.importing.DiskImport;
 import org.quorate.guest.importing.EfiImport;
 import org.quorate.guest.importing.ImportSources;
+import org.quorate.guest.migration.arrival.VolumeReceiver;
+import org.quorate.guest.migration.disks.VmReceiver;
 import org.quorate.guest.snapshot.DiskSnapshots;
 import org.quorate.guest.volume.CdImages;
 import org.quorate.guest.volume.DiskCopy;
@@ -33,7 +35,7 @@ public final class VolumeWiring {
   public final Disks disks;
   public final DiskSnapshots diskSnapshots;
   public final DiskImport diskImport;
-  public final ReceivedDisks receivedDisks;
+  public final VmReceiver receiver;
   public final PointInTimeDisks.Factory pointInTimeDisksFactory;
 
   VolumeWiring(RuntimeWiring runtime) {
@@ -83,7 +85,19 @@ public final class VolumeWiring {
             diskCopy,
             guestDisks,
             newDisksFactory);
-    receivedDisks = new ReceivedDisks(runtime.settings, runtime.storages);
+    receiver =
+        new VmReceiver(
+            new VolumeReceiver.Node<>(
+                runtime.settings.node(),
+                runtime.store,
+                runtime.storages,
+                runtime.cluster,
+                runtime.journal,
+                runtime.locks),
+            runtime.processes,
+            runtime.migrationRecords,
+            diskCopy,
+            new ReceivedDisks(runtime.settings, runtime.storages));
     pointInTimeDisksFactory =
         new PointInTimeDisks.Factory(
             runtime.settings,

@@ -63,6 +63,11 @@ public final class ReceivedDisks {
     }
   }
 
+  /** Whether this daemon exports the guest's disks. */
+  public boolean isOpen(VmId vmid) {
+    return open.containsKey(vmid);
+  }
+
   /** Closes the exports. */
   public void close(VmId vmid) throws IOException {
     StorageDaemon daemon = open.remove(vmid);

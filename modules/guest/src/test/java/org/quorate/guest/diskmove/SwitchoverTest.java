@@ -120,16 +120,12 @@ class SwitchoverTest {
                 assertThat(Switchover.valueOf(row.get(0)).after(Outcome.valueOf(row.get(1))))
                     .hasToString(row.get(2)));
     assertThat(table(OrphanedDiskAction.class))
-        .hasSize(10)
+        .hasSize(5)
         .allSatisfy(
-            row -> {
-              OrphanedDiskAction.GuestLocation guest =
-                  OrphanedDiskAction.GuestLocation.valueOf(row.get(1));
-              assertThat(
-                      row.get(0).equals("left")
-                          ? OrphanedDiskAction.left(guest)
-                          : OrphanedDiskAction.arriving(guest))
-                  .hasToString(row.get(2));
-            });
+            row ->
+                assertThat(
+                        OrphanedDiskAction.left(
+                            OrphanedDiskAction.GuestLocation.valueOf(row.get(0))))
+                    .hasToString(row.get(1)));
   }
 }

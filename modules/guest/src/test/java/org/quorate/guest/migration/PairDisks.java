@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.quorate.guest.diskmove.OrphanedDiskAction;
 import org.quorate.guest.diskmove.OrphanedDiskAction.GuestLocation;
+import org.quorate.guest.migration.arrival.CopyAction;
+import org.quorate.guest.migration.arrival.CopyState;
 
 /**
  * A disk that only the source has, and its copy, in the world of {@link PairTest}. The guest's
@@ -25,6 +27,9 @@ final class PairDisks {
 
   private boolean arriving;
 
+  /** What the target's record says about the copy. */
+  private CopyState state = CopyState.RECEIVING;
+
   /** Whether the copy has the name that the configuration knows. */
   private boolean named;
 
@@ -38,6 +43,7 @@ final class PairDisks {
   void allocateDisks() {
     copy = EMPTY;
     arriving = true;
+    state = CopyState.RECEIVING;
     replica.open();
   }
 
@@ -56,6 +62,7 @@ final class PairDisks {
   boolean confirm(boolean reaches) {
     boolean confirmed = finished && replica.confirm(reaches);
     leaving |= confirmed;
+    state = confirmed ? CopyState.COMPLETE : state;
     return confirmed;
   }
 
@@ -103,23 +110,27 @@ final class PairDisks {
     if (fileThere) {
       replica.takeOver();
     }
-    switch (arriving ? OrphanedDiskAction.arriving(guest(fileThere)) : OrphanedDiskAction.WAIT) {
-      case NAME -> {
+    CopyAction.GuestLocation here =
+        locked ? CopyAction.GuestLocation.HERE_LOCKED : CopyAction.GuestLocation.HERE;
+    CopyAction.GuestLocation away =
+        locked ? CopyAction.GuestLocation.ON_SOURCE_LOCKED : CopyAction.GuestLocation.ON_SOURCE;
+    switch (arriving ? CopyAction.of(state, fileThere ? here : away) : CopyAction.WAIT) {
+      case ADOPT -> {
         assertThat(copy).as("what is named is whole").isEqualTo(written);
         named = true;
         locked = false;
         arriving = false;
       }
-      case FORGET -> arriving = false;
-      case FREE -> discard();
-      case WAIT -> {}
+      case LEAVE -> arriving = false;
+      case FREE, DISCARD -> discard();
+      case WAIT, KEEP -> {}
     }
   }
 
   void sourceLooks(boolean fileThere) {
     locked &= fileThere; // a daemon unlocks its guest once the migration is over
     switch (OrphanedDiskAction.left(guest(!fileThere))) {
-      case NAME, FORGET -> leaving = false;
+      case FORGET -> leaving = false;
       case FREE -> free();
       case WAIT -> {}
     }

@@ -5,6 +5,7 @@ import org.quorate.guest.lxc.disks.ContainerReassignment;
 import org.quorate.guest.lxc.files.ContainerPaths;
 import org.quorate.guest.lxc.files.ContainerStore;
 import org.quorate.guest.lxc.lifecycle.ContainerStart;
+import org.quorate.guest.lxc.migration.ContainerReceiver;
 import org.quorate.guest.lxc.volume.ContainerMounts;
 import org.quorate.guest.lxc.volume.ContainerVolumes;
 
@@ -42,7 +43,8 @@ public final class ContainerWiring {
 
     reassignment = new ContainerReassignment(edit.containers);
     disks = new ContainerDisks(edit.containers, reassignment, volumes, run.ownership);
-    start = run.start(edit.changes::applyPending);
-    move = new MoveWiring(node, run, volumes, start);
+    ContainerReceiver receiver = MoveWiring.receiver(node, run, store, volumes);
+    start = run.start(edit.changes::applyPending, receiver::requireVolumes);
+    move = new MoveWiring(node, run, receiver, start);
   }
 }

@@ -24,11 +24,10 @@ import org.quorate.guest.lxc.files.ContainerStore;
 import org.quorate.guest.lxc.launch.CpuSets;
 import org.quorate.guest.lxc.lifecycle.ContainerStartCheck;
 import org.quorate.guest.lxc.lifecycle.ContainerStatusReader;
-import org.quorate.guest.lxc.migration.Arrival;
 import org.quorate.guest.lxc.migration.ContainerEvacuation;
 import org.quorate.guest.lxc.migration.ContainerMigration;
 import org.quorate.guest.lxc.migration.ContainerMigrationConditions;
-import org.quorate.guest.lxc.migration.IncomingContainers;
+import org.quorate.guest.lxc.migration.ContainerReceiver;
 import org.quorate.guest.lxc.replication.SyncViews;
 import org.quorate.guest.lxc.snapshot.ContainerSnapshots;
 import org.quorate.guest.migration.files.DepartureRecords;
@@ -66,7 +65,7 @@ public final class Containers {
     wiring.node.journal().register(ContainerRestores.KIND, wiring.copies.restores::recover);
     new CopyRecovery(wiring.node, wiring.store, wiring.copies).start();
     wiring.node.journal().register(DepartureRecords.CONTAINER, wiring.move.departures::recover);
-    wiring.node.journal().register(Arrival.KIND, wiring.move.incoming::recover);
+    wiring.node.journal().register(wiring.move.incoming.kind(), wiring.move.incoming::recover);
     wiring.node.journal().register(SyncViews.KIND, wiring.node.moving().syncViews()::recover);
     scheduler.watching("container-cleanup", Duration.ZERO, CLEANUP_PERIOD, this::cleanUp);
   }
@@ -166,7 +165,7 @@ public final class Containers {
   }
 
   /** Receives the containers that migrate to this node. */
-  public IncomingContainers incoming() {
+  public ContainerReceiver incoming() {
     return wiring.move.incoming;
   }
 

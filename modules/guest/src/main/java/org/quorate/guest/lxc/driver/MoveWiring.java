@@ -6,7 +6,7 @@ import org.quorate.guest.lxc.lifecycle.ContainerStart;
 import org.quorate.guest.lxc.migration.ContainerDepartures;
 import org.quorate.guest.lxc.migration.ContainerMigration;
 import org.quorate.guest.lxc.migration.ContainerMigrationConditions;
-import org.quorate.guest.lxc.migration.IncomingContainers;
+import org.quorate.guest.lxc.migration.ContainerReceiver;
 import org.quorate.guest.lxc.migration.MigrationContext;
 import org.quorate.guest.lxc.volume.ContainerVolumes;
 import org.quorate.guest.migration.departure.SourceNode;
@@ -15,11 +15,12 @@ import org.quorate.guest.migration.departure.SourceNode;
 public final class MoveWiring {
   public final ContainerMigration outgoing;
   public final ContainerDepartures departures;
-  public final IncomingContainers incoming;
+  public final ContainerReceiver incoming;
 
-  MoveWiring(SharedWithVms node, RunWiring run, ContainerVolumes volumes, ContainerStart start) {
-    ContainerStore store = start.store();
-    MigrationContext context =
+  /** The target's side comes first, because each start asks it. */
+  static ContainerReceiver receiver(
+      SharedWithVms node, RunWiring run, ContainerStore store, ContainerVolumes volumes) {
+    return new ContainerReceiver(
         new MigrationContext(
             node.settings().node(),
             store,
@@ -28,7 +29,13 @@ public final class MoveWiring {
             node.journal(),
             node.locks(),
             run.locker,
-            node.moving().replicas());
+            node.moving().replicas()));
+  }
+
+  MoveWiring(SharedWithVms node, RunWiring run, ContainerReceiver incoming, ContainerStart start) {
+    this.incoming = incoming;
+    ContainerStore store = start.store();
+    MigrationContext context = incoming.context();
     ContainerMigrationConditions conditions =
         new ContainerMigrationConditions(
             store, node.storages(), node.cluster(), run.processes, node.moving().nodes());
@@ -46,8 +53,7 @@ public final class MoveWiring {
             context.replicas(),
             node.moving().handOvers(),
             conditions.nodes());
-    departures = new ContainerDepartures(source, volumes.mounts());
+    departures = new ContainerDepartures(source, context.volumes().mounts());
     outgoing = new ContainerMigration(context, conditions, departures, run.stop, start);
-    incoming = new IncomingContainers(context);
   }
 }

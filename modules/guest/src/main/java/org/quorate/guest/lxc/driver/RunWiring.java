@@ -97,8 +97,8 @@ public final class RunWiring {
   }
 
   /** The start comes last: applying pending changes needs the objects above. */
-  public ContainerStart start(ContainerStart.PendingApplier pending) {
-    var guard = new GuardedStart(store, locker, bootQueue, ownership, misplaced);
+  public ContainerStart start(ContainerStart.PendingApplier pending, GuardedStart.CopyRule copies) {
+    var guard = new GuardedStart(store, locker, bootQueue, ownership, misplaced, copies);
     return new ContainerStart(
         store, guard, ownership, processes, startCheck, pending, launcher, cleanup);
   }

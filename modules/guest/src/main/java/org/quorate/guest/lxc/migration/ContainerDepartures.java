@@ -4,8 +4,10 @@ import java.io.IOException;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.volume.ContainerMounts;
 import org.quorate.guest.migration.Migration;
+import org.quorate.guest.migration.arrival.IncomingCopies;
 import org.quorate.guest.migration.departure.Departures;
 import org.quorate.guest.migration.departure.SourceNode;
+import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 
@@ -20,7 +22,9 @@ public final class ContainerDepartures extends Departures<ContainerConfig> {
 
   @Override
   protected boolean hasOtherMigration(VmId vmid) throws IOException {
-    return node.journal().find(Arrival.KIND, vmid.toString()).isPresent();
+    return node.journal()
+        .find(IncomingCopies.kind(GuestType.CONTAINER), vmid.toString())
+        .isPresent();
   }
 
   @Override

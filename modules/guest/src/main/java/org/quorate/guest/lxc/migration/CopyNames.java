@@ -4,9 +4,11 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.quorate.guest.migration.Migration;
+import org.quorate.guest.migration.arrival.IncomingCopies.Copy;
 import org.quorate.guest.migration.nodes.VolumeRequest;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
@@ -28,9 +30,9 @@ record CopyNames(Storages storages, NodeName node) {
   private static final Pattern NUMBER = Pattern.compile("-disk-([0-9]{1,9})(?=(\\.\\w+)?$)");
 
   /** A volume keeps its name unless it changes its storage. */
-  List<Arrival.Copy> choose(Migration migration, List<VolumeRequest> requests) throws IOException {
+  List<Copy> choose(Migration migration, List<VolumeRequest> requests) throws IOException {
     Set<String> taken = new HashSet<>();
-    List<Arrival.Copy> copies = new ArrayList<>();
+    List<Copy> copies = new ArrayList<>();
     for (VolumeRequest request : requests) {
       storages.requireContainers(request.storage());
       VolumeId end =
@@ -48,7 +50,7 @@ record CopyNames(Storages storages, NodeName node) {
       if (storages.definition(end.storage()).isDirectory()) {
         name = migration.vmid() + "/" + name + "." + DirectoryLayout.format(end).word();
       }
-      copies.add(new Arrival.Copy(request, new VolumeId(end.storage(), name), end));
+      copies.add(new Copy("", Optional.of(request), new VolumeId(end.storage(), name), end));
     }
     return copies;
   }

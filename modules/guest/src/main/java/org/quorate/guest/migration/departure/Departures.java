@@ -2,7 +2,9 @@ package org.quorate.guest.migration.departure;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.quorate.guest.ConfigLock;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.config.EditableConfig;
@@ -26,7 +28,7 @@ import org.quorate.storage.VolumeId;
  * <pre>
  * | phase        | the file is        | action
  * | locked       | here               | unlock; the target frees its copies
- * | locked       | elsewhere, or gone | none: no volume was replaced by a copy
+ * | locked       | elsewhere, or gone | keep the volumes, and report them
  * | handing-over | here               | unlock; the target frees its copies
  * | handing-over | on the target      | wait until the target has all volumes
  * | handing-over | on another node    | wait until it has all volumes; then as "gone"
@@ -127,6 +129,9 @@ public abstract class Departures<C extends EditableConfig<C>> {
     }
     release(vmid);
     if (!operation.phase().equals(DepartureRecords.HANDING_OVER)) {
+      if (!operation.allocated().isEmpty()) {
+        progress.warn(movedAway(guest, node.name(), operation.allocated()));
+      }
       return true;
     }
     NodeName owner = node.store().everywhere().get(vmid);
@@ -152,6 +157,16 @@ public abstract class Departures<C extends EditableConfig<C>> {
     // The journal keeps a record that has changed.
     node.journal().remove(operation.kind(), operation.subject());
     return true;
+  }
+
+  /** For the task of a migration whose configuration file somebody else has moved. */
+  public static String movedAway(String guest, NodeName source, Collection<?> originals) {
+    return ("the configuration of %s was moved or removed during its migration. Its original volumes"
+            + " stay on node '%s' (%s): move the configuration file back there to use them")
+        .formatted(
+            guest,
+            source,
+            originals.stream().map(one -> "'" + one + "'").collect(Collectors.joining(", ")));
   }
 
   private void reportKept(Operation operation, String why, Progress progress) throws IOException {

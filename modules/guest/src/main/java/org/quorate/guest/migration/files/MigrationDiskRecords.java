@@ -22,9 +22,16 @@ import org.quorate.storage.VolumeId;
 public final class MigrationDiskRecords {
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(10);
 
-  /** The subject is the VM ID. */
+  /** The subject is the VM ID. The receiver of the disks writes it. */
   public static final OperationKind TARGET_DISKS =
-      OperationKind.persistent("migration-target-disks", "allocated").retriedEvery(RETRY_INTERVAL);
+      OperationKind.persistent(
+              "migration-target-disks",
+              "allocated",
+              "receiving",
+              "complete",
+              "outdated",
+              "discarded")
+          .retriedEvery(RETRY_INTERVAL);
 
   /** The subject is the VM ID. */
   public static final OperationKind SOURCE_DISKS =

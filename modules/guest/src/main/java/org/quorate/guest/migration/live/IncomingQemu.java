@@ -15,7 +15,7 @@ import org.quorate.guest.cleanup.RuntimeCleanup;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.IncomingState;
 import org.quorate.guest.migration.StreamOptions;
-import org.quorate.guest.migration.disks.IncomingDisks;
+import org.quorate.guest.migration.disks.VmReceiver;
 import org.quorate.guest.migration.files.MigrationRecords;
 import org.quorate.guest.migration.files.MigrationRecords.Entry;
 import org.quorate.guest.migration.files.MigrationRecords.Phase;
@@ -63,7 +63,7 @@ public final class IncomingQemu {
   private final RuntimeCleanup cleanup;
   private final MigrationRecords migrationRecords;
   private final Journal journal;
-  private final IncomingDisks disks;
+  private final VmReceiver disks;
   private final BiConsumer<VmId, QemuProcess> arrived;
 
   /** The guests that arrive with post-copy, from their QEMU's start until they run. */
@@ -80,7 +80,7 @@ public final class IncomingQemu {
       RuntimeCleanup cleanup,
       MigrationRecords migrationRecords,
       Journal journal,
-      IncomingDisks disks,
+      VmReceiver disks,
       BiConsumer<VmId, QemuProcess> arrived) {
     this.store = store;
     this.replicas = replicas;
@@ -205,6 +205,7 @@ public final class IncomingQemu {
             .orElseThrow(() -> new IOException("the QEMU process of VM " + vmid + " exited"));
     ReceivingQemu qemu = new ReceivingQemu(qmp);
     if (!mark.isRemote()) {
+      disks.loaded(vmid, mark.id());
       replicas.promote(vmid); // its writes are tracked from the first one
     }
     migrationRecords.writeIncoming(vmid, mark.in(Phase.TRIED));
@@ -274,14 +275,15 @@ public final class IncomingQemu {
     }
   }
 
-  /** This node owns the guest: renames its disks and unlocks its configuration. */
-  void unlockNow(VmId vmid) throws IOException {
-    Optional<VmConfig> here = store.read(vmid);
-    if (migrationRecords.outgoing(vmid).isEmpty()
-        && here.filter(ConfigLock::isMigrating).isPresent()) {
-      VmConfig settled = disks.settle(vmid, here.get());
-      store.write(vmid, settled.without("lock"));
-      disks.forget(vmid);
+  /** This node owns the guest: adopts its complete disks and unlocks its configuration. */
+  void unlockNow(VmId vmid) throws IOException, InterruptedException {
+    if (migrationRecords.outgoing(vmid).isPresent()) {
+      return;
+    }
+    disks.settle(vmid);
+    Optional<VmConfig> locked = store.read(vmid).filter(ConfigLock::isMigrating);
+    if (locked.isPresent() && !disks.isUndecided(vmid)) {
+      store.write(vmid, locked.get().without("lock"));
     }
   }
 
@@ -313,7 +315,6 @@ public final class IncomingQemu {
   void forget(VmId vmid, Entry mark) throws IOException, InterruptedException {
     Optional<QemuProcess> process = processes.find(vmid);
     if (process.isEmpty()) {
-      disks.discard(vmid);
       drop(vmid, mark);
       return;
     }

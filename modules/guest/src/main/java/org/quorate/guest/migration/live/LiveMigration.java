@@ -20,7 +20,7 @@ import org.quorate.guest.migration.OutgoingState;
 import org.quorate.guest.migration.StreamOptions;
 import org.quorate.guest.migration.check.ArrivalCheck;
 import org.quorate.guest.migration.check.MigrationPreconditions;
-import org.quorate.guest.migration.disks.IncomingDisks;
+import org.quorate.guest.migration.disks.VmReceiver;
 import org.quorate.guest.migration.files.MigrationRecords;
 import org.quorate.guest.migration.files.MigrationRecords.Entry;
 import org.quorate.guest.migration.nodes.Cluster;
@@ -53,7 +53,7 @@ public final class LiveMigration {
   private final QemuProcesses processes;
   private final OpenVolumes openVolumes;
   private final MigrationRecords migrationRecords;
-  private final IncomingDisks incomingDisks;
+  private final VmReceiver incomingDisks;
   private final MigrationTarget incoming;
   private final TargetPreparation preparation;
   private final GuestFreeze guestFreeze;
@@ -72,7 +72,7 @@ public final class LiveMigration {
       QemuProcesses processes,
       OpenVolumes openVolumes,
       MigrationRecords migrationRecords,
-      IncomingDisks incomingDisks,
+      VmReceiver incomingDisks,
       MigrationTarget incoming,
       TargetPreparation preparation,
       GuestFreeze guestFreeze,
@@ -222,10 +222,20 @@ public final class LiveMigration {
     return preparation.prepare(migration, hardware, options);
   }
 
-  /** As {@link org.quorate.guest.migration.nodes.TargetNode#allocateDisks}, on the target. */
-  public void allocateDisks(Migration migration, SortedMap<String, DiskRequest> rooms)
+  /**
+   * As {@link org.quorate.guest.migration.nodes.TargetNode#allocateDisks}, on the target.
+   *
+   * @param confirms whether the source will call {@link #confirmDisks}
+   */
+  public void allocateDisks(
+      Migration migration, SortedMap<String, DiskRequest> rooms, boolean confirms)
       throws IOException, InterruptedException {
-    preparation.allocateDisks(migration, rooms);
+    preparation.allocateDisks(migration, rooms, confirms);
+  }
+
+  /** As {@link org.quorate.guest.migration.nodes.TargetNode#confirmDisks}, on the target. */
+  public void confirmDisks(Migration migration) throws IOException, InterruptedException {
+    incomingDisks.confirm(migration);
   }
 
   /** As {@link org.quorate.guest.migration.nodes.TargetNode#openDisks}, on the target. */

@@ -266,7 +266,7 @@ public final class MigrationSource {
           "the cluster has no quorum (see 'pvecm status'): the VM stays on this node");
     }
     try {
-      disks.awaitConfirmed(cluster::quorate);
+      disks.awaitConfirmed(migration, () -> !contact.isSilent(true), cluster::quorate);
     } catch (IOException incomplete) {
       return new StageResult(
           StageOutcome.NOT_DONE,

@@ -13,7 +13,7 @@ import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.IncomingState;
 import org.quorate.guest.migration.MigrationId;
 import org.quorate.guest.migration.SourceLiveness;
-import org.quorate.guest.migration.disks.IncomingDisks;
+import org.quorate.guest.migration.disks.VmReceiver;
 import org.quorate.guest.migration.files.MigrationRecords;
 import org.quorate.guest.migration.files.MigrationRecords.Entry;
 import org.quorate.guest.migration.files.MigrationRecords.Phase;
@@ -47,7 +47,7 @@ public final class MigrationTarget {
   private final QemuProcesses processes;
   private final MigrationRecords migrationRecords;
   private final Cluster cluster;
-  private final IncomingDisks disks;
+  private final VmReceiver disks;
   private final IncomingQemu awaited;
   private final Map<MigrationId, SourceLiveness> contacts = new ConcurrentHashMap<>();
 
@@ -57,7 +57,7 @@ public final class MigrationTarget {
       QemuProcesses processes,
       MigrationRecords migrationRecords,
       Cluster cluster,
-      IncomingDisks disks,
+      VmReceiver disks,
       IncomingQemu awaited) {
     this.store = store;
     this.locker = locker;
@@ -114,6 +114,7 @@ public final class MigrationTarget {
       if (mark.isEmpty() && disks.has(vmid, id) && processes.find(vmid).isEmpty()) {
         // The guest is stopped; only its disks were migrated.
         if (given(vmid, SEEN_WITHIN)) {
+          disks.handedOver(vmid, id);
           awaited.unlockNow(vmid);
         }
         return Resumption.NOTHING;
@@ -228,9 +229,7 @@ public final class MigrationTarget {
         log.info("incoming migration of VM {} aborted: it continues on the source node", vmid);
         awaited.end(vmid);
       }
-      if (disks.has(vmid, id)) {
-        disks.discard(vmid);
-      }
+      disks.drop(vmid, id);
       contacts.remove(id);
       return true;
     }
@@ -279,6 +278,7 @@ public final class MigrationTarget {
           } else {
             awaited.end(vmid);
           }
+          disks.giveUp(vmid);
         }
         case FORGET -> awaited.forget(vmid, mark);
         case WAIT -> {}

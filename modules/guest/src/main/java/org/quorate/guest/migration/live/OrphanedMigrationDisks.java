@@ -9,7 +9,6 @@ import org.quorate.guest.GuestLocks;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.diskmove.OrphanedDiskAction;
 import org.quorate.guest.diskmove.OrphanedDiskAction.GuestLocation;
-import org.quorate.guest.migration.disks.IncomingDisks;
 import org.quorate.guest.migration.disks.SourceDiskCleanup;
 import org.quorate.guest.migration.files.MigrationDiskRecords;
 import org.quorate.guest.migration.files.MigrationDiskRecords.Disk;
@@ -30,7 +29,7 @@ import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
 
 /**
- * Cleans up the disks of abandoned migrations by executing the decisions of {@link
+ * Cleans up the source volumes of abandoned migrations by executing the decisions of {@link
  * OrphanedDiskAction}.
  */
 public final class OrphanedMigrationDisks {
@@ -47,8 +46,6 @@ public final class OrphanedMigrationDisks {
   private final MigrationRecords migrationRecords;
   private final SourceDiskCleanup sourceDiskCleanup;
   private final Cluster cluster;
-  private final IncomingDisks disks;
-  private final IncomingQemu awaited;
 
   public OrphanedMigrationDisks(
       GuestSettings settings,
@@ -59,9 +56,7 @@ public final class OrphanedMigrationDisks {
       MigrationDiskRecords diskRecords,
       MigrationRecords migrationRecords,
       SourceDiskCleanup sourceDiskCleanup,
-      Cluster cluster,
-      IncomingDisks disks,
-      IncomingQemu awaited) {
+      Cluster cluster) {
     this.settings = settings;
     this.store = store;
     this.storages = storages;
@@ -72,12 +67,12 @@ public final class OrphanedMigrationDisks {
     this.sourceDiskCleanup = sourceDiskCleanup;
 
     this.cluster = cluster;
-    this.disks = disks;
-    this.awaited = awaited;
   }
 
-  /** Recovers the record of one side. Without quorum the guest's node is unknown. */
-  public Outcome recover(Side side, Operation operation, Progress progress)
+  /**
+   * Recovers {@link MigrationDiskRecords#SOURCE_DISKS}. Without quorum the guest's node is unknown.
+   */
+  public Outcome recover(Operation operation, Progress progress)
       throws IOException, InterruptedException {
     if (!cluster.quorate()) {
       return Outcome.RETRY;
@@ -87,23 +82,11 @@ public final class OrphanedMigrationDisks {
       if (held == null || migrationRecords.has(vmid) || processes.find(vmid).isPresent()) {
         return Outcome.RETRY;
       }
-      Optional<Move> move = diskRecords.read(side, vmid);
+      Optional<Move> move = diskRecords.read(Side.LEAVING, vmid);
       if (move.isPresent()) {
-        switch (side) {
-          case ARRIVING -> arriving(vmid);
-          case LEAVING -> left(vmid, move.get(), progress);
-        }
+        left(vmid, move.get(), progress);
       }
-      return diskRecords.read(side, vmid).isPresent() ? Outcome.RETRY : Outcome.DONE;
-    }
-  }
-
-  private void arriving(VmId vmid) throws IOException {
-    switch (OrphanedDiskAction.arriving(whereabouts(vmid))) {
-      case NAME -> awaited.unlockNow(vmid);
-      case FORGET -> disks.forget(vmid);
-      case FREE -> disks.discard(vmid);
-      case WAIT -> {}
+      return diskRecords.read(Side.LEAVING, vmid).isPresent() ? Outcome.RETRY : Outcome.DONE;
     }
   }
 
@@ -111,7 +94,7 @@ public final class OrphanedMigrationDisks {
     GuestLocation guest = whereabouts(vmid);
     boolean copied = guest == GuestLocation.AWAY && hasCopies(vmid, move);
     switch (OrphanedDiskAction.left(copied ? GuestLocation.AWAY_WITH_COPY : guest)) {
-      case NAME, FORGET -> sourceDiskCleanup.keep(vmid);
+      case FORGET -> sourceDiskCleanup.keep(vmid);
       case FREE -> sourceDiskCleanup.free(vmid, progress);
       case WAIT -> {}
     }

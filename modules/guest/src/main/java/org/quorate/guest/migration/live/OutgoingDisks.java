@@ -16,6 +16,7 @@ import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.TargetStorages;
 import org.quorate.guest.migration.disks.CopiedDisks;
 import org.quorate.guest.migration.disks.SourceDiskCleanup;
+import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.migration.nodes.DiskRequest;
 import org.quorate.guest.migration.tls.TlsDirectory;
 import org.quorate.guest.qmp.QmpClient;
@@ -39,6 +40,7 @@ public final class OutgoingDisks {
   private final VmConfigStore store;
   private final Storages nodeStorages;
   private final QemuProcesses processes;
+  private final Cluster cluster;
   private final SourceDiskCleanup sourceDiskCleanup;
   private final VmId vmid;
   private final NodeName there;
@@ -62,7 +64,7 @@ public final class OutgoingDisks {
   /** Set once, when the stream was continued. */
   private boolean finished;
 
-  /** Set once, when the last blocks have been sent. */
+  /** Set when the last blocks have been sent, and replaced for the last step. */
   private @Nullable DiskConfirmation confirmation;
 
   private OutgoingDisks(
@@ -76,6 +78,7 @@ public final class OutgoingDisks {
     this.store = factory.store;
     this.nodeStorages = factory.nodeStorages;
     this.processes = factory.processes;
+    this.cluster = factory.cluster;
     this.sourceDiskCleanup = factory.sourceDiskCleanup;
 
     this.vmid = vmid;
@@ -164,8 +167,7 @@ public final class OutgoingDisks {
    *
    * @return false if the target stopped responding first
    */
-  boolean finish(Migration migration, BooleanSupplier alive)
-      throws IOException, InterruptedException {
+  boolean finish(BooleanSupplier alive) throws IOException, InterruptedException {
     if (finished) { // QEMU needs a moment to continue, and reports that it is waiting until then
       return true;
     }
@@ -173,29 +175,38 @@ public final class OutgoingDisks {
         || (replicated && !replica.orElseThrow().finishLive(alive))) {
       return false;
     }
-    confirmation = new DiskConfirmation(vmid, alive, () -> confirm(migration));
+    confirmation = new DiskConfirmation(vmid, alive, this::confirmReplica);
     blocks.execute("migrate-continue", Map.of("state", "pre-switchover"));
     finished = true;
     return true;
   }
 
-  private void confirm(Migration migration) throws IOException, InterruptedException {
+  private void confirmReplica() throws IOException, InterruptedException {
     if (replica.isPresent()) {
       replica.get().confirm();
     }
-    if (!leaving.isEmpty()) {
-      sourceDiskCleanup.note(migration, there, store.require(vmid), leaving);
-    }
+  }
+
+  /** The originals may be freed only if the target has recorded its copies. */
+  private void confirmCopies(Migration migration) throws IOException {
+    cluster.target(there).confirmDisks(migration);
+    sourceDiskCleanup.note(migration, there, store.require(vmid), leaving);
   }
 
   /**
-   * Waits until the copies are durable and recorded as complete; call before the handover.
+   * Waits until the copies are durable and recorded as complete; call after the end of the stream,
+   * and before the handover.
    *
    * @throws IOException if they are not, and the guest has to stay
    */
-  void awaitConfirmed(BooleanSupplier quorate) throws IOException {
+  void awaitConfirmed(Migration migration, BooleanSupplier alive, BooleanSupplier quorate)
+      throws IOException {
     if (confirmation != null) {
       confirmation.await(quorate);
+      if (!leaving.isEmpty()) {
+        confirmation = new DiskConfirmation(vmid, alive, () -> confirmCopies(migration));
+        confirmation.await(quorate);
+      }
     } else if (replicated || !leaving.isEmpty() || !mirrored.isEmpty()) {
       throw new IOException("the disks of VM " + vmid + " have not been copied completely");
     }
@@ -237,6 +248,7 @@ public final class OutgoingDisks {
       VmConfigStore store,
       Storages nodeStorages,
       QemuProcesses processes,
+      Cluster cluster,
       SourceDiskCleanup sourceDiskCleanup) {
     public OutgoingDisks create(
         VmId vmid,

@@ -205,7 +205,7 @@ final class OutgoingMemory {
   /** The guest is paused: sends the last disk blocks, then continues the switchover. */
   private StageResult finishDisks() throws InterruptedException {
     try {
-      if (!disks.finish(migration, () -> !contact.isSilent(true))) {
+      if (!disks.finish(() -> !contact.isSilent(true))) {
         return new StageResult(StageOutcome.SILENT, "node '" + there + "' became unreachable");
       }
       switchesOver.run();

@@ -14,7 +14,7 @@ import org.quorate.guest.lifecycle.GuestStart;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.MigrationId;
 import org.quorate.guest.migration.StreamOptions;
-import org.quorate.guest.migration.disks.IncomingDisks;
+import org.quorate.guest.migration.disks.VmReceiver;
 import org.quorate.guest.migration.files.MigrationRecords;
 import org.quorate.guest.migration.files.MigrationRecords.Entry;
 import org.quorate.guest.migration.nodes.Cidr;
@@ -52,7 +52,7 @@ public final class TargetPreparation {
   private final CloudInit cloudInit;
   private final GuestStart start;
   private final Cluster cluster;
-  private final IncomingDisks disks;
+  private final VmReceiver disks;
   private final IncomingQemu awaited;
   private final Expected expected;
 
@@ -68,7 +68,7 @@ public final class TargetPreparation {
       CloudInit cloudInit,
       GuestStart start,
       Cluster cluster,
-      IncomingDisks disks,
+      VmReceiver disks,
       IncomingQemu awaited,
       Expected expected) {
     this.settings = settings;
@@ -112,13 +112,13 @@ public final class TargetPreparation {
   }
 
   /** Allocates empty disks for the source's local disks. */
-  void allocateDisks(Migration migration, SortedMap<String, DiskRequest> rooms)
+  void allocateDisks(Migration migration, SortedMap<String, DiskRequest> rooms, boolean confirms)
       throws IOException, InterruptedException {
     VmId vmid = migration.vmid();
     VmConfig config = leaving(migration);
     try (GuestLocks.Held held = locker.lock(vmid)) {
       awaited.endFormer(vmid);
-      disks.allocateDisks(migration, config, rooms);
+      disks.allocateDisks(migration, config, rooms, confirms);
       if (disks.in(vmid, migration.id(), config).stream().anyMatch(Drive::isSeed)) {
         cloudInit.write(vmid, disks.named(vmid, migration.id(), config));
       }
@@ -161,6 +161,7 @@ public final class TargetPreparation {
     String address = Cidr.localAddress(settings.node(), cluster, options.network());
     try (GuestLocks.Held held = locker.lock(vmid)) {
       awaited.endFormer(vmid);
+      disks.expectLive(migration);
       Entry mark =
           new Entry(
               migration.source(), migration.id(), MigrationRecords.Phase.WAITING, options.paused());

@@ -69,6 +69,15 @@ public interface TargetNode extends LiveTarget {
   }
 
   /**
+   * Returns when the target has recorded that those disks are complete and durable. Call after they
+   * were flushed and, for a running guest, after the end of the stream, which carries the TPM's
+   * state.
+   */
+  default void confirmDisks(Migration migration) throws IOException {
+    throw new IOException("the target node does not support local disk migration");
+  }
+
+  /**
    * The keys of the disks from {@link #allocateDisks} that are known to read as zeros, so that a
    * copy may skip zeros.
    */

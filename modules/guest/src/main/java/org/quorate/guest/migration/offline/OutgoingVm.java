@@ -104,6 +104,7 @@ final class OutgoingVm extends OutgoingGuest<VmConfig> {
     for (String key : requests.keySet()) {
       send(config, key, peer);
     }
+    target.confirmDisks(migration);
   }
 
   private void send(VmConfig config, String key, Mirrors.Peer peer)

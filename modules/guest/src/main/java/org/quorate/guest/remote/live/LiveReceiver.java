@@ -14,7 +14,7 @@ import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.launch.LaunchPlanner;
 import org.quorate.guest.migration.check.ArrivalCheck;
-import org.quorate.guest.migration.disks.IncomingDisks;
+import org.quorate.guest.migration.disks.VmReceiver;
 import org.quorate.guest.migration.live.RemoteTarget;
 import org.quorate.guest.migration.qmp.ReceivingQemu;
 import org.quorate.guest.qemu.CpuFlags;
@@ -108,7 +108,7 @@ public record LiveReceiver(
   private static VmConfig flushing(VmConfig config) {
     VmConfig flushing = config;
     for (Drive drive : Drive.in(config.values())) {
-      flushing = flushing.with(drive.key(), IncomingDisks.flushing(drive));
+      flushing = flushing.with(drive.key(), VmReceiver.flushing(drive));
     }
     return flushing;
   }

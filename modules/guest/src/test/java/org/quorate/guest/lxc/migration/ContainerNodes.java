@@ -145,7 +145,7 @@ abstract class ContainerNodes implements Progress {
 
   /** One attempt for each record of a migration. */
   void recover(NodeName node) throws IOException, InterruptedException {
-    wiring(node).node.journal().recoverNow(Arrival.KIND);
+    wiring(node).node.journal().recoverNow(containers(node).incoming().kind());
     wiring(node).node.journal().recoverNow(DepartureRecords.CONTAINER);
   }
 

@@ -11,8 +11,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.guest.StartOptions;
 import org.quorate.guest.migration.Migration;
+import org.quorate.guest.migration.arrival.IncomingCopies;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
 
 /** Whatever fails, one node has the container with its data, and no volume is left over. */
 class InterruptedMigrationTest extends ContainerNodes {
@@ -100,6 +103,7 @@ class InterruptedMigrationTest extends ContainerNodes {
 
     assertThatThrownBy(() -> migrate(NODE1, NODE2)).hasMessage("connection reset");
     assertThat(files(NODE2, "own")).singleElement().asString().contains("-arriving-");
+    hook = now -> {}; // a complete copy is freed only after the source has answered
     recover(NODE2);
 
     assertOnlyOn(NODE1);
@@ -111,7 +115,13 @@ class InterruptedMigrationTest extends ContainerNodes {
         now -> {
           if (now.equals("after allocate")) {
             Migration migration =
-                Arrival.of(wiring(NODE2).node.journal().list(Arrival.KIND).getFirst()).migration();
+                IncomingCopies.of(
+                        wiring(NODE2)
+                            .node
+                            .journal()
+                            .list(containers(NODE2).incoming().kind())
+                            .getFirst())
+                    .migration();
             restart(NODE2);
             containers(NODE2).incoming().confirm(migration);
           }
@@ -148,6 +158,64 @@ class InterruptedMigrationTest extends ContainerNodes {
 
     assertThat(files(NODE2, "own")).isEmpty();
     assertThat(path(NODE1, "own", RAW)).hasBinaryContent(content);
+  }
+
+  private void assertStartIsRefused(String reason) {
+    assertThatThrownBy(
+            () ->
+                containers(NODE2)
+                    .driver()
+                    .start(CT, StartOptions.DEFAULT.withIgnoreLock(true), Progress.SILENT))
+        .hasMessageContaining(reason)
+        .hasMessageContaining("The original data is on node 'node1' ('own:" + RAW + "')");
+  }
+
+  @Test
+  void aContainerWithoutItsCopyIsToldWhereItsVolumeIsAndCanGoBack() throws Exception {
+    crashAt("after allocate");
+    Files.move(file(NODE1), file(NODE2));
+
+    assertStartIsRefused("an incomplete copy is never used");
+
+    Files.move(file(NODE2), file(NODE1));
+    recover(NODE1);
+    recover(NODE2);
+    assertOnlyOn(NODE1);
+  }
+
+  @Test
+  void aCopyThatTheTargetHasSeenCompleteIsAdoptedWithoutTheSource() throws Exception {
+    crashAt("before confirm");
+    Files.move(file(NODE1), file(NODE2));
+
+    recover(NODE2);
+
+    assertThat(path(NODE2, "own", RAW)).hasBinaryContent(content);
+    assertThat(containers(NODE2).config(CT).get("lock")).isEmpty();
+  }
+
+  @Test
+  void aCompleteCopyIsKeptButNotUsedWhenTheContainerArrivesUnlocked() throws Exception {
+    crashAt("after confirm");
+    wiring(NODE1).store.write(CT, containers(NODE1).config(CT).without("lock"));
+    Files.move(file(NODE1), file(NODE2));
+
+    recover(NODE2);
+
+    assertStartIsRefused("attach the complete copy");
+    assertThat(path(NODE2, "own", files(NODE2, "own").getFirst())).hasBinaryContent(content);
+  }
+
+  @Test
+  void aCompleteCopyIsKeptWhenTheSourceHasLostTheOriginal() throws Exception {
+    crashAt("after confirm");
+    wiring(NODE1).store.write(CT, containers(NODE1).config(CT).without("lock"));
+    Files.delete(path(NODE1, "own", RAW));
+
+    recover(NODE2);
+
+    assertThat(files(NODE2, "own")).hasSize(1);
+    assertThat(path(NODE2, "own", files(NODE2, "own").getFirst())).hasBinaryContent(content);
   }
 
   @Test

@@ -8,10 +8,8 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,10 +17,8 @@ import org.quorate.guest.TestedQemu;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.MigrationId;
-import org.quorate.guest.migration.disks.IncomingDisks;
 import org.quorate.guest.migration.files.MigrationDiskRecords.Side;
 import org.quorate.guest.migration.nodes.Cluster;
-import org.quorate.guest.migration.nodes.DiskRequest;
 import org.quorate.guest.migration.nodes.TargetNode;
 import org.quorate.guest.replication.nodes.ReplicaHost;
 import org.quorate.guest.vm.GuestWiring;
@@ -34,7 +30,7 @@ import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.node.Storages;
 
-/** An orphaned migration leaves one copy of each disk, on the guest's node. */
+/** An orphaned migration frees a source volume only when the guest has its copy. */
 class OrphanedMigrationDisksTest {
   private static final VmId VM = new VmId(100);
   private static final NodeName HERE = new NodeName("node2");
@@ -45,7 +41,6 @@ class OrphanedMigrationDisksTest {
 
   @TempDir Path dir;
   private GuestWiring wiring;
-  private IncomingDisks disks;
 
   /** What the other node reports as missing for the guest. */
   private List<String> lacking = List.of();
@@ -83,7 +78,7 @@ class OrphanedMigrationDisksTest {
       };
 
   @BeforeEach
-  void aNodeToWhichADiskComes() throws Exception {
+  void aNodeThatAGuestHasLeft() throws Exception {
     Files.writeString(
         dir.resolve("storage.cfg"),
         "dir: gone\n\tpath /nowhere\n\tnodes node1\n\ndir: own\n\tpath "
@@ -98,7 +93,6 @@ class OrphanedMigrationDisksTest {
             new Storages(dir.resolve("storage.cfg"), HERE),
             Cluster.ALONE,
             Quorum.of(Cluster.ALONE::quorate));
-    disks = wiring.migration.incomingDisks;
     OrphanedMigrationDisks remains =
         new OrphanedMigrationDisks(
             wiring.runtime.settings,
@@ -109,32 +103,12 @@ class OrphanedMigrationDisksTest {
             wiring.runtime.diskRecords,
             wiring.runtime.migrationRecords,
             wiring.migration.sourceDiskCleanup,
-            quorate,
-            disks,
-            new IncomingQemu(
-                wiring.runtime.store,
-                wiring.runtime.replicas,
-                wiring.runtime.locker,
-                wiring.runtime.processes,
-                wiring.runtime.cleanup,
-                wiring.runtime.migrationRecords,
-                wiring.runtime.journal,
-                disks,
-                (vm, runs) -> {}));
-    for (Side side : Side.values()) {
-      wiring.runtime.journal.register(
-          side.kind(), (operation, log) -> remains.recover(side, operation, log));
-    }
-    write(THERE, LOCKED);
-    DiskRequest room = new DiskRequest(1 << 20, Optional.of(new StorageId("own")));
-    disks.allocateDisks(
-        MIGRATION, VmConfig.parse(LOCKED.getBytes(UTF_8)), new TreeMap<>(Map.of("scsi0", room)));
+            quorate);
+    wiring.runtime.journal.register(Side.LEAVING.kind(), remains::recover);
   }
 
   private void recover() throws Exception {
-    for (Side side : Side.values()) {
-      wiring.runtime.journal.recoverNow(side.kind());
-    }
+    wiring.runtime.journal.recoverNow(Side.LEAVING.kind());
   }
 
   private Path config(NodeName node) {
@@ -151,38 +125,7 @@ class OrphanedMigrationDisksTest {
   }
 
   @Test
-  void aDiskArrivesAsLongAsItsGuestIsLockedElsewhere() throws Exception {
-    recover();
-    assertThat(files()).containsExactly("vm-100-arriving-scsi0-00000000.raw");
-    write(THERE, CONFIG);
-    recover();
-    assertThat(files()).isEmpty();
-    assertThat(wiring.runtime.journal.list(Side.ARRIVING.kind())).isEmpty();
-  }
-
-  @Test
-  void aGuestThatWasGivenHereHasItsDisk() throws Exception {
-    Files.move(config(THERE), config(HERE));
-    recover();
-    assertThat(files()).containsExactly("vm-100-disk-0.raw");
-    assertThat(Files.readString(config(HERE)))
-        .contains("scsi0: own:100/vm-100-disk-0.raw,size=1M")
-        .doesNotContain("lock");
-  }
-
-  @Test
-  void aCopyIsNotTakenForTheDiskOfAGuestThatWasBroughtHere() throws Exception {
-    Files.delete(config(THERE));
-    write(HERE, CONFIG);
-    recover();
-    assertThat(files()).containsExactly("vm-100-arriving-scsi0-00000000.raw");
-    assertThat(Files.readString(config(HERE))).isEqualTo(CONFIG);
-  }
-
-  @Test
   void whatAGuestLeftIsFreedWhenItIsAtHomeOnTheOtherNode() throws Exception {
-    Files.delete(config(THERE));
-    disks.discard(VM);
     VmConfig before =
         VmConfig.parse("scsi0: own:100/vm-100-disk-0.raw\nlock: migrate\n".getBytes(UTF_8));
     var made =

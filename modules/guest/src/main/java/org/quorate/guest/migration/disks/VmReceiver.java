@@ -5,27 +5,28 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
+import org.quorate.guest.StartObstacle;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.MigrationId;
-import org.quorate.guest.migration.files.MigrationDiskRecords;
-import org.quorate.guest.migration.files.MigrationDiskRecords.Disk;
-import org.quorate.guest.migration.files.MigrationDiskRecords.Move;
-import org.quorate.guest.migration.files.MigrationDiskRecords.Side;
+import org.quorate.guest.migration.arrival.CopyState;
+import org.quorate.guest.migration.arrival.IncomingCopies;
+import org.quorate.guest.migration.arrival.IncomingCopies.Copy;
+import org.quorate.guest.migration.arrival.VolumeReceiver;
+import org.quorate.guest.migration.files.MigrationRecords;
 import org.quorate.guest.migration.nodes.DiskRequest;
+import org.quorate.guest.migration.nodes.VolumeRequest;
+import org.quorate.guest.process.QemuProcess;
 import org.quorate.guest.runtime.QemuProcesses;
-import org.quorate.guest.vmfiles.GuestSettings;
-import org.quorate.guest.vmfiles.VmConfigStore;
-import org.quorate.guest.volume.DetachedVolumeRemoval;
 import org.quorate.guest.volume.DiskCopy;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.guest.volume.ReceivedDisks;
+import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
@@ -40,11 +41,8 @@ import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
 
-/**
- * The disks that an incoming migration copies to this node. They have temporary names until the
- * migration commits, so that an incomplete copy is never mistaken for the guest's disk.
- */
-public final class IncomingDisks {
+/** Receives the disks of VMs over NBD: into a storage daemon, or into the waiting QEMU. */
+public final class VmReceiver extends VolumeReceiver<VmConfig> {
 
   /**
    * This many characters of the migration ID distinguish the volumes of two migrations on a shared
@@ -52,27 +50,22 @@ public final class IncomingDisks {
    */
   private static final int ID_LENGTH = 8;
 
-  private final GuestSettings settings;
-  private final VmConfigStore store;
   private final Storages storages;
   private final QemuProcesses processes;
-  private final MigrationDiskRecords moves;
+  private final MigrationRecords live;
   private final DiskCopy diskCopy;
   private final ReceivedDisks received;
 
-  public IncomingDisks(
-      GuestSettings settings,
-      VmConfigStore store,
-      Storages storages,
+  public VmReceiver(
+      Node<VmConfig> node,
       QemuProcesses processes,
-      MigrationDiskRecords moves,
+      MigrationRecords live,
       DiskCopy diskCopy,
       ReceivedDisks received) {
-    this.settings = settings;
-    this.store = store;
-    this.storages = storages;
+    super(node);
+    this.storages = node.storages();
     this.processes = processes;
-    this.moves = moves;
+    this.live = live;
     this.diskCopy = diskCopy;
     this.received = received;
   }
@@ -82,63 +75,65 @@ public final class IncomingDisks {
    *
    * @param config the guest's configuration on the source
    * @param rooms the requested disks, by option
+   * @param confirms whether the source will call {@link #confirm}, as 0.3.0 does not
    */
   public void allocateDisks(
-      Migration migration, VmConfig config, SortedMap<String, DiskRequest> rooms)
+      Migration migration, VmConfig config, SortedMap<String, DiskRequest> rooms, boolean confirms)
       throws IOException, InterruptedException {
     VmId vmid = migration.vmid();
-    discard(vmid);
+    supersede(migration);
     boolean done = false;
     try {
-      Move move = new Move(migration.source(), migration.id(), plan(migration, config, rooms));
-      moves.write(Side.ARRIVING, vmid, move);
-      for (Disk disk : move.disks()) {
-        DiskRequest room = Objects.requireNonNull(rooms.get(disk.key()), disk.key());
-        make(vmid, disk, new DiskSize(room.bytes()));
+      CopyState state = confirms ? CopyState.RECEIVING : CopyState.UNVERIFIED;
+      List<Copy> copies = plan(migration, config, rooms);
+      var unused = write(new IncomingCopies(GuestType.VM, migration, copies, state, false));
+      for (Copy disk : copies) {
+        make(vmid, disk, new DiskSize(disk.request().orElseThrow().bytes()));
       }
       done = true;
     } catch (InvalidInput no) {
       throw new Refused(ErrorText.message(no));
     } finally {
       if (!done) {
-        discard(vmid);
+        drop(vmid, migration.id());
       }
     }
   }
 
-  private void make(VmId vmid, Disk disk, DiskSize size) throws IOException, InterruptedException {
-    StorageId storage = disk.volume().storage();
-    DiskFormat format = DirectoryLayout.format(disk.volume());
-    if (disk.volume().equals(disk.end())) {
+  private void make(VmId vmid, Copy disk, DiskSize size) throws IOException, InterruptedException {
+    StorageId storage = disk.temporary().storage();
+    DiskFormat format = DirectoryLayout.format(disk.temporary());
+    if (disk.isGenerated()) {
       var seed = storages.seed(storage, vmid, format, size);
     } else {
-      String name = file(disk.volume()).replaceFirst("\\.(raw|qcow2)$", "");
+      String name = file(disk.temporary()).replaceFirst("\\.(raw|qcow2)$", "");
       var made = storages.create(storage, vmid, name, format, size);
     }
   }
 
   /** Chooses the temporary and the final names of the disks. */
-  private List<Disk> plan(
+  private List<Copy> plan(
       Migration migration, VmConfig config, SortedMap<String, DiskRequest> rooms)
       throws IOException {
     VmId vmid = migration.vmid();
     Set<VolumeId> taken = new HashSet<>(GuestDisks.references(config));
-    List<Disk> disks = new ArrayList<>();
+    List<Copy> disks = new ArrayList<>();
     for (Map.Entry<String, DiskRequest> room : rooms.entrySet()) {
       String key = room.getKey();
       VolumeId old = GuestDisks.volume(config, key).own();
       StorageId to = room.getValue().storage().orElse(old.storage());
       DiskFormat format = storages.format(to, DirectoryLayout.format(old));
+      var request = Optional.of(new VolumeRequest(old, room.getValue().bytes(), to));
       if (isSeed(config, key)) {
         VolumeId seed = named(to, vmid, "cloudinit", format);
-        disks.add(new Disk(key, seed, seed));
+        disks.add(new Copy(key, request, seed, seed));
         continue;
       }
       String way = "arriving-" + key + "-" + migration.id().value().substring(0, ID_LENGTH);
       VolumeId end = to.equals(old.storage()) ? old : free(to, vmid, format, taken);
       requireFreeName(end);
       taken.add(end);
-      disks.add(new Disk(key, named(to, vmid, way, format), end));
+      disks.add(new Copy(key, request, named(to, vmid, way, format), end));
     }
     return disks;
   }
@@ -151,7 +146,7 @@ public final class IncomingDisks {
               "migration.volume-exists",
               "'{volume}' already exists on node '{node}': mark the storage as shared if both nodes access the same data, or remove the volume there with 'pvesm free --force 1'",
               end,
-              settings.node()));
+              node.name()));
     }
     if (storages.reservedNames(end.storage()).contains(end.name())) {
       throw new Refused(
@@ -159,7 +154,7 @@ public final class IncomingDisks {
               "migration.volume-name-taken",
               "cannot create '{volume}' on node '{node}': another volume of the volume group has that name. Remove or rename that volume, or choose another target storage",
               end,
-              settings.node()));
+              node.name()));
     }
   }
 
@@ -197,10 +192,9 @@ public final class IncomingDisks {
   /** The incoming drives of a migration, with their temporary names. */
   public List<Drive> in(VmId vmid, MigrationId id, VmConfig config) throws IOException {
     List<Drive> drives = new ArrayList<>();
-    Optional<Move> move = moves.read(Side.ARRIVING, vmid).filter(one -> one.id().equals(id));
-    for (Disk disk : move.map(Move::disks).orElse(List.of())) {
+    for (Copy disk : read(vmid, id).map(IncomingCopies::copies).orElse(List.of())) {
       Optional<Drive> drive = config.get(disk.key()).flatMap(value -> Drive.of(disk.key(), value));
-      Optional<Volume> volume = storages.find(disk.volume());
+      Optional<Volume> volume = storages.find(disk.temporary());
       if (drive.isPresent() && volume.isPresent()) {
         drives.add(drive.get().allocated(volume.get().id(), volume.get().size()));
       }
@@ -216,7 +210,7 @@ public final class IncomingDisks {
   public int open(Migration migration, VmConfig config, String address)
       throws IOException, InterruptedException {
     List<Drive> drives = in(migration.vmid(), migration.id(), config);
-    if (drives.isEmpty()) {
+    if (drives.isEmpty() || require(migration).state() == CopyState.COMPLETE) {
       throw new Refused(Message.of("migration.unknown", "no such migration"));
     }
     return received.listen(
@@ -226,26 +220,26 @@ public final class IncomingDisks {
   /** The keys of the disks that were newly allocated as zeros for that migration. */
   public Set<String> zeroed(VmId vmid, MigrationId id) throws IOException {
     Set<String> keys = new TreeSet<>();
-    Optional<Move> move = moves.read(Side.ARRIVING, vmid).filter(one -> one.id().equals(id));
-    for (Disk disk : move.map(Move::disks).orElse(List.of())) {
-      boolean seed = disk.volume().equals(disk.end());
-      if (!seed && storages.allocatesZeroed(disk.volume().storage())) {
+    for (Copy disk : read(vmid, id).map(IncomingCopies::copies).orElse(List.of())) {
+      if (!disk.isGenerated() && storages.allocatesZeroed(disk.temporary().storage())) {
         keys.add(disk.key());
       }
     }
     return keys;
   }
 
-  /** Whether disks arrive with that migration. */
-  public boolean has(VmId vmid, MigrationId id) throws IOException {
-    return moves.read(Side.ARRIVING, vmid).filter(move -> move.id().equals(id)).isPresent();
+  /** Records that a QEMU is started to receive the guest, instead of any earlier migration. */
+  public void expectLive(Migration migration) throws IOException, InterruptedException {
+    Optional<IncomingCopies> incoming = read(migration.vmid(), migration.id());
+    if (incoming.isEmpty()) {
+      supersede(migration);
+    } else {
+      var unused = write(incoming.get().asLive());
+    }
   }
 
   /** The configuration with the incoming disks, for the waiting QEMU. */
   public VmConfig named(VmId vmid, MigrationId id, VmConfig config) throws IOException {
-    if (moves.read(Side.ARRIVING, vmid).filter(move -> !move.id().equals(id)).isPresent()) {
-      discard(vmid); // left by a failed migration: it must not be mistaken for this one's
-    }
     VmConfig named = config;
     for (Drive drive : in(vmid, id, config)) {
       named = named.with(drive.key(), flushing(drive));
@@ -259,53 +253,92 @@ public final class IncomingDisks {
   }
 
   /**
-   * Gives the complete disks their final names once the migration has committed. Call {@link
-   * #forget} after the configuration is written.
-   *
-   * @return the updated configuration; linked clones have become full disks
+   * QEMU has loaded the guest's state, whose end the source sends after it has flushed the disks.
    */
-  public VmConfig settle(VmId vmid, VmConfig config) throws IOException {
+  public void loaded(VmId vmid, MigrationId id) throws IOException, InterruptedException {
+    recordComplete(vmid, id);
+  }
+
+  /**
+   * The source asks to resume a guest that has no QEMU here. In an offline migration, a source that
+   * does not confirm its copies asks only after it has flushed them and handed the guest over.
+   */
+  public void handedOver(VmId vmid, MigrationId id) throws IOException, InterruptedException {
+    if (read(vmid, id)
+        .filter(one -> one.state() == CopyState.UNVERIFIED && !one.live())
+        .isPresent()) {
+      recordComplete(vmid, id);
+    }
+  }
+
+  /** An NBD server does not know whether its client has finished. */
+  @Override
+  protected boolean stopReceiving(VmId vmid) throws IOException {
     received.close(vmid);
-    VmConfig whole = config;
-    Optional<Move> move = moves.read(Side.ARRIVING, vmid);
-    for (Disk disk : move.map(Move::disks).orElse(List.of())) {
-      Volume named = storages.renamed(disk.volume(), disk.end());
-      if (processes.find(vmid).isEmpty()) {
-        diskCopy.deactivate(disk.end());
-      }
-      Optional<Drive> drive = config.get(disk.key()).flatMap(value -> Drive.of(disk.key(), value));
-      if (drive.isPresent() && !drive.get().volume().equals(Optional.of(disk.end()))) {
-        whole = whole.with(disk.key(), drive.get().allocated(disk.end(), named.size()).toString());
-      }
-    }
-    return whole;
+    return false;
   }
 
-  /** Removes the record once the guest's configuration references its disks. */
-  public void forget(VmId vmid) throws IOException {
-    moves.remove(Side.ARRIVING, vmid);
-  }
-
-  /** Frees the incoming disks, unless this node owns the guest. */
-  public void discard(VmId vmid) throws IOException {
-    Optional<Move> move = moves.read(Side.ARRIVING, vmid);
-    if (move.isEmpty() || store.read(vmid).isPresent()) {
-      return;
+  /**
+   * The source has flushed the disks through a process, which must still be the one that has them.
+   */
+  @Override
+  protected boolean finishReceiving(IncomingCopies incoming) throws IOException {
+    VmId vmid = incoming.vmid();
+    if (live.incoming(vmid)
+        .filter(mark -> mark.id().equals(incoming.migration().id()))
+        .isPresent()) {
+      return processes.find(vmid).isPresent();
     }
+    boolean exported = received.isOpen(vmid);
     received.close(vmid);
-    NodeName owner = store.everywhere().get(vmid);
-    Optional<VmConfig> config = owner == null ? Optional.empty() : store.read(owner, vmid);
-    Set<VolumeId> used = config.map(GuestDisks::references).orElse(Set.of());
-    for (Disk disk : move.get().disks()) {
-      boolean seed = disk.volume().equals(disk.end());
-      if (!seed || !used.contains(disk.volume()) || !isShared(disk.volume())) {
-        var done = DetachedVolumeRemoval.free(storages, disk.volume());
-      }
-    }
-    moves.remove(Side.ARRIVING, vmid);
+    return exported;
   }
 
-  private boolean isShared(VolumeId volume) throws IOException {
-    return storages.definition(volume.storage()).shared();
+  @Override
+  protected Optional<VolumeId> original(VmConfig config, Copy copy) {
+    return drive(config, copy)
+        .flatMap(Drive::volume)
+        .filter(volume -> copy.isGenerated() || !volume.equals(copy.temporary()))
+        .filter(volume -> copy.request().map(one -> volume.isSameAs(one.volume())).orElse(true));
+  }
+
+  private static Optional<Drive> drive(VmConfig config, Copy copy) {
+    return config.get(copy.key()).flatMap(value -> Drive.of(copy.key(), value));
+  }
+
+  /** A linked clone becomes a full disk. */
+  @Override
+  protected VmConfig adopt(VmId vmid, VmConfig config, Copy copy, Volume named) throws IOException {
+    if (processes.find(vmid).isEmpty()) {
+      diskCopy.deactivate(copy.end());
+    }
+    Drive drive = drive(config, copy).orElseThrow();
+    return drive.volume().equals(Optional.of(copy.end()))
+        ? config
+        : config.with(copy.key(), drive.allocated(copy.end(), named.size()).toString());
+  }
+
+  @Override
+  protected List<StartObstacle> obstacles(NodeName other, VmId vmid) throws IOException {
+    return node.cluster().target(other).startObstacles(vmid);
+  }
+
+  @Override
+  protected boolean awaitsSource(VmId vmid) throws IOException {
+    return live.has(vmid);
+  }
+
+  @Override
+  protected Use use(IncomingCopies incoming) throws IOException {
+    VmId vmid = incoming.vmid();
+    Optional<QemuProcess> process = processes.find(vmid);
+    if (live.outgoing(vmid).isPresent() || (process.isPresent() && live.has(vmid))) {
+      return Use.MIGRATION;
+    }
+    String command = process.isEmpty() ? "" : String.join(" ", process.get().argv());
+    return incoming.copies().stream()
+            .anyMatch(copy -> !copy.isGenerated() && command.contains(file(copy.temporary())))
+        ? Use.GUEST
+        : Use.NONE;
   }
 }
