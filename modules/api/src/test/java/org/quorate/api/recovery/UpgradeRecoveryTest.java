@@ -36,6 +36,7 @@ class UpgradeRecoveryTest {
   private static final VmId TAKER = new VmId(900_203);
   private static final VmId ARRIVED = new VmId(900_204);
   private static final MigrationId ARRIVAL = new MigrationId("0123456789abcdef");
+  private static final String UNVERIFIED = "migration-target-disks/900204";
   private static final VmId DEPARTED = new VmId(900_205);
   private static final VmId INCOMING = new VmId(900_206);
   private static final VmId OUTGOING = new VmId(900_207);
@@ -84,10 +85,10 @@ class UpgradeRecoveryTest {
   }
 
   private void assertRecovered(GuestNode node) throws Exception {
-    // Nothing says that this copy is complete, until its source does.
-    assertThat(node.images(ARRIVED)).containsExactly("vm-900204-arriving-scsi0-01234567.raw");
-    var stopped = node.guests.liveMigration().resume(ARRIVED, ARRIVAL, true);
-    assertThat(node.journal.pending()).isEmpty();
+    // Nothing says that the arrived copy is complete.
+    assertThat(node.journal.pending())
+        .extracting(pending -> pending.operation().id())
+        .containsExactly(UNVERIFIED);
     assertThat(root.resolve("state/moves")).isEmptyDirectory();
     assertThat(node.settings.run()).isEmptyDirectory();
     assertThat(node.guests.configs().local())
@@ -96,9 +97,8 @@ class UpgradeRecoveryTest {
     assertThat(node.guests.config(TAKER).text())
         .contains(
             "scsi0: store:900203/vm-900203-disk-0.raw", "scsi2: store:900203/vm-900203-disk-1.raw");
-    assertThat(node.guests.config(ARRIVED).text())
-        .isEqualTo("scsi0: store:900204/vm-900204-disk-0.raw,size=1M\n");
-    assertThat(node.images(ARRIVED)).containsExactly("vm-900204-disk-0.raw");
+    assertThat(node.guests.config(ARRIVED).get("lock")).contains("migrate");
+    assertThat(node.images(ARRIVED)).containsExactly("vm-900204-arriving-scsi0-01234567.raw");
     assertThat(node.images(DEPARTED)).isEmpty();
     assertThat(node.guests.config(OUTGOING).get("lock")).isEmpty();
   }
@@ -136,6 +136,19 @@ class UpgradeRecoveryTest {
   }
 
   @Test
+  void aCopyIsAdoptedWhenItsSourceReportsTheHandover() throws Exception {
+    GuestNode node = new GuestNode(root);
+    recoverAll(node);
+
+    var stopped = node.guests.liveMigration().resume(ARRIVED, ARRIVAL, true);
+
+    assertThat(node.guests.config(ARRIVED).text())
+        .isEqualTo("scsi0: store:900204/vm-900204-disk-0.raw,size=1M\n");
+    assertThat(node.images(ARRIVED)).containsExactly("vm-900204-disk-0.raw");
+    assertThat(node.journal.pending()).isEmpty();
+  }
+
+  @Test
   void theRecoveryLoopRecoversThemInAnyOrder() throws Exception {
     GuestNode node = new GuestNode(root);
     try (Scheduler scheduler = new Scheduler(InstantSource.system());
@@ -152,6 +165,7 @@ class UpgradeRecoveryTest {
     Path record = Files.createDirectories(node.settings.replicas().resolve("900208"));
     recoverAll(node);
     assertThat(node.journal.pending())
+        .filteredOn(pending -> !pending.operation().id().equals(UNVERIFIED))
         .singleElement()
         .satisfies(
             pending -> {
