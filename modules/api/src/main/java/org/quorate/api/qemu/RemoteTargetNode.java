@@ -200,9 +200,8 @@ final class RemoteTargetNode implements TargetNode {
   }
 
   /**
-   * A node of an earlier release refuses parameters that it does not know. It is asked again
-   * without them, and then encrypts, uses one connection, inserts all CD images and awaits no
-   * confirmation.
+   * A node of 0.3.0 or earlier refuses parameters that it does not know. It is asked again without
+   * them, and then encrypts, uses one connection, inserts all CD images and awaits no confirmation.
    */
   private Map<?, ?> offer(String path, Migration migration, Map<String, String> parameters)
       throws IOException {

@@ -2,7 +2,7 @@ package org.quorate.guest.migration.arrival;
 
 /** What the target of a migration has recorded about its copies. */
 public enum CopyState {
-  /** The source, of an earlier release, does not confirm them: they may be complete or not. */
+  /** The source, of 0.3.0 or earlier, does not confirm them: they may be complete or not. */
   UNVERIFIED("allocated"),
 
   /** The source hands the guest over only after they are recorded as complete. */

@@ -151,7 +151,7 @@ public record IncomingCopies(
       case UNVERIFIED ->
           Message.of(
               "migration.copies.unverified",
-              "its migration to this node did not finish, and an earlier release of Quorate did not record whether its data was copied completely. If node '{source}' still has {volumes}, move the configuration file back there. Otherwise restore a backup, or check the copy ({copies}) before you attach it",
+              "its migration to this node did not finish, and Quorate 0.3.0 or earlier did not record whether its data was copied completely. If node '{source}' still has {volumes}, move the configuration file back there. Otherwise restore a backup, or check the copy ({copies}) before you attach it",
               migration.source(),
               names(missing),
               names(kept));
