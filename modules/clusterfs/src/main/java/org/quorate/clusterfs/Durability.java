@@ -34,6 +34,17 @@ public record Durability(
           "the disk of /var/lib/pve-cluster has not completed a write for several seconds: check that disk"
               + " and its load; the node rejoins within a minute after it responds");
 
+  /** For a node that stays out because its daemon has stalled several times in a row. */
+  public static final Durability KEEPS_STALLING =
+      new Durability(
+          false,
+          false,
+          0,
+          new TreeSet<>(),
+          "quorate-clusterfs on this node stalls repeatedly, and the other nodes continue without"
+              + " it: check this node's CPU load, memory and disk; it rejoins after at most 10 s"
+              + " without a stall");
+
   /** For a node that failed to write a change to its disk. */
   public static Durability unwritable(String reason) {
     return new Durability(

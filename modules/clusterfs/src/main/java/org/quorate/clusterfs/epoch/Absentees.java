@@ -18,7 +18,11 @@ public final class Absentees {
   /** CPG's last report; empty while this process is not in the group. */
   private Set<Member> group = Set.of();
 
-  /** Members of a round of 0.4.0. One of 0.3.0 may still continue its epoch after it has left. */
+  /**
+   * Members of a round of 0.4.0. One of 0.3.0 may still continue its epoch after it has left. A
+   * process that has left stays known until the ring changes or its node has another, since it may
+   * join and leave again before a round is complete.
+   */
   private final Set<Member> known = new HashSet<>();
 
   /** Nodes that cannot continue an epoch; each until it joins, or this node's ring changes. */
@@ -58,7 +62,12 @@ public final class Absentees {
     }
     members.stream().filter(member -> !group.contains(member)).forEach(this::present);
     group = Set.copyOf(members);
-    known.retainAll(group);
+    known.removeIf(member -> !group.contains(member) && !mayReturn(member));
+  }
+
+  /** A node is no longer discontinued once any of its processes has joined. */
+  private boolean mayReturn(Member absent) {
+    return rules.backsOff() && discontinued.contains(absent.nodeid());
   }
 
   /** Records that the member has left, or was silent for so long that it must notice. */
@@ -81,6 +90,7 @@ public final class Absentees {
 
   /** In another ring, a node may have joined an epoch without this one's knowledge. */
   void ringChanged() {
+    known.retainAll(group);
     if (rules.has(Safeguard.EVIDENCE_ENDS_WITH_RING)) {
       discontinued.clear();
     }

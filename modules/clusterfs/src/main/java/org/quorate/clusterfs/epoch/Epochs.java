@@ -183,6 +183,10 @@ public final class Epochs implements RequestOutcomes {
     return discontinued && progress.open();
   }
 
+  public boolean isQuorate() {
+    return quorate;
+  }
+
   public Absentees absentees() {
     return absentees;
   }

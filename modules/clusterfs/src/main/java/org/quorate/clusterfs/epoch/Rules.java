@@ -12,6 +12,8 @@ import java.util.Set;
  * @param awaitsMajority a change is acknowledged when a majority has it on disk
  * @param needsQuorum an epoch is opened only with quorum
  * @param awaitsOrder a change is applied only after the epoch's leader has confirmed its order
+ * @param backsOff a member that stalls repeatedly stays out, and its joins cost the others no
+ *     evidence
  * @param omitted the safeguards that are switched off
  */
 public record Rules(
@@ -20,11 +22,16 @@ public record Rules(
     boolean awaitsMajority,
     boolean needsQuorum,
     boolean awaitsOrder,
+    boolean backsOff,
     Set<Safeguard> omitted) {
   public static final Rules ALL = new Rules(true, true, true, true, true);
 
   /** For a member that supports only pmxcfs's protocol. */
   public static final Rules ORIGINAL = new Rules(false, false, false, true, false);
+
+  /** As the preview of 0.4.0, in which a member rejoins after each stall. */
+  public static final Rules WITHOUT_BACK_OFF =
+      new Rules(true, true, true, true, true, false, Set.of());
 
   /** With all safeguards. */
   public Rules(
@@ -33,12 +40,12 @@ public record Rules(
       boolean awaitsMajority,
       boolean needsQuorum,
       boolean awaitsOrder) {
-    this(speaks, byEpoch, awaitsMajority, needsQuorum, awaitsOrder, Set.of());
+    this(speaks, byEpoch, awaitsMajority, needsQuorum, awaitsOrder, true, Set.of());
   }
 
   /** All rules but these. */
   public static Rules without(Safeguard... safeguards) {
-    return new Rules(true, true, true, true, true, Set.of(safeguards));
+    return new Rules(true, true, true, true, true, true, Set.of(safeguards));
   }
 
   public boolean has(Safeguard safeguard) {

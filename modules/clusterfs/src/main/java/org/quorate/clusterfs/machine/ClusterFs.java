@@ -131,7 +131,14 @@ public final class ClusterFs implements Machine {
         new GroupMachine(Group.KVSTORE, identity.member(), status, tree.epochs(), this::emit);
     OwnHeartbeats heartbeats = new OwnHeartbeats(now);
     this.stalls =
-        new Stalls(identity.member(), tree.epochs(), dcdb, kvstore, this::countedVotes, heartbeats);
+        new Stalls(
+            identity.member(),
+            tree.epochs(),
+            dcdb,
+            kvstore,
+            this::countedVotes,
+            heartbeats,
+            this::emit);
     this.acks = new AckGroup(identity.member(), tree.epochs(), stalls, heartbeats, this::emit);
     tree.quorate(cluster.quorate());
     this.parts =
@@ -223,6 +230,7 @@ public final class ClusterFs implements Machine {
         dcdb.fail("the database failed: " + failed.reason());
       }
     }
+    stalls.stepEnds(now);
     confirmDeviceLink();
     append();
     sendBatches();
@@ -302,11 +310,13 @@ public final class ClusterFs implements Machine {
     status.tick(now);
     if (identity.clustered()) {
       acks.tick(now);
-      if (!stalls.isWithdrawn(now)) {
+      if (!stalls.staysOutOf(Group.DCDB, now)) {
         dcdb.tick(now);
       }
       tree.epochs().tick(now);
-      kvstore.tick(now);
+      if (!stalls.staysOutOf(Group.KVSTORE, now)) {
+        kvstore.tick(now);
+      }
     }
   }
 
@@ -490,7 +500,7 @@ public final class ClusterFs implements Machine {
   private Durability durability() {
     return unwritable
         .map(Durability::unwritable)
-        .or(() -> stalls.isWithdrawn(now) ? Optional.of(Durability.DISK_HANGS) : Optional.empty())
+        .or(() -> stalls.absence(now))
         .orElseGet(
             () ->
                 identity.clustered()

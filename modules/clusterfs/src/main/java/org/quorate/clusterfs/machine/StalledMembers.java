@@ -76,6 +76,10 @@ final class StalledMembers {
     return seenAt.keySet().stream().filter(this::hasLapsed).toList();
   }
 
+  boolean isSilent(Member member) {
+    return silentBeats(member) >= SILENT_BEATS;
+  }
+
   private boolean hasLapsed(Member member) {
     return silentBeats(member) >= LAPSED_BEATS;
   }
@@ -94,7 +98,7 @@ final class StalledMembers {
   List<Member> among(List<Member> members, Predicate<Member> overdue, Votes votes) {
     List<Member> stalled =
         members.stream()
-            .filter(member -> silentBeats(member) >= SILENT_BEATS)
+            .filter(this::isSilent)
             .filter(member -> beating.contains(member) || overdue.test(member))
             .toList();
     List<Member> rest = members.stream().filter(member -> !stalled.contains(member)).toList();

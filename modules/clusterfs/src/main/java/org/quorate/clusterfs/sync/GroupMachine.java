@@ -117,6 +117,9 @@ public final class GroupMachine implements Participant {
   /** The number of membership changes that this process has seen; makes its round ids unique. */
   private int rounds;
 
+  /** The exclusions of this process that it has received; never reset. */
+  private int timesExcluded;
+
   /**
    * The current round's id: this node's own until the lowest node's SYNC_START sets the shared one.
    */
@@ -177,6 +180,11 @@ public final class GroupMachine implements Participant {
   /** How often the members have changed, exclusions included. */
   public int regroupings() {
     return rounds;
+  }
+
+  /** How often the other members have excluded this process. */
+  public int timesExcluded() {
+    return timesExcluded;
   }
 
   /** Whether the round waits for this member's state, or for its SYNC_START. */
@@ -263,10 +271,7 @@ public final class GroupMachine implements Participant {
   @Override
   public void tick(Now now) {
     if (!attached && !mode.isFinal() && rejoining.isDue(now)) {
-      mode = Mode.START;
-      attached = true;
-      rejoining.attempted(now);
-      out.accept(new Command.Join(group));
+      join(now);
     }
     if (changes.haveStrayed(now)) {
       leave(Mode.LEAVE, "this node received different changes to /etc/pve than the leader node");
@@ -277,6 +282,20 @@ public final class GroupMachine implements Participant {
           .filter(id -> application.checksum().isPresent())
           .ifPresent(id -> outgoing.askToVerify(id, round, now));
     }
+  }
+
+  /** Joins at once if this process has left, without the retry interval. */
+  public void rejoin(Now now) {
+    if (mode == Mode.LEAVE) {
+      join(now);
+    }
+  }
+
+  private void join(Now now) {
+    mode = Mode.START;
+    attached = true;
+    rejoining.attempted(now);
+    out.accept(new Command.Join(group));
   }
 
   /** The connection to the group is lost; waiting callers get an unknown outcome. */
@@ -349,6 +368,7 @@ public final class GroupMachine implements Participant {
 
   private void excluded(Member member, Now now) {
     if (member.equals(self)) {
+      timesExcluded++;
       leave(Mode.LEAVE, "the other nodes continued without this one, because its daemon stalled");
     } else if (members.include(member)) {
       log(

@@ -33,6 +33,26 @@ class AbsenteesTest {
   }
 
   @Test
+  void aProcessThatLeavesAgainBeforeItsRoundIsCompleteIsHarmlessAgain() {
+    together(Revision.CURRENT);
+    absentees.groupChanged(List.of(SELF), List.of(PEER));
+    absentees.groupChanged(BOTH, List.of());
+    assertThat(peerIsHarmless()).isFalse();
+    absentees.groupChanged(List.of(SELF), List.of(PEER));
+    assertThat(peerIsHarmless()).isTrue();
+  }
+
+  @Test
+  void aProcessWithTheSamePidAfterAChangeOfTheRingMayBeOf030() {
+    together(Revision.CURRENT);
+    absentees.groupChanged(List.of(SELF), List.of(PEER));
+    absentees.ringChanged();
+    absentees.groupChanged(BOTH, List.of());
+    absentees.groupChanged(List.of(SELF), List.of(PEER));
+    assertThat(peerIsHarmless()).isFalse();
+  }
+
+  @Test
   void aProcessOf030MayContinueAfterItHasLeft() {
     together(Revision.OF_0_3_0);
     absentees.groupChanged(List.of(SELF), List.of(PEER));

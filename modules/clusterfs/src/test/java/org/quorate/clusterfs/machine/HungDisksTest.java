@@ -3,6 +3,7 @@ package org.quorate.clusterfs.machine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.quorate.clusterfs.Member;
 import org.quorate.clusterfs.Now;
@@ -16,13 +17,13 @@ class HungDisksTest {
 
   @Test
   void aDiskHangsUntilItsMemberReportsOtherwiseOrLeaves() {
-    hung.heartbeat(TWO, new Heartbeat(9_999));
+    hung.heartbeat(TWO, new Heartbeat(9_999, Optional.empty()));
     assertThat(hung.nodeids()).isEmpty();
-    hung.heartbeat(TWO, new Heartbeat(10_000));
-    hung.heartbeat(THREE, new Heartbeat(60_000));
+    hung.heartbeat(TWO, new Heartbeat(10_000, Optional.empty()));
+    hung.heartbeat(THREE, new Heartbeat(60_000, Optional.empty()));
     hung.ackMembers(List.of(TWO, THREE));
     assertThat(hung.nodeids()).containsOnly(2, 3);
-    hung.heartbeat(TWO, new Heartbeat(5));
+    hung.heartbeat(TWO, new Heartbeat(5, Optional.empty()));
     assertThat(hung.nodeids()).containsOnly(3);
     hung.ackMembers(List.of(TWO));
     assertThat(hung.nodeids()).isEmpty();

@@ -20,12 +20,16 @@ import org.quorate.simulator.cluster.fault.FailedDisk;
 import org.quorate.simulator.cluster.fault.FileSystemCrash;
 import org.quorate.simulator.cluster.fault.HungDisk;
 import org.quorate.simulator.cluster.fault.IsolatedNode;
+import org.quorate.simulator.cluster.fault.LossyLinks;
 import org.quorate.simulator.cluster.fault.PausedCorosync;
 import org.quorate.simulator.cluster.fault.PausedFileSystem;
 import org.quorate.simulator.cluster.fault.ReplacedNode;
 import org.quorate.simulator.cluster.fault.SlowDisk;
+import org.quorate.simulator.cluster.fault.StallingFileSystem;
 import org.quorate.simulator.cluster.fault.StoppedFileSystem;
 import org.quorate.simulator.cluster.invariant.FaultyNodes;
+import org.quorate.simulator.clusterfs.fault.PacketLoss;
+import org.quorate.simulator.clusterfs.fault.RepeatedStalls;
 import org.quorate.simulator.ha.DrawnHolds;
 import org.quorate.simulator.ha.Plan;
 import org.quorate.simulator.ha.fault.AnsweringNodes;
@@ -146,6 +150,13 @@ final class Plans {
       NodeName home = any(victims);
       troubles.add(trouble(new MovedBack(home, guests.get(nodes.indexOf(home)))));
     }
+    if (chance(25)) {
+      RepeatedStalls drawn = RepeatedStalls.random(0, random);
+      troubles.add(trouble(new StallingFileSystem(any(victims), drawn.stallMs(), drawn.awakeMs())));
+    }
+    if (chance(15)) {
+      troubles.add(trouble(new LossyLinks(any(victims), PacketLoss.random(0, random).percent())));
+    }
     holds
         .secondNetwork(TROUBLE_FROM_MS, plan(shape, troubles).healedAtMs())
         .ifPresent(troubles::add);
@@ -213,7 +224,7 @@ final class Plans {
   private static boolean blocksTheQDevice(Plan.Trouble sickness, Plan plan) {
     long exposedUntilMs =
         switch (sickness.fault()) {
-          case SlowDisk _ -> sickness.untilMs(); // such a node keeps rejoining
+          case SlowDisk _, StallingFileSystem _ -> sickness.untilMs(); // it may keep rejoining
           case PausedFileSystem _, HungDisk _, StoppedFileSystem _, FailedDisk _ ->
               Math.min(sickness.untilMs(), sickness.atMs() + EXCLUDED_WITHIN_MS);
           default -> Long.MIN_VALUE;

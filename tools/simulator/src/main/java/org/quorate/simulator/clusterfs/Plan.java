@@ -14,10 +14,12 @@ import org.quorate.simulator.clusterfs.fault.Fault;
 import org.quorate.simulator.clusterfs.fault.FrozenHost;
 import org.quorate.simulator.clusterfs.fault.LowerExpectedVotes;
 import org.quorate.simulator.clusterfs.fault.OldDatabase;
+import org.quorate.simulator.clusterfs.fault.PacketLoss;
 import org.quorate.simulator.clusterfs.fault.Partition;
 import org.quorate.simulator.clusterfs.fault.PausedProcess;
 import org.quorate.simulator.clusterfs.fault.PowerCut;
 import org.quorate.simulator.clusterfs.fault.ProcessCrash;
+import org.quorate.simulator.clusterfs.fault.RepeatedStalls;
 import org.quorate.simulator.clusterfs.fault.ReplacedHost;
 import org.quorate.simulator.clusterfs.fault.SlowDisk;
 import org.quorate.simulator.clusterfs.fault.StoppedProcess;
@@ -45,6 +47,9 @@ public record Plan(
   private static final int REPLACED_PERCENT = 15;
   private static final int SICK_MEMBER_PERCENT = 30;
   private static final int SICK_MEMBER_MS = 36_000;
+  private static final int STALLS_PERCENT = 12;
+  private static final int STALLS_MS = 72_000;
+  private static final int PACKET_LOSS_PERCENT = 12;
   private static final int FAULTS_MAX = 8;
   private static final int KINDS = 12;
   private static final int PATIENT_PERCENT = 85;
@@ -128,6 +133,16 @@ public record Plan(
       troubles = withSickMember(troubles, random, hosts);
       troubleMs = SICK_MEMBER_MS;
       quiet = Math.max(quiet, 80);
+    } else if (!longRun && random.nextInt(100) < STALLS_PERCENT) {
+      Fault stalls = RepeatedStalls.random(random.nextInt(1, hosts + 1), random);
+      troubles = after(stalls, STALLS_MS, troubles, random);
+      troubleMs = STALLS_MS;
+      quiet = Math.max(quiet, 90);
+    }
+    if (random.nextInt(100) < PACKET_LOSS_PERCENT) {
+      int at = random.nextInt(troubleMs / 2);
+      Fault loss = PacketLoss.random(random.nextInt(1, hosts + 1), random);
+      troubles.add(new Trouble(at, random.nextInt(at + 1, troubleMs), loss));
     }
     return new Plan(new World.Shape(hosts, witness), troubles, troubleMs, quiet, patient);
   }
@@ -143,10 +158,15 @@ public record Plan(
           case 2 -> new FailingDisk(host);
           default -> new SlowDisk(host, random.nextInt(2_000, 30_000));
         };
+    return after(sickness, SICK_MEMBER_MS, others, random);
+  }
+
+  private static List<Trouble> after(
+      Fault sickness, int troubleMs, List<Trouble> others, SplittableRandom random) {
     int at = SICK_MEMBER_MS / 6;
-    int delay = at + random.nextInt(SICK_MEMBER_MS / 2);
+    int delay = at + random.nextInt(troubleMs - SICK_MEMBER_MS / 2);
     List<Trouble> all = new ArrayList<>();
-    all.add(new Trouble(at, random.nextInt(at + 1, SICK_MEMBER_MS), sickness));
+    all.add(new Trouble(at, random.nextInt(at + 1, troubleMs), sickness));
     others.forEach(one -> all.add(new Trouble(one.atMs + delay, one.untilMs + delay, one.fault)));
     return all;
   }

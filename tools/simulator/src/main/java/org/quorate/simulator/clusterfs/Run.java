@@ -10,6 +10,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.quorate.clusterfs.Input;
 import org.quorate.simulator.clusterfs.invariant.AnswersWithoutQuorum;
+import org.quorate.simulator.clusterfs.invariant.BackOffEnds;
 import org.quorate.simulator.clusterfs.invariant.BoundedQueues;
 import org.quorate.simulator.clusterfs.invariant.Invariant;
 import org.quorate.simulator.clusterfs.invariant.LockExclusion;
@@ -19,6 +20,7 @@ import org.quorate.simulator.clusterfs.invariant.NoLostWriteOfAMajority;
 import org.quorate.simulator.clusterfs.invariant.PrefixAgreement;
 import org.quorate.simulator.clusterfs.invariant.ReadOnlyWithoutQuorum;
 import org.quorate.simulator.clusterfs.invariant.SameTreeAfterHeal;
+import org.quorate.simulator.clusterfs.invariant.StallingHostStaysOut;
 import org.quorate.simulator.clusterfs.invariant.WitnessCarriesTheHealthy;
 import org.quorate.simulator.clusterfs.workload.Workload;
 import org.quorate.simulator.clusterfs.world.BrokenRules;
@@ -93,7 +95,9 @@ public final class Run {
               new BoundedQueues(),
               new AnswersWithoutQuorum(),
               new MinorityBlocksNobody(),
-              new WitnessCarriesTheHealthy()),
+              new WitnessCarriesTheHealthy(),
+              new StallingHostStaysOut(),
+              new BackOffEnds()),
           null);
     }
 

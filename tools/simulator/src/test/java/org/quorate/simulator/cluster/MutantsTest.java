@@ -25,6 +25,7 @@ import org.quorate.simulator.cluster.fault.IsolatedNode;
 import org.quorate.simulator.cluster.fault.PausedCorosync;
 import org.quorate.simulator.cluster.fault.PausedFileSystem;
 import org.quorate.simulator.cluster.fault.ReplacedNode;
+import org.quorate.simulator.cluster.fault.StallingFileSystem;
 import org.quorate.simulator.cluster.fault.StoppedFileSystem;
 import org.quorate.simulator.ha.Plan;
 import org.quorate.simulator.ha.Plan.Trouble;
@@ -58,6 +59,15 @@ class MutantsTest {
             @Override
             public boolean carries(int host, Group group, byte[] message) {
               return group != Group.ACK || !Heartbeat.matches(message);
+            }
+          });
+
+  private static final Rules WITHOUT_BACK_OFF =
+      files(
+          new org.quorate.simulator.clusterfs.world.BrokenRules() {
+            @Override
+            public org.quorate.clusterfs.epoch.Rules rules() {
+              return org.quorate.clusterfs.epoch.Rules.WITHOUT_BACK_OFF;
             }
           });
 
@@ -238,6 +248,45 @@ class MutantsTest {
                 unaware,
                 "MinorityStopsNothing .* was stopped on node1.*"))
         .anyMatch(line -> line.contains("config of vm:101 moves node2"));
+  }
+
+  @Test
+  void aDaemonThatKeepsStallingStopsTheOtherOfTwoNodesUnlessItStaysOut() {
+    assertThat(
+            assertNeeded(
+                plan(2, List.of(NODE1, NODE2), 110, new StallingFileSystem(NODE2, 7_000, 15)),
+                Rules.ALL,
+                WITHOUT_BACK_OFF,
+                "MinorityStopsNothing .* was stopped on node1.*"))
+        .anyMatch(line -> line.contains("config of vm:101 moves node2"));
+  }
+
+  @Test
+  void aDaemonThatKeepsStallingPreventsTheFailoverOfItsGuestUnlessItStaysOut() {
+    assertNeeded(
+        threeGuests(120, new StallingFileSystem(NODE2, 7_000, 15)),
+        Rules.ALL,
+        WITHOUT_BACK_OFF,
+        "MinorityPreventsNoFailover .*");
+  }
+
+  /** No stall is long enough for an exclusion. */
+  @Test
+  void aStarvedLeaderStopsEveryGuestUnlessItLeaves() {
+    assertNeeded(
+        threeGuests(60, new StallingFileSystem(NODE1, 2_600, 2)),
+        Rules.ALL,
+        WITHOUT_BACK_OFF,
+        "MinorityStopsNothing .* was stopped on node[23].*");
+  }
+
+  @Test
+  void aGuestKeepsItsNodeIfTheDaemonRecoversBetweenItsStalls() {
+    List<String> story = new ArrayList<>();
+    Plan plan = plan(2, List.of(NODE1, NODE2), 110, new StallingFileSystem(NODE2, 7_000, 4_000));
+
+    assertThat(ClusterRun.of(1, plan, Rules.ALL, null, story::add).violation()).isEmpty();
+    assertThat(story).isNotEmpty().noneMatch(line -> line.contains("config of vm:101 moves"));
   }
 
   /** node1 boots with an outdated tree, and gets the vote while node2 reaches nobody. */

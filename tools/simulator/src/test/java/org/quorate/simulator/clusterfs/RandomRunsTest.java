@@ -48,12 +48,15 @@ class RandomRunsTest {
         .isEmpty();
     // Few seeds have a sick host beside a witness; StallsTest makes sure that it is checked.
     checks.remove("WitnessCarriesTheHealthy");
+    // The same holds for BackOffTest and a host that keeps stalling.
+    checks.remove("StallingHostStaysOut");
+    checks.remove("BackOffEnds");
     faults.remove("StoppedProcess");
     assertThat(checks).as(Seeds.replay(getClass())).hasSize(9);
     assertThat(checks.values())
         .as(Seeds.replay(getClass()))
         .allSatisfy(count -> assertThat(count).isPositive());
-    assertThat(faults).as(Seeds.replay(getClass())).hasSize(15);
+    assertThat(faults).as(Seeds.replay(getClass())).hasSize(17);
   }
 
   /**

@@ -16,7 +16,7 @@ public final class MinorityBlocksNobody extends Invariant {
 
   private record Condition(Optional<Engine> process, boolean runs, boolean healthy, int ring) {
     static Condition of(Host host) {
-      boolean runs = host.runsUnhindered() && !host.process().orElseThrow().gaveUp();
+      boolean runs = host.runsSteadily() && !host.process().orElseThrow().gaveUp();
       return new Condition(host.process(), runs, runs && host.disk().isHealthy(), host.ring());
     }
   }

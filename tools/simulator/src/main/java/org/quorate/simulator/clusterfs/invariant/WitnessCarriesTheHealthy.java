@@ -33,7 +33,7 @@ public final class WitnessCarriesTheHealthy extends Invariant {
       ring = world.host(1).ring();
       wholeSinceMs = Long.MAX_VALUE;
       healthy.clear();
-    } else if (world.hosts().stream().allMatch(host -> isHealthy(host) && isInEpoch(host))) {
+    } else if (world.hosts().stream().allMatch(host -> host.isHealthy() && isInEpoch(host))) {
       wholeSinceMs = Math.min(wholeSinceMs, now);
       if (now - wholeSinceMs >= WHOLE_MS) {
         world.hosts().forEach(host -> healthy.add(host.process().orElseThrow()));
@@ -71,13 +71,7 @@ public final class WitnessCarriesTheHealthy extends Invariant {
   }
 
   private static boolean isHealthy(Engine process) {
-    return process.host().process().equals(Optional.of(process)) && isHealthy(process.host());
-  }
-
-  private static boolean isHealthy(Host host) {
-    return host.runsUnhindered()
-        && host.disk().isHealthy()
-        && !host.process().orElseThrow().gaveUp();
+    return process.host().process().equals(Optional.of(process)) && process.host().isHealthy();
   }
 
   private static boolean isInEpoch(Host host) {
@@ -85,6 +79,6 @@ public final class WitnessCarriesTheHealthy extends Invariant {
   }
 
   private static Durability durability(Engine process) {
-    return process.machine().view().info().durability();
+    return process.info().durability();
   }
 }

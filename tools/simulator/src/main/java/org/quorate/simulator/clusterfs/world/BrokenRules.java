@@ -56,6 +56,11 @@ public interface BrokenRules {
     return Rules.ALL;
   }
 
+  /** The same for one host. */
+  default Rules rules(int host) {
+    return rules();
+  }
+
   /** Whether this message of its ring is delivered to a host's process. */
   default boolean carries(int host, Group group, byte[] message) {
     return true;

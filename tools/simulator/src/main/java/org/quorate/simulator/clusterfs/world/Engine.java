@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.quorate.clusterfs.ClusterInfo;
 import org.quorate.clusterfs.Command;
 import org.quorate.clusterfs.Errno;
 import org.quorate.clusterfs.FileChange;
@@ -125,7 +126,8 @@ public final class Engine {
     this.rows = host.disk().rows().copy();
     Rows stored = host.disk().rows();
     this.machine =
-        new ClusterFs(identity, stored.all(), stored.epoch(), world.brokenRules.rules(), now());
+        new ClusterFs(
+            identity, stored.all(), stored.epoch(), world.brokenRules.rules(host.id), now());
     nodesChanged();
     tick();
   }
@@ -147,6 +149,11 @@ public final class Engine {
 
   public ClusterFs machine() {
     return machine;
+  }
+
+  /** What its readers see of the cluster. */
+  public ClusterInfo info() {
+    return machine.view().info();
   }
 
   /** The quorum state last reported to it. */

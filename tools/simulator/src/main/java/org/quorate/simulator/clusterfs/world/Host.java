@@ -26,6 +26,12 @@ public final class Host {
   private boolean powered;
   private boolean paused;
 
+  /** Whether the process is in one of its repeated stalls. */
+  private boolean stalled;
+
+  /** The present series of stalls; each has its own object, which its timers compare. */
+  private @Nullable Stalls stalls;
+
   /** Whether an operator has stopped the process; it stays stopped across a reboot. */
   private boolean stopped;
 
@@ -42,6 +48,17 @@ public final class Host {
   private int starts;
   private Optional<Disk> backup = Optional.empty();
   private Votes.Standing standing = NONE;
+
+  /** A series of stalls and wake-ups, each of which lasts up to a tenth longer than stated. */
+  public static final class Stalls {
+    public final int stallMs;
+    public final int awakeMs;
+
+    private Stalls(int stallMs, int awakeMs) {
+      this.stallMs = stallMs;
+      this.awakeMs = awakeMs;
+    }
+  }
 
   Host(World world, int id, NodeList.Version nodeList) {
     this.nodeList = nodeList;
@@ -77,7 +94,21 @@ public final class Host {
 
   /** Whether its process exists and is not paused. */
   public boolean runsUnhindered() {
-    return process != null && !paused;
+    return process != null && !paused && !stalled;
+  }
+
+  /** Whether it runs, and is not just between two stalls. */
+  public boolean runsSteadily() {
+    return runsUnhindered() && stalls == null;
+  }
+
+  /** Whether neither its process nor its disk has a fault. */
+  public boolean isHealthy() {
+    return runsSteadily() && disk.isHealthy() && !process().orElseThrow().gaveUp();
+  }
+
+  public Optional<Stalls> stalls() {
+    return Optional.ofNullable(stalls);
   }
 
   public boolean hasEarlierRelease() {
@@ -269,7 +300,7 @@ public final class Host {
           if (powered && start == starts && process == null && !stopped) {
             Engine started = new Engine(world, this);
             process = started;
-            started.pause(paused);
+            started.pause(paused || stalled);
             started.quorum(standing);
             world.trace(
                 () ->
@@ -286,8 +317,35 @@ public final class Host {
   /** SIGSTOP and SIGCONT. */
   public void pauseProcess(boolean pause) {
     paused = pause;
+    applyPause();
+  }
+
+  /** The process stalls now, and again after each wake-up. */
+  public void stallRepeatedly(int stallMs, int awakeMs) {
+    Stalls series = new Stalls(stallMs, awakeMs);
+    stalls = series;
+    stall(series, true);
+  }
+
+  public void stopStalling() {
+    stalls = null;
+    stalled = false;
+    applyPause();
+  }
+
+  private void stall(Stalls series, boolean now) {
+    if (series.equals(stalls)) {
+      world.trace(() -> "host " + id + (now ? " stalls" : " wakes up"));
+      stalled = now;
+      applyPause();
+      int ms = now ? series.stallMs : series.awakeMs;
+      world.schedule.after(world.between(ms, ms + ms / 10), () -> stall(series, !now));
+    }
+  }
+
+  private void applyPause() {
     if (process != null) {
-      process.pause(pause);
+      process.pause(paused || stalled);
     }
   }
 }

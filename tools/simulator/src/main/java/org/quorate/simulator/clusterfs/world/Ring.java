@@ -22,6 +22,12 @@ final class Ring {
   /** The host that may order messages once more although the token is lost. */
   int lastHolder = NOBODY;
 
+  /** Until when the token is being retransmitted. */
+  long tokenLateUntilMs;
+
+  /** When the token next crosses the links that lose packets. */
+  long nextRotationMs;
+
   Ring(int number, SortedSet<Integer> hosts) {
     this.number = number;
     this.hosts = new TreeSet<>(hosts);

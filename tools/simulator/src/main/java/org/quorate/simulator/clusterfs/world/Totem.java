@@ -23,6 +23,9 @@ import org.quorate.clusterfs.Member;
  * them has, and after that their own messages. Each group of survivors may therefore end with a
  * different tail. Then they learn who has left, and then who has joined. Messages not yet ordered
  * are sent in the new ring.
+ *
+ * <p>Lost packets are retransmitted. A lost message delays its receiver, a lost token the whole
+ * ring, and a token that is lost repeatedly breaks the ring.
  */
 public final class Totem {
   private static final int TOKEN_MS = 2;
@@ -40,6 +43,12 @@ public final class Totem {
 
   private static final int MERGE_MAX_MS = 2500;
 
+  /** corosync.conf(5): token_retransmit for a token of 3 s, and its four attempts. */
+  private static final int TOKEN_RETRANSMIT_MS = 714;
+
+  private static final int TOKEN_ATTEMPTS = 4;
+  private static final int ROTATION_MS = 10;
+
   /** One direction of a link. */
   private record Way(int from, int to) {}
 
@@ -50,6 +59,10 @@ public final class Totem {
   private final Set<Integer> frozen = new HashSet<>();
 
   private final Map<Integer, Integer> thaws = new HashMap<>();
+
+  /** The percentage of packets that are lost to and from each host. */
+  private final Map<Integer, Integer> losses = new HashMap<>();
+
   private int rings;
 
   /** Set in a large cluster from a timer's expiry until the rings are formed. */
@@ -78,6 +91,25 @@ public final class Totem {
   public void joinAll() {
     cut.clear();
     reform(world.between(MERGE_MIN_MS, MERGE_MAX_MS));
+  }
+
+  /** Drops that percentage of the packets to and from the host, which is less than 100. */
+  public void losePackets(int host, int percent) {
+    losses.put(host, percent);
+  }
+
+  public void stopLosingPackets(int host) {
+    losses.remove(host);
+  }
+
+  /** How often a packet between these hosts is lost before it arrives. */
+  private int timesLost(int from, int to) {
+    int percent = Math.max(losses.getOrDefault(from, 0), losses.getOrDefault(to, 0));
+    int times = 0;
+    while (percent > 0 && world.chance(percent)) {
+      times++;
+    }
+    return times;
   }
 
   public boolean isCut(int from, int to) {
@@ -174,6 +206,11 @@ public final class Totem {
     if (world.votes.isWaiting(ring)) {
       return; // Corosync accepts no message until the witness has decided
     }
+    if (!ring.broken && isTokenLate(ring)) {
+      sender.tokenDue = true;
+      world.schedule.after(ring.tokenLateUntilMs - world.schedule.nowMs(), () -> visit(sender));
+      return;
+    }
     ring.lastHolder = Ring.NOBODY;
     for (int i = 0; i < ITEMS_PER_VISIT && !sender.outbox.isEmpty(); i++) {
       Item item = sender.outbox.removeFirst();
@@ -184,7 +221,7 @@ public final class Totem {
         if (host != sender.host) {
           Corosync receiver = world.corosync(host);
           world.schedule.after(
-              world.between(0, FLIGHT_MS),
+              world.between(0, FLIGHT_MS) + timesLost(sender.host, host) * ROTATION_MS,
               () -> {
                 if (linked(sender.host, host)) {
                   receiver.receive(ring, sequence);
@@ -197,6 +234,27 @@ public final class Totem {
     if (!sender.outbox.isEmpty()) {
       wantToken(sender);
     }
+  }
+
+  /** Passes the token around the ring once, if that is due. */
+  private boolean isTokenLate(Ring ring) {
+    long now = world.schedule.nowMs();
+    if (!losses.isEmpty() && ring.hosts.size() > 1 && now >= ring.nextRotationMs) {
+      long lateMs = 0;
+      int from = ring.hosts.last();
+      for (int to : ring.hosts) {
+        int times = timesLost(from, to);
+        lateMs += (long) Math.min(times, TOKEN_ATTEMPTS) * TOKEN_RETRANSMIT_MS;
+        if (times >= TOKEN_ATTEMPTS) {
+          lose(ring);
+          reform(world.between(DETECT_MIN_MS, DETECT_MAX_MS));
+        }
+        from = to;
+      }
+      ring.tokenLateUntilMs = now + lateMs;
+      ring.nextRotationMs = ring.tokenLateUntilMs + ROTATION_MS;
+    }
+    return now < ring.tokenLateUntilMs;
   }
 
   // ---- membership

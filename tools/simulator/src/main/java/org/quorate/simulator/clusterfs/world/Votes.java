@@ -194,6 +194,11 @@ public final class Votes {
     return reaching(ring) == ring.hosts.size() ? castFor(ring) : 0;
   }
 
+  /** The votes that the witness casts for this host's ring, even if a host of it has lost it. */
+  public int castOn(int host) {
+    return castFor(world.corosync(host).ring);
+  }
+
   /** Whether this host expects fewer than are configured. */
   public boolean areLowered(int host) {
     return expected(host) < configured(host);
