@@ -31,6 +31,7 @@ import org.quorate.storage.StorageType;
 import org.quorate.storage.config.StorageEditor;
 import org.quorate.storage.config.StorageFile;
 import org.quorate.storage.key.KeyRing;
+import org.quorate.storage.node.RootFileSystem;
 import org.quorate.storage.node.StorageStatus;
 import org.quorate.storage.node.Storages;
 
@@ -207,6 +208,7 @@ final class DefinitionMethods implements MethodSet {
     StorageType type = StorageType.of(call.string("type"));
     editor.create(id, type, settings(call));
     StorageDefinition added = editor.definition(id);
+    RootFileSystem.warning(storages, added).ifPresent(call::warn);
     if (added.has(StorageTrait.DEDUPLICATED)) {
       status.prepared(added);
       storages.datastores().keys().status(added).reason().ifPresent(call::warn);
@@ -220,6 +222,12 @@ final class DefinitionMethods implements MethodSet {
     editor.update(storage, settings(call), call.list("delete"), call.optional("digest"));
     if (call.list("delete").contains(KeyRing.OPTION)) {
       warnOfKeptKey(call, storage);
+    }
+    StorageDefinition changed = definition(call);
+    if ((changed.shared() && !storage.shared())
+        || (storages.datastores().isUsableHere(changed)
+            && !storages.datastores().isUsableHere(storage))) {
+      RootFileSystem.warning(storages, changed).ifPresent(call::warn);
     }
     return new ChangedStorage(storage.id().value(), storage.type());
   }

@@ -113,6 +113,16 @@ record DatastoreDirectories(Storages storages, Mounts mounts, NodeName node) {
               "the file system that /etc/fstab has for '{path}' is not mounted: mount it first",
               root));
     }
+    Optional<Path> mountPoint = RootFileSystem.unusedMountPoint(storages, storage);
+    if (mountPoint.isPresent()) {
+      throw new StorageUnavailable(
+          storage.id(),
+          Message.of(
+              "datastore.parent-missing",
+              "nothing is mounted at '{path}', so the datastore would be on the root file system: add storage '{parent}' first, or use another directory",
+              mountPoint.get(),
+              mountPoint.get().getFileName()));
+    }
     for (String type : BackupId.TYPES) {
       if (Files.exists(root.resolve(type))) {
         throw new StorageUnavailable(
