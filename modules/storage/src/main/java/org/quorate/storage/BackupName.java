@@ -27,6 +27,10 @@ public record BackupName(String type, VmId vmid, LocalDateTime time) {
           "(?:.*/)?vzdump-(qemu|lxc)-([1-9][0-9]{2,8})-([0-9]{4})_([0-9]{2})_([0-9]{2})"
               + "-([0-9]{2})_([0-9]{2})_([0-9]{2})\\..*");
 
+  /** Nothing but the format follows the time. */
+  private static final Pattern UNCHANGED =
+      Pattern.compile("(?:.*/)?[^./]*\\.(?:(?:tar|vma)(?:\\.(?:gz|lzo|zst))?|tgz)");
+
   private static final Pattern STORED =
       Pattern.compile("(?:.*/)?((?:vm|ct)/[1-9][0-9]{2,8}/[0-9]{4}-[^/]+Z)");
 
@@ -35,7 +39,11 @@ public record BackupName(String type, VmId vmid, LocalDateTime time) {
     return backup
         .backupId()
         .map(BackupId::group)
-        .or(() -> parse(backup.name()).map(name -> name.type() + name.vmid()));
+        .or(
+            () ->
+                parse(backup.name())
+                    .filter(_ -> UNCHANGED.matcher(backup.name()).matches())
+                    .map(name -> name.type() + name.vmid()));
   }
 
   /** The time of a backup that has a {@link #group}, in this node's time zone. */

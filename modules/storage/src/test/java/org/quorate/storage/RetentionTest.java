@@ -38,6 +38,17 @@ class RetentionTest {
     assertThat(backups).map(marks::get).containsExactly("remove", "keep", "keep");
   }
 
+  @Test
+  void anArchiveWithTextAfterItsTimeIsRenamedAndDisplacesNoOther() {
+    List<StoredFile> backups =
+        Stream.of("01-18_00_00.keep.tar", "02-18_00_00.tar.zst", "03-18_00_00.tar.old.tar")
+            .map(end -> VolumeId.parse("nas:backup/vzdump-qemu-100-2026_12_" + end))
+            .map(id -> new StoredFile(id, Content.BACKUP, 1, 0, "", false))
+            .toList();
+    Map<StoredFile, String> marks = Retention.parse("keep-last=1").marks(backups, NEWEST);
+    assertThat(backups).map(marks::get).containsExactly("renamed", "keep", "renamed");
+  }
+
   private static List<LocalDateTime> everyTwelveHours(int count) {
     return Stream.iterate(NEWEST, time -> time.minusHours(12)).limit(count).toList();
   }

@@ -49,6 +49,13 @@ public record ReassignmentRecord(
         .anyMatch(pending -> pending.giver().equals(vmid) || pending.taker().equals(vmid));
   }
 
+  /** As {@link #isPendingFor}, before volumes are freed: it fails if a record is invalid. */
+  public static boolean keepsVolumesOf(Journal journal, VmId vmid) throws IOException {
+    journal.requireValid(KIND);
+    journal.requireValid(CONTAINER_KIND);
+    return isPendingFor(journal, vmid);
+  }
+
   public Operation toOperation() {
     return toOperation(KIND);
   }

@@ -94,6 +94,13 @@ public final class ReplicaCatalogs {
     return text(ReplicaCatalog.path(vmid)).map(ReplicaCatalogText::parse);
   }
 
+  /** Whether {@link #read} may lack recovery points that the guest has. */
+  public boolean isDamaged(VmId vmid) throws IOException {
+    return text(ReplicaCatalog.path(vmid))
+        .filter(text -> !ReplicaCatalogText.isIntact(text))
+        .isPresent();
+  }
+
   /**
    * Changes the catalog of one of this node's guests, creating it if needed.
    *

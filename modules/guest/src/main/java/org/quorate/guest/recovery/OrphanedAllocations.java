@@ -40,7 +40,7 @@ public record OrphanedAllocations(
 
   @Override
   public boolean awaitsVolume(VmId vmid) throws IOException {
-    return ReassignmentRecord.isPendingFor(newDisks.journal(), vmid);
+    return ReassignmentRecord.keepsVolumesOf(newDisks.journal(), vmid);
   }
 
   @Override

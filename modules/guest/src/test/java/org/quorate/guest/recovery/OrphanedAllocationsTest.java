@@ -2,6 +2,7 @@ package org.quorate.guest.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
@@ -11,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -114,6 +116,27 @@ class OrphanedAllocationsTest {
     look();
     assertThat(isThere()).isTrue();
     assertThat(wiring.runtime.journal.list(Allocation.KIND)).isEmpty();
+  }
+
+  @Test
+  void aDiskStaysWhileTheRecordOfAReassignmentIsUnreadable() throws Exception {
+    VmConfig config = node.guests.config(NEW);
+    String value = config.get("scsi0").orElseThrow();
+    wiring.runtime.journal.write(
+        new ReassignmentRecord(NEW, "scsi0", VM, "scsi1", value, List.of()).toOperation());
+    wiring.runtime.store.write(NEW, config.without("scsi0"));
+    Path record;
+    try (Stream<Path> files = Files.walk(dir)) {
+      record =
+          files.filter(file -> file.toString().endsWith(".scsi0.json")).findAny().orElseThrow();
+    }
+    Files.writeString(record, "{\"kind");
+    Throwable refusal = catchThrowable(this::look);
+    assertThat(isThere()).isTrue();
+    assertThat(refusal).hasMessageContaining(record.toString());
+    Files.delete(record);
+    look();
+    assertThat(isThere()).isFalse();
   }
 
   @Test

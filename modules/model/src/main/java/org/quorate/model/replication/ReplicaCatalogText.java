@@ -7,6 +7,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.quorate.model.NodeName;
 
 /**
@@ -78,6 +79,18 @@ public final class ReplicaCatalogText {
       sequence = Math.max(sequence, point.sequence());
     }
     return new ReplicaCatalog(guest, generation, sequence, owner, disks, points, currentFrom);
+  }
+
+  /** Whether {@link #parse} understands all of it. */
+  public static boolean isIntact(String text) {
+    return text.endsWith("\n")
+        && text.lines().anyMatch(GUEST.asMatchPredicate())
+        && text.lines()
+            .map(String::strip)
+            .allMatch(
+                line ->
+                    Stream.of(GUEST, AT_REST, DISK).anyMatch(kind -> kind.matcher(line).matches())
+                        || point(line).isPresent());
   }
 
   private static Optional<RecoveryPoint> point(String line) {

@@ -3,6 +3,8 @@ package org.quorate.model.tree;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import org.quorate.model.Message;
+import org.quorate.model.io.ExplainedIOException;
 import org.quorate.model.json.StoredJson;
 import tools.jackson.core.JacksonException;
 
@@ -16,6 +18,20 @@ public record JsonFile<T>(Tree tree, String path, Class<T> type, T initial) {
 
   public T read() throws IOException {
     return parse(tree.read(path));
+  }
+
+  /** As {@link #read}, for a decision to delete: it fails if the file is damaged. */
+  public T readIntact() throws IOException {
+    try {
+      return tree.read(path).map(json -> StoredJson.read(json, type)).orElse(initial);
+    } catch (JacksonException | IllegalArgumentException damaged) {
+      throw new ExplainedIOException(
+          Message.of(
+              "tree.json-damaged",
+              "'/etc/pve/{path}' is damaged: restore it from a backup, or delete it",
+              path),
+          damaged);
+    }
   }
 
   public T parse(Optional<String> text) {

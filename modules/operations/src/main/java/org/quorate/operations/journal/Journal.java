@@ -13,6 +13,7 @@ import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.Upid;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.io.ExplainedIOException;
 import org.quorate.model.process.OperationGuard;
 import org.quorate.operations.journal.PendingOperation.State;
 import org.quorate.operations.schedule.Scheduler;
@@ -252,6 +253,18 @@ public final class Journal implements AutoCloseable {
   /** The records of a kind, sorted by subject. */
   public List<Operation> list(OperationKind kind) throws IOException {
     return files.list(kind);
+  }
+
+  /** For a decision to delete: fails if {@link #list} leaves out an invalid record. */
+  public void requireValid(OperationKind kind) throws IOException {
+    List<Path> invalid = files.invalid(kind);
+    if (!invalid.isEmpty()) {
+      throw new ExplainedIOException(
+          Message.of(
+              "operation.record-invalid",
+              "the journal record '{file}' is invalid, so the volumes of its operation are unknown: add them to their guests with 'qm disk rescan' or 'pct rescan', then delete the file",
+              invalid.getFirst()));
+    }
   }
 
   /**

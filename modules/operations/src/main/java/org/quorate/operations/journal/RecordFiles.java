@@ -212,6 +212,22 @@ final class RecordFiles {
     return records;
   }
 
+  /** The files of a kind that {@link #list} leaves out because they are invalid. */
+  List<Path> invalid(OperationKind kind) throws IOException {
+    String prefix = kind.name() + ".";
+    List<Path> invalid = new ArrayList<>();
+    for (String name : names(kind)) {
+      if (name.startsWith(prefix) && name.substring(prefix.length()).endsWith(SUFFIX)) {
+        Path file = directory(kind).resolve(name);
+        String subject = name.substring(prefix.length(), name.length() - SUFFIX.length());
+        if (readFile(kind, subject).isEmpty() && reported.contains(file) && Files.exists(file)) {
+          invalid.add(file);
+        }
+      }
+    }
+    return invalid;
+  }
+
   private interface Write {
     void run() throws IOException;
   }

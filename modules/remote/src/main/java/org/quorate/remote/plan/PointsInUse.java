@@ -35,10 +35,11 @@ public record PointsInUse(RecoveryFiles files, RunningPlans running, InstantSour
     }
   }
 
+  /** Fails if they are unknown. */
   public Set<String> ids() throws IOException {
     Set<String> ids = new HashSet<>();
-    current(file().read()).forEach(offer -> ids.addAll(offer.points()));
-    running.all().forEach(run -> ids.addAll(run.points()));
+    current(file().readIntact()).forEach(offer -> ids.addAll(offer.points()));
+    ids.addAll(running.points());
     return ids;
   }
 

@@ -71,6 +71,11 @@ public final class RunningPlans {
     return file().read().runs();
   }
 
+  /** The recovery points of all runs. Fails if they are unknown. */
+  List<String> points() throws IOException {
+    return file().readIntact().runs().stream().flatMap(run -> run.points().stream()).toList();
+  }
+
   /** Those of working nodes. */
   public List<Running> active() throws IOException {
     Set<NodeName> working = members.get();

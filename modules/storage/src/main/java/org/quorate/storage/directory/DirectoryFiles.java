@@ -3,6 +3,7 @@ package org.quorate.storage.directory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
@@ -140,7 +141,7 @@ public final class DirectoryFiles implements StoredFiles {
               file.size(),
               file.lastModifiedTime().toMillis() / 1000,
               backup ? BackupNotes.read(beside(path, NOTES)) : "",
-              backup && Files.exists(beside(path, KEPT)),
+              backup && !Files.notExists(beside(path, KEPT), LinkOption.NOFOLLOW_LINKS),
               backup ? ArchiveDamage.details(path) : BackupDetails.NONE));
     } catch (NoSuchFileException none) {
       return Optional.empty();

@@ -58,10 +58,11 @@ public final class Aliases {
     }
     StorageDefinition storage = config.storage(volume.storage()).orElse(null);
     StorageDefinition otherStorage = config.storage(other.storage()).orElse(null);
-    if (storage == null || otherStorage == null) {
-      return false;
-    }
     boolean sameName = fileName(volume).equals(fileName(other));
+    if (storage == null || otherStorage == null) {
+      // Nothing shows that a storage whose section is invalid is another place.
+      return sameName && config.skipped().containsKey(other.storage().value());
+    }
     if (!otherStorage.isDirectory()) {
       return sameName && samePool(storage, otherStorage);
     }

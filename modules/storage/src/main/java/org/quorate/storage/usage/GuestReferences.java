@@ -15,6 +15,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
+import org.quorate.model.Quoted;
 import org.quorate.model.VmId;
 import org.quorate.model.config.DriveKeys;
 import org.quorate.model.config.FileText;
@@ -25,12 +26,20 @@ import org.quorate.model.tree.Mount;
 
 /**
  * Reads the volumes and paths that the cluster's VMs and containers name. It is more lenient than
- * the parser that starts guests: a repeated option, a damaged section header, quotes or an invalid
- * drive property still protects the volume on that line.
+ * the parser that starts guests: a repeated option, a damaged section header or key, quotes or an
+ * invalid drive property still protects the volume on that line.
  */
 final class GuestReferences {
   private static final Pattern FILE = Pattern.compile("([1-9][0-9]{2,8})\\.conf");
   private static final Pattern PATH_IN_ARGS = Pattern.compile("(?<=^|[\\s=:'\"])/[^\\s,'\"]+");
+
+  private static final Pattern DISK =
+      Pattern.compile(
+          "(?<![\\w.-])[A-Za-z][\\w.-]{0,99}:(?:[\\w.-]{1,99}/){0,3}(?:vm|base|subvol|basevol)-[0-9]+-[\\w.+/-]+");
+
+  /** The options that name volumes without using them. */
+  private static final Set<String> MENTIONS_VOLUMES =
+      Set.of("description", UnfinishedVolumes.OPTION);
 
   /** Holds former values for comparison, not volumes in use. */
   private static final String CLOUD_INIT_SECTION = "special:cloudinit";
@@ -113,20 +122,24 @@ final class GuestReferences {
       OptionLine option = OptionLine.read(line).orElse(null);
       if (OptionLine.isHeader(line)) {
         section = line.replaceAll("[\\[\\]\\s\\h\\p{Cntrl}]", "");
-      } else if (option != null && !section.equals(CLOUD_INIT_SECTION)) {
-        for (String target : targets(option)) {
+      } else if (!OptionLine.isComment(line) && !section.equals(CLOUD_INIT_SECTION)) {
+        String key = option != null ? option.key() : Quoted.of(line.strip().split("[\\s:=]", 2)[0]);
+        List<String> targets = option != null ? targets(option) : List.of();
+        for (String target : targets.isEmpty() ? disksInDamagedLine(key, line) : targets) {
           references.add(
               new Reference(
-                  file.guest(),
-                  file.node(),
-                  section,
-                  option.key(),
-                  target,
-                  option.value().contains("media=cdrom")));
+                  file.guest(), file.node(), section, key, target, line.contains("media=cdrom")));
         }
       }
     }
     return references;
+  }
+
+  /** A line that is malformed, or has a wrong key, may have been a drive's. */
+  private static List<String> disksInDamagedLine(String key, String line) {
+    return MENTIONS_VOLUMES.contains(key) || !line.contains("-")
+        ? List.of()
+        : DISK.matcher(line).results().map(MatchResult::group).toList();
   }
 
   static List<String> targets(OptionLine option) {

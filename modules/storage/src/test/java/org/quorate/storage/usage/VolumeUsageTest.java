@@ -147,11 +147,24 @@ class VolumeUsageTest {
         "scsi0: \"twin:100/vm-100-disk-0.raw\" # data",
         "[PENDING]\nvirtio1: twin:100/vm-100-disk-0.raw",
         "[before]\nvmstate: twin:100/vm-100-disk-0.raw",
+        "scsi0 own:100/vm-100-disk-0.raw,size=4K",
+        "scsi0=twin:100/vm-100-disk-0.raw",
+        "scsi0: own:100/vm-100-disk-0.raw,size=4K\0\0",
+        "memory: 512 scsi0: own:100/vm-100-disk-0.raw",
+        "scs0: own:100/vm-100-disk-0.raw,size=4K",
         "[bad header\nsata0: twin:100/vm-100-disk-0.raw",
         "scsi0: none\r\nSCSI0 : twin:100/vm-100-disk-0.raw,cache=unknown,,\r"
       })
   void everyKindOfReferenceKeepsAVolume(String line) throws Exception {
     guest("node1/qemu-server/101.conf", line);
+    assertKept();
+  }
+
+  @Test
+  void aStorageWhoseSectionIsInvalidMayBeAnAlias() throws Exception {
+    define("dir: broken\n\tpath DIR/own\n\tnodes no_such/name\n");
+    assertThat(storages.config().skipped()).containsKey("broken");
+    guest("node1/qemu-server/101.conf", "scsi0: broken:100/vm-100-disk-0.raw");
     assertKept();
   }
 

@@ -32,7 +32,7 @@ public record OrphanedVolumes(
 
   @Override
   public boolean awaitsVolume(VmId vmid) throws IOException {
-    return ReassignmentRecord.isPendingFor(newVolumes.context().journal(), vmid);
+    return ReassignmentRecord.keepsVolumesOf(newVolumes.context().journal(), vmid);
   }
 
   @Override

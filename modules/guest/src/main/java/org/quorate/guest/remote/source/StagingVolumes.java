@@ -19,6 +19,7 @@ import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.model.remote.GuestOwnership;
 import org.quorate.model.replication.LocalDisks;
+import org.quorate.storage.StorageConfig;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
 
@@ -98,7 +99,9 @@ public record StagingVolumes(RemoteSyncSource.Node node, GuestOwnership ownershi
   }
 
   private boolean isRemoved(VolumeId volume) throws IOException {
-    return node.storages().config().storage(volume.storage()).isEmpty();
+    StorageConfig config = node.storages().config();
+    return config.storage(volume.storage()).isEmpty()
+        && !config.skipped().containsKey(volume.storage().value());
   }
 
   private boolean needs(VmId vmid, ContainerConfig config, VolumeId staging) throws IOException {

@@ -263,6 +263,16 @@ final class KeptReplica {
     return all.stream().filter(point -> kept.contains(point) || used.contains(point.id())).toList();
   }
 
+  /** As {@link #retained}; all if it is unknown which are in use. */
+  List<StoredPoint> retainedOrAll(History history) {
+    try {
+      return retained(history);
+    } catch (IOException unknown) {
+      log.warn("replica {} keeps all recovery points: {}", vmid, ErrorText.describe(unknown));
+      return history.manifest().points();
+    }
+  }
+
   /** No sync may be open. */
   void compact(History history) throws IOException {
     try {

@@ -211,7 +211,7 @@ final class PointWriter implements ReplicaIntake.IncomingPoint, KeptReplica.Writ
                   appender.disks()));
           history.commit(sealed.withPoints(points).withoutIncoming().withActivation(null));
           replica.full = null;
-          replica.keepOnly(history, replica.retained(history));
+          replica.keepOnly(history, replica.retainedOrAll(history));
           release();
         });
     afterwards.run();

@@ -170,7 +170,8 @@ public final class LocalReplicas {
     if (!notes.exist(node, guest) || integrity.isInUse(guest)) {
       return;
     }
-    if (notes.isObsolete(node, guest)) {
+    // The replica may be a later guest's, whose next sync rewrites a damaged catalog.
+    if (notes.isObsolete(node, guest) && !store.catalogs().isDamaged(guest)) {
       Replica replica = replicaRecords.read(guest).replica();
       Optional<ReplicaCatalog> current = store.catalogs().read(guest);
       if (replica

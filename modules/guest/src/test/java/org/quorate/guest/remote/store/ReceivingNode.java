@@ -72,6 +72,7 @@ final class ReceivingNode implements GuestOwnership {
   final GuestWiring wiring;
   final Map<String, String> options = new HashMap<>(Map.of(ReplicaOptions.RESERVE, "0"));
   final Set<String> inUse = new HashSet<>();
+  boolean useUnknown;
   final SortedMap<String, SourceDisk> disks = new TreeMap<>();
   final Set<NodeName> online = new HashSet<>(Set.of(StoppedGuests.NODE));
 
@@ -150,7 +151,12 @@ final class ReceivingNode implements GuestOwnership {
                 cluster),
             this,
             (_, key) -> Optional.ofNullable(options.get(key)),
-            () -> inUse,
+            () -> {
+              if (useUnknown) {
+                throw new IOException("runs.json is damaged");
+              }
+              return inUse;
+            },
             bridge -> bridge.startsWith("vmbr"),
             () -> now,
             upkeep -> {

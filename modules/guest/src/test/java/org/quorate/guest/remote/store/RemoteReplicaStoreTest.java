@@ -12,6 +12,7 @@ import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -275,6 +276,29 @@ class RemoteReplicaStoreTest {
     assertThat(node.volumes()).isEmpty();
     assertThat(node.store.indexes().all()).isEmpty();
     assertThat(node.claims()).isEmpty();
+  }
+
+  @Test
+  void aHistoryLosesNoFileThatItCannotAccountFor() throws Exception {
+    String point = node.sync();
+    Path history = node.historyDirectory();
+    Path notes = Files.writeString(history.resolve("repair.log"), "an administrator's");
+    node.store.survey();
+    ReplicaIndex index = node.index();
+    Path manifest = Files.move(history.resolve("manifest"), history.resolve("manifest.saved"));
+    // As after the restore of an older /etc/pve.
+    node.store
+        .indexes()
+        .write(
+            ReplicaIndex.parse(index.text().replaceFirst("\"points\":\\[.*?]", "\"points\":[]"))
+                .orElseThrow());
+    assertThat(node.index().points()).isEmpty();
+    node.store.survey();
+    Files.move(manifest, history.resolve("manifest"), StandardCopyOption.REPLACE_EXISTING);
+    node.store.survey();
+    assertThat(node.index().problem()).isNull();
+    assertThat(node.listed()).containsExactly(point);
+    assertThat(notes).exists();
   }
 
   @Test
@@ -633,6 +657,16 @@ class RemoteReplicaStoreTest {
             "vm-999999-disk-1.raw");
     assertSameImage(node.file(ID, "scsi0"), disk.content());
     assertSameImage(node.file(copy, "scsi0"), disk.content());
+  }
+
+  @Test
+  void syncsGoOnAndRemoveNoPointWhileTheirUseIsUnknown() throws Exception {
+    node.options.put(ReplicaOptions.KEEP, "keep-last=1");
+    String older = node.sync();
+    node.useUnknown = true;
+    String newer = syncChange(1, 42);
+    assertThatThrownBy(() -> node.store.prune(ID, progress)).hasMessageContaining("runs.json");
+    assertThat(node.listed()).containsExactly(newer, older);
   }
 
   @Test

@@ -1,16 +1,20 @@
 package org.quorate.guest.remote.store.history;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.commons.codec.digest.DigestUtils;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.GuestType;
@@ -34,6 +38,12 @@ public final class History {
   private static final String MANIFEST = "manifest";
   private static final String HEADER = "quorate-remote-replica 1 ";
   private static final String DEFINITION = ".guest";
+
+  /** Segments and definitions. Files with other names are not the history's, and stay. */
+  private static final Pattern DATA = Pattern.compile("[0-9a-f]{16}\\.log|[0-9a-f]{64}\\.guest");
+
+  private static final Pattern DATA_OR_TEMPORARY =
+      Pattern.compile("(" + DATA + ")(\\.tmp)?|" + MANIFEST + "\\.tmp");
   private static final ReadLimit LIMIT = ReadLimit.mebibytes(32);
 
   /** Throws unless this node may still change the directory. */
@@ -63,9 +73,16 @@ public final class History {
     return Files.exists(directory.resolve(MANIFEST));
   }
 
-  /** Creates an empty history unless there is one. Only root can enter its directory. */
+  /**
+   * Creates an empty history unless there is one, or a part of one. Only root can enter its
+   * directory.
+   */
   public static void create(Path directory, Guard guard) throws IOException {
     if (!exists(directory)) {
+      // An empty manifest would release the files of one that is lost, or cannot be read now.
+      if (!Files.notExists(directory.resolve(MANIFEST)) || !ownFiles(directory, DATA).isEmpty()) {
+        return;
+      }
       Files.createDirectories(
           directory,
           PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
@@ -180,13 +197,23 @@ public final class History {
     inUse.forEach(segment -> listed.add(segment.fileName()));
     manifest.logs().forEach(log -> log.segments().forEach(one -> listed.add(one.fileName())));
     manifest.points().forEach(point -> listed.add(point.definition() + DEFINITION));
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*.{log,guest,tmp}")) {
-      for (Path file : files) {
-        if (!listed.contains(String.valueOf(file.getFileName()))) {
-          guard.check();
-          Files.deleteIfExists(file);
-        }
+    for (Path file : ownFiles(directory, DATA_OR_TEMPORARY)) {
+      if (!listed.contains(String.valueOf(file.getFileName()))) {
+        guard.check();
+        Files.deleteIfExists(file);
       }
+    }
+  }
+
+  private static List<Path> ownFiles(Path directory, Pattern names) throws IOException {
+    try (Stream<Path> files = Files.list(directory)) {
+      return files
+          .filter(file -> names.matcher(String.valueOf(file.getFileName())).matches())
+          .toList();
+    } catch (NoSuchFileException none) {
+      return List.of();
+    } catch (UncheckedIOException failed) {
+      throw Objects.requireNonNull(failed.getCause());
     }
   }
 }
