@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.LocalDateTime;
 import java.util.ArrayList;
@@ -38,6 +39,7 @@ import org.quorate.storage.StoredFiles;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.key.KeyRing;
 import org.quorate.storage.key.KeyText;
+import org.quorate.storage.node.BackupPruning;
 import org.quorate.storage.node.NewDirectories;
 import org.quorate.storage.node.StorageStatus;
 import org.quorate.storage.node.Storages;
@@ -463,5 +465,47 @@ class PvesmDatastoreTest {
     Terminal listing = terminal();
     assertThat(listing.run("pvesm", "list", "store")).isZero();
     assertThat(listing.complained()).contains(backup + "' is damaged", "a.blob");
+  }
+
+  private void pruneToOne(String storage) throws IOException {
+    BackupPruning pruning = new BackupPruning(storages, new StorageId(storage));
+    pruning.prune(
+        pruning.mark(Retention.parse("keep-last=1"), Optional.empty(), Optional.empty(), _ -> true),
+        Progress.SILENT);
+  }
+
+  @Test
+  void pruningKeepsMisplacedBackups() throws IOException {
+    Path renamed = data.resolve("vm/100/2025-01-01T00:00:00Z");
+    Files.move(
+        storages.path(backUp("vm/101", 1)),
+        Files.createDirectories(renamed),
+        StandardCopyOption.REPLACE_EXISTING);
+    Path inner = storages.path(backUp("vm/100", 2)).resolve("inner");
+    Files.move(storages.path(backUp("vm/102", 1)), inner);
+    Path old = storages.path(backUp("vm/100", 3));
+    backUp("vm/100", 4);
+    pruneToOne("store");
+    assertThat(List.of(renamed, inner)).allMatch(Files::exists);
+    assertThat(old).doesNotExist();
+  }
+
+  @Test
+  void anArchiveWhoseProtectionCannotBeReadIsNotPruned() throws IOException {
+    ok("add dir dumps --content backup --path " + dir.resolve("dumps"));
+    Path dump = Files.createDirectories(dir.resolve("dumps/dump"));
+    Path old = Files.writeString(dump.resolve("vzdump-qemu-100-2026_01_01-00_00_00.tar"), "a");
+    Files.writeString(dump.resolve("vzdump-qemu-100-2026_01_02-00_00_00.tar"), "b");
+    Path marker = Path.of(old + ".protected");
+    Files.createSymbolicLink(marker, marker);
+    pruneToOne("dumps");
+    assertThat(old).exists();
+  }
+
+  @Test
+  void aDatastoreIsNotCreatedWhereAMissingStorageWouldBeMounted() {
+    refused(
+        "add datastore other --create-base-path 0 --path /mnt/pve/no-such-filer/store",
+        "add storage 'no-such-filer' first");
   }
 }

@@ -27,6 +27,12 @@ public record BackupId(String type, String id, Instant time) implements Comparab
    */
   private static final int COPY_SHIFT_MAX_SECONDS = 60;
 
+  /**
+   * What Linux's CIFS client stores in place of a colon, with the mount options {@code mapposix}
+   * (the default) and {@code mapchars}. The server and its other clients see these.
+   */
+  static final String MAPPED_COLONS = "\uf022\uf03a";
+
   private static final Pattern ID = Pattern.compile("\\w[\\w.-]{0,127}");
   private static final Comparator<BackupId> ORDER =
       Comparator.comparing(BackupId::type)
@@ -50,6 +56,19 @@ public record BackupId(String type, String id, Instant time) implements Comparab
     } catch (DateTimeException | IllegalArgumentException other) {
       return Optional.empty();
     }
+  }
+
+  /** As {@link #parse}, for a directory's path below the root, whose colons may be mapped. */
+  public static Optional<BackupId> ofDirectory(String path) {
+    Optional<BackupId> id = parse(path);
+    for (int at = 0; id.isEmpty() && at < MAPPED_COLONS.length() && !path.contains(":"); at++) {
+      id = parse(path.replace(MAPPED_COLONS.charAt(at), ':'));
+    }
+    return id;
+  }
+
+  static boolean isValidId(String id) {
+    return ID.matcher(id).matches();
   }
 
   /** What the backups of one guest or cluster have in common: {@code vm/100}. */

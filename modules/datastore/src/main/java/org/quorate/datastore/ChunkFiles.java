@@ -21,7 +21,7 @@ import org.quorate.model.io.ExplainedIOException;
 /** Finds a datastore's chunks, and knows which of them are damaged. */
 final class ChunkFiles {
   /** Has an empty file for each chunk that must be written again. */
-  private static final String DAMAGED = ".damaged";
+  static final String DAMAGED = ".damaged";
 
   /** A garbage collection renames a chunk at most twice. */
   private static final int LOOKUPS_MAX = 16;

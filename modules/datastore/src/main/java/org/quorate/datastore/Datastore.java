@@ -2,10 +2,15 @@ package org.quorate.datastore;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
@@ -154,7 +159,9 @@ public final class Datastore {
     List<BackupId> all = new ArrayList<>();
     for (String type : BackupId.TYPES) {
       for (String id : Directories.names(base.resolve(type))) {
-        all.addAll(list(type, id));
+        if (BackupId.isValidId(id)) {
+          all.addAll(list(type, id));
+        }
       }
     }
     requirePresent();
@@ -163,15 +170,67 @@ public final class Datastore {
 
   /** One group's backups, oldest first. */
   public List<BackupId> list(String type, String id) throws IOException {
-    List<BackupId> group = new ArrayList<>();
+    SortedSet<BackupId> group = new TreeSet<>();
     for (String time : Directories.names(base.resolve(type).resolve(id))) {
-      Optional<BackupId> name = BackupId.parse(type + "/" + id + "/" + time);
+      Optional<BackupId> name = BackupId.ofDirectory(type + "/" + id + "/" + time);
       if (name.isPresent() && contains(name.get())) {
         group.add(name.get());
       }
     }
     requirePresent();
-    return group;
+    return new ArrayList<>(group);
+  }
+
+  /**
+   * What is wrong with the directory apart from its listed backups, with remedies: backups and
+   * indexes out of their places, entries that cannot be examined, and backups that have vanished.
+   * It changes nothing.
+   */
+  public List<Message> unaccounted() throws IOException {
+    return isForeign() ? List.of() : ContentScan.forReport(this, false).unaccounted();
+  }
+
+  /** As {@link #unaccounted}, and records the backups, so that it is noticed if one vanishes. */
+  public List<Message> takeInventory() throws IOException {
+    requireWritable();
+    return ContentScan.forReport(this, true).unaccounted();
+  }
+
+  /** Gives up the backups that have vanished without a removal, and returns them. */
+  public Set<BackupId> forgetMissing() throws IOException {
+    requireWritable();
+    Set<BackupId> missing = ContentScan.forReport(this, false).missing();
+    new Inventory(this).forget(missing);
+    return missing;
+  }
+
+  /** Refuses a backup that has a directory inside it, which may be another backup. */
+  public void requireNothingInside(BackupId id) throws IOException {
+    Path directory = locate(id);
+    for (Path entry : Directories.entries(directory)) {
+      String name = String.valueOf(entry.getFileName());
+      // A directory in place of a file is only damage.
+      if (!Manifest.isFileName(name)
+          && !name.equals(Manifest.FILE)
+          && !Clutter.includes(name)
+          && !Directories.names(entry).isEmpty()) {
+        throw new ExplainedIOException(Unaccounted.inside(id, entry));
+      }
+    }
+  }
+
+  /** Why a backup that seems damaged may be intact: it was renamed, or a later release wrote it. */
+  public Optional<Message> whyPossiblyIntact(BackupId id) throws IOException {
+    Path directory = locate(id);
+    try {
+      return ContentScan.manifest(directory)
+          .filter(manifest -> !manifest.backup().equals(id.toString()))
+          .map(manifest -> Unaccounted.misplacedBackup(directory, manifest.backup()));
+    } catch (DamagedData damaged) {
+      return Optional.of(damaged.message()).filter(Manifest::isOfLaterRelease);
+    } catch (NoSuchFileException none) {
+      return Optional.empty();
+    }
   }
 
   /** Proxmox Backup Server writes a backup in place, and its manifest last. */
@@ -179,15 +238,38 @@ public final class Datastore {
     Path type = base.resolve(id.type());
     if (!Directories.isDirectory(type)
         || !Directories.isDirectory(type.resolve(id.id()))
-        || !Directories.isDirectory(directory(id))) {
+        || !Directories.isDirectory(locate(id))) {
       requirePresent();
       return false;
     }
     return !isForeign() || Directories.exists(directory(id).resolve(Manifest.FILE));
   }
 
+  /** It need not exist. */
   public Path directory(BackupId id) {
-    return base.resolve(id.toString());
+    try {
+      return locate(id);
+    } catch (IOException unknown) {
+      return base.resolve(id.toString()); // decisions about its existence use locate()
+    }
+  }
+
+  /** As {@link #directory}, which has mapped colons if a CIFS client wrote it. */
+  Path locate(BackupId id) throws IOException {
+    Path plain = base.resolve(id.toString());
+    if (!Directories.exists(plain)) {
+      for (char colon : BackupId.MAPPED_COLONS.toCharArray()) {
+        try {
+          Path mapped = base.resolve(id.toString().replace(':', colon));
+          if (Directories.exists(mapped)) {
+            return mapped;
+          }
+        } catch (InvalidPathException notInThisLocale) {
+          return plain; // a collection finds it as a misplaced backup
+        }
+      }
+    }
+    return plain;
   }
 
   /** Reads a backup's manifest, which needs no key. */
@@ -278,13 +360,13 @@ public final class Datastore {
 
   /** Reads a small changeable file beside a backup, such as its notes. These are not encrypted. */
   public Optional<String> annotation(BackupId id, String name) throws IOException {
-    return Directories.text(recordFile(directory(id), name));
+    return Directories.text(recordFile(locate(id), name));
   }
 
   /** Replaces or removes an {@link #annotation}. */
   public void annotate(BackupId id, String name, Optional<String> text) throws IOException {
     requireWritable();
-    Path file = recordFile(directory(id), name);
+    Path file = recordFile(locate(id), name);
     if (text.isPresent()) {
       require(id);
       save(file, text.get());

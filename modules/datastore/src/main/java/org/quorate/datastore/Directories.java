@@ -24,6 +24,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import org.quorate.datastore.format.DamagedData;
 import org.quorate.datastore.format.RegularFile;
 import org.quorate.model.Message;
@@ -45,6 +46,8 @@ final class Directories {
 
   private static final FileAttribute<?> PRIVATE_FILE = mode("rw-------");
   private static final String PROBE = ".probe";
+  private static final Pattern UUID_TEXT =
+      Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
   private static final Logger LOG = LoggerFactory.getLogger(Directories.class);
 
   /** A file operation. */
@@ -118,8 +121,16 @@ final class Directories {
   static List<String> currentNames(Path directory) throws IOException {
     revalidateName(directory);
     refuseLink(directory);
+    dropCachedListing(directory);
+    return names(directory);
+  }
+
+  static void dropCachedListing(Path directory) {
     attempt(() -> Files.delete(ensure(directory.resolve(PROBE))));
-    return names(directory).stream().filter(name -> !name.equals(PROBE)).toList();
+  }
+
+  static boolean isUuid(String name) {
+    return UUID_TEXT.matcher(name).matches();
   }
 
   /** A small file's content; empty if there is none. */
@@ -181,21 +192,30 @@ final class Directories {
     return attributes(path).isPresent();
   }
 
-  /** Sorted; none if there is no such directory. */
+  /** Sorted, without {@link Clutter}; none if there is no such directory. */
   static List<String> names(Path directory) throws IOException {
     if (!isDirectory(directory)) {
       return List.of();
     }
-    List<String> names = new ArrayList<>();
+    return entries(directory).stream()
+        .map(entry -> String.valueOf(entry.getFileName()))
+        .filter(name -> !Clutter.includes(name))
+        .toList();
+  }
+
+  /** Sorted. Unlike a name, a path keeps bytes that are not valid in the locale. */
+  static List<Path> entries(Path directory) throws IOException {
+    List<Path> all = new ArrayList<>();
     try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
-      entries.forEach(entry -> names.add(String.valueOf(entry.getFileName())));
+      entries.forEach(all::add);
     } catch (NoSuchFileException | NotDirectoryException none) {
       return List.of();
     } catch (DirectoryIteratorException failed) {
       throw Objects.requireNonNull(failed.getCause());
     }
-    names.sort(null);
-    return names;
+    all.removeIf(entry -> entry.endsWith(PROBE));
+    all.sort(null);
+    return all;
   }
 
   /** Never creates the parent, which is missing if the datastore has vanished. */

@@ -17,6 +17,7 @@ import java.util.regex.Pattern;
 import org.quorate.datastore.format.BlobCodec;
 import org.quorate.datastore.format.Digest;
 import org.quorate.model.ByteSize;
+import org.quorate.model.Message;
 import org.quorate.model.Plural;
 import org.quorate.model.process.Fsync;
 
@@ -34,6 +35,8 @@ public final class GarbageCollection {
   /** {@code DIGEST}, or {@code DIGEST.GENERATION.NUMBER.trash}. */
   private static final Pattern ENTRY =
       Pattern.compile("([0-9a-f]{64})(?:\\.([0-9a-f-]{36})\\.\\d+\\.trash)?");
+
+  private static final Pattern CHUNK_DIRECTORY = Pattern.compile("[0-9a-f]{4}");
 
   /**
    * @param time of the end, in seconds since 1970
@@ -91,12 +94,24 @@ public final class GarbageCollection {
     this.codec = codec;
   }
 
+  static boolean isChunkDirectory(String name) {
+    return CHUNK_DIRECTORY.matcher(name).matches();
+  }
+
   /** Needs no key. */
   public static Result run(Datastore store, Consumer<String> log) throws IOException {
+    return run(store, log, misplaced -> log.accept(misplaced.text()));
+  }
+
+  /**
+   * @param misplaced gets each backup and index that is not in its place, and keeps its chunks
+   */
+  public static Result run(Datastore store, Consumer<String> log, Consumer<Message> misplaced)
+      throws IOException {
     store.requireWritable();
     store.requireCoherentMount();
     try (BlobCodec codec = new BlobCodec(Optional.empty())) {
-      Result result = new GarbageCollection(store, new Progress(log), codec).collect();
+      Result result = new GarbageCollection(store, new Progress(log), codec).collect(misplaced);
       FreeSpace.reserve(store.root());
       store.saveResult(JOB, result, log);
       return result;
@@ -107,13 +122,14 @@ public final class GarbageCollection {
     return store.jobRecord(JOB, Result.class);
   }
 
-  private Result collect() throws IOException {
+  private Result collect(Consumer<Message> misplaced) throws IOException {
     Writers writers = new Writers(store);
     new Removals(store).finish();
     writers.clearDead();
     TrashGenerations earlier = TrashGenerations.read(store, writers);
     UsedChunks used = UsedChunks.mark(store, progress);
     progress.line("read the indexes of " + Plural.of(used.backups(), "backup"));
+    used.misplaced().forEach(misplaced);
     sweep(used.digests(), earlier);
     earlier.forgetReleased();
     List<RunningWriter> running = writers.current();
@@ -150,7 +166,10 @@ public final class GarbageCollection {
   }
 
   private void sweep(DigestSet used, TrashGenerations earlier) throws IOException {
-    List<String> directories = Directories.names(store.root().resolve(Datastore.CHUNKS));
+    List<String> directories =
+        Directories.names(store.root().resolve(Datastore.CHUNKS)).stream()
+            .filter(GarbageCollection::isChunkDirectory)
+            .toList();
     int done = 0;
     for (String directory : directories) {
       progress.step("finding unused chunks", done++, directories.size());

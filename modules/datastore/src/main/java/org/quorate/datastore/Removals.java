@@ -5,7 +5,9 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.regex.Pattern;
 import org.quorate.model.Message;
@@ -40,6 +42,7 @@ final class Removals {
 
   void remove(BackupId id) throws IOException {
     for (int attempt = 0; store.contains(id); attempt++) {
+      store.requireNothingInside(id);
       if (attempt == ATTEMPTS_MAX) {
         throw new ExplainedIOException(
             Message.of(
@@ -68,11 +71,15 @@ final class Removals {
                 store.directory(id)));
       }
       // Without room for a directory, freeing space matters more than a pin of this very moment.
+      if (!guarded) {
+        new Inventory(store).forget(List.of(id));
+      }
+      Path directory = store.locate(id);
       if (!Directories.renameIfPresent(
-          store.directory(id), guarded ? destination.resolve("backup") : destination)) {
+          directory, guarded ? destination.resolve(Inventory.name(id)) : destination)) {
         return false;
       }
-      Fsync.syncName(store.directory(id));
+      Fsync.syncName(directory);
       return true;
     } catch (AccessDeniedException denied) {
       throw new ExplainedIOException(
@@ -82,15 +89,53 @@ final class Removals {
               store.directory(id)),
           denied);
     } finally {
-      Directories.attempt(() -> FileTree.remove(destination));
+      Directories.attempt(() -> complete(destination));
     }
   }
 
   /** Completes interrupted removals. */
   void finish() throws IOException {
-    for (String name : Directories.names(removed)) {
-      Directories.attempt(() -> FileTree.remove(removed.resolve(name)));
+    for (Path destination : destinations(false)) {
+      Directories.attempt(() -> complete(destination));
     }
+  }
+
+  /** An empty destination is deleted as such, because a backup may arrive in it at any time. */
+  private void complete(Path destination) throws IOException {
+    if (Directories.names(destination).isEmpty()) {
+      Files.deleteIfExists(destination);
+      return;
+    }
+    List<BackupId> backups = backupsIn(destination);
+    new Inventory(store).forget(backups);
+    FileTree.remove(destination);
+    // An NFS client may have added the entry again, through the directory's handle.
+    for (BackupId id : backups) {
+      if (!store.list(id.type(), id.id()).contains(id)) {
+        new Inventory(store).forget(List.of(id));
+      }
+    }
+  }
+
+  /** The backups that are gone from their places, and may still be in the {@link Inventory}. */
+  Set<BackupId> unfinished(boolean current) throws IOException {
+    Set<BackupId> backups = new HashSet<>();
+    for (Path destination : destinations(current)) {
+      backups.addAll(backupsIn(destination));
+    }
+    return backups;
+  }
+
+  private static List<BackupId> backupsIn(Path destination) throws IOException {
+    return Directories.names(destination).stream()
+        .flatMap(name -> Inventory.parse(name).stream())
+        .toList();
+  }
+
+  /** Whatever else is there was not put there by a removal. */
+  private List<Path> destinations(boolean current) throws IOException {
+    return (current ? Directories.currentNames(removed) : Directories.names(removed))
+        .stream().filter(Directories::isUuid).map(removed::resolve).toList();
   }
 
   void pin(BackupId id, String name) throws IOException {
@@ -111,9 +156,9 @@ final class Removals {
       }
       throw FreeSpace.explained(store.root(), failed);
     }
-    for (String destination : Directories.currentNames(removed)) {
+    for (Path destination : destinations(true)) {
       try {
-        Files.deleteIfExists(removed.resolve(destination));
+        Files.deleteIfExists(destination);
       } catch (DirectoryNotEmptyException used) {
         // That removal has happened; the check below tells whether it was this backup's.
       }
@@ -131,7 +176,7 @@ final class Removals {
   }
 
   List<String> pins(BackupId id) throws IOException {
-    return Directories.names(store.directory(id)).stream()
+    return Directories.names(store.locate(id)).stream()
         .filter(name -> name.startsWith(PIN))
         .map(name -> name.substring(PIN.length()))
         .toList();

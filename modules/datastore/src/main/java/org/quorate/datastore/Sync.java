@@ -32,7 +32,7 @@ import org.quorate.model.io.ExplainedIOException;
  */
 public final class Sync {
   /** In the target: {@code SOURCE/UUID} for each backup of a source that it has received. */
-  private static final String RECEIVED = ".synced";
+  static final String RECEIVED = ".synced";
 
   /** An annotation: the identities of the datastores through which a copy came. */
   static final String ORIGIN = "origin";
@@ -144,6 +144,10 @@ public final class Sync {
         }
       }
     }
+    obsolete.removeIf(name -> !Directories.isUuid(name));
+    if (!obsolete.isEmpty() && !from.unaccounted().isEmpty()) {
+      obsolete.clear(); // their backups may only be out of their places
+    }
     for (String uuid : obsolete) {
       Files.deleteIfExists(received.resolve(uuid));
     }
@@ -223,6 +227,7 @@ public final class Sync {
                 "the target has different backups of that name and of each second in the next minute: remove one of them"));
       }
       if (writer.commitAs(name, backup.manifest())) {
+        new Inventory(to).add(name);
         progress.line(
             "%s: copied%s, %s new"
                 .formatted(

@@ -17,7 +17,7 @@ import org.quorate.datastore.format.Digest;
  * the deletion, because the next collection takes that trash into its own generation.
  */
 final class TrashGenerations {
-  private static final String DIRECTORY = ".generations";
+  static final String DIRECTORY = ".generations";
 
   private final Path directory;
   private final Set<String> recorded = new HashSet<>();
@@ -32,8 +32,8 @@ final class TrashGenerations {
     TrashGenerations all = new TrashGenerations(store.root().resolve(DIRECTORY));
     Map<String, List<String>> awaited = new HashMap<>();
     for (String generation : Directories.names(all.directory)) {
-      if (generation.startsWith(".")) {
-        continue; // being written
+      if (!Directories.isUuid(generation)) {
+        continue; // being written, or not the datastore's
       }
       Path file = all.directory.resolve(generation);
       String text = Directories.text(file).orElse("");

@@ -24,6 +24,7 @@ import org.quorate.model.process.HostProcess;
 final class Writers {
   static final String RUNNING = ".running";
   private static final String TEMPORARY = ".tmp";
+  private static final String ABORTED = ".aborted" + TEMPORARY;
   private static final Pattern NAME =
       Pattern.compile(
           "(?<host>[^_]*)_(?<started>\\d{1,12})_(?<machine>[^_]+)_(?<pid>\\d{1,9})_(?<process>[^_]+)_.+");
@@ -109,7 +110,7 @@ final class Writers {
 
   /** Safe even if the writer is alive: its commit fails. */
   void abort(String name) throws IOException {
-    Path aborted = running.resolve(name + ".aborted" + TEMPORARY);
+    Path aborted = running.resolve(name + ABORTED);
     Directories.Action fence = () -> Directories.renameIfPresent(staged(name), aborted);
     if (!FreeSpace.withReserve(store.root(), fence)) {
       FileTree.remove(scratch(name));
@@ -122,7 +123,7 @@ final class Writers {
   /** Aborts this host's writers whose process has ended, and removes what ended writers left. */
   void clearDead() throws IOException {
     for (String name : Directories.names(running)) {
-      if (name.endsWith(TEMPORARY)) {
+      if (name.endsWith(TEMPORARY) && isEntry(name)) {
         String owner = name.substring(0, name.indexOf('.'));
         if (!OPEN.contains(owner) && !Directories.exists(staged(owner))) {
           Directories.attempt(() -> FileTree.remove(running.resolve(name)));
@@ -131,6 +132,11 @@ final class Writers {
         abort(name);
       }
     }
+  }
+
+  /** Whether the name is a writer's, or that of what one has left. */
+  static boolean isEntry(String name) {
+    return !name.contains(".") || name.endsWith(ABORTED) || NAME.matcher(name).matches();
   }
 
   private static boolean isDead(String name) throws IOException {

@@ -21,6 +21,7 @@ import java.nio.file.attribute.FileTime;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -149,7 +150,7 @@ class GarbageCollectionTest {
       throws IOException {
     Path chunk = Files.writeString(outside.resolve("f".repeat(64)), "");
     Files.createSymbolicLink(root.resolve(".chunks/ffff"), outside);
-    Files.createSymbolicLink(root.resolve(".removed/link"), outside);
+    Files.createSymbolicLink(root.resolve(".removed/" + UUID.randomUUID()), outside);
     collect(store);
     assertThat(chunk).exists();
     Files.createSymbolicLink(

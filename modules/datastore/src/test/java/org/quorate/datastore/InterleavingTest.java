@@ -286,7 +286,9 @@ class InterleavingTest {
         case IGNORES_WRITERS -> directory.endsWith(".running") ? List.of() : entries;
         case REUSES_FIRST_MARK ->
             directory.endsWith("vm/100")
-                ? firstListings.computeIfAbsent(directory, _ -> entries)
+                ? firstListings.computeIfAbsent(directory, _ -> entries).stream()
+                    .filter(entries::contains)
+                    .toList()
                 : entries;
       };
     }

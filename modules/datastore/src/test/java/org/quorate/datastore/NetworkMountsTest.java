@@ -23,6 +23,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,6 +35,9 @@ import org.quorate.testing.Suite;
 @EnabledIfSystemProperty(named = "quorate.test.zfs", matches = "false")
 class NetworkMountsTest {
   private static final String SQUASHED = "/srv/nfs/squashed";
+
+  /** The directory of Samba's share. */
+  private static final Path SHARED = Path.of("/srv/cifs");
 
   /** The commands that undo the setup, last step first. */
   private static final Deque<List<String>> UNDO = new ArrayDeque<>();
@@ -172,6 +176,50 @@ class NetworkMountsTest {
     assertThat(second.root().resolve(BackupId.VM)).doesNotExist();
     Directories.rename(hidden, type);
     assertThat(UsedChunks.mark(second, silent).backups()).isOne();
+  }
+
+  private Datastore onServer() throws IOException {
+    return Datastore.open(SHARED.resolve(first.root().getFileName()), Optional.empty());
+  }
+
+  @Test
+  void whatWasWrittenOverSmbIsUsedDirectlyOnTheServer() throws Exception {
+    open(Share.CIFS);
+    BackupId kept = backUp(first, 0, 1, 2);
+    BackupId pruned = backUp(first, 1, 3);
+    assertThat(collect(first).removedChunks()).isZero();
+    Datastore direct = onServer();
+    assertThat(Directories.names(direct.root().resolve("vm/100")))
+        .contains("2026-12-19T18\uf02200\uf02200Z");
+    assertThat(direct.list()).containsExactly(kept, pruned);
+    assertThat(direct.unaccounted()).isEmpty();
+    direct.remove(pruned);
+    assertThat(collect(direct).removedChunks()).isOne();
+    assertThat(Verification.all(direct, _ -> {}).ok()).isTrue();
+    assertRestores(direct, kept);
+    assertThat(collect(second).removedChunks()).isZero();
+    assertRestores(second, kept);
+  }
+
+  @Test
+  void whatWasWrittenDirectlyKeepsItsChunksUnderSambasShortNames() throws Exception {
+    open(Share.CIFS);
+    Datastore direct = onServer();
+    BackupId kept = backUp(direct, 0, 1, 2);
+    direct.remove(backUp(direct, 1, 3));
+    assertThat(direct.takeInventory()).isEmpty();
+    assertThat(second.list()).isEmpty();
+    assertThat(second.unaccounted()).singleElement().asString().contains(kept.toString(), "U+F022");
+    assertThat(collect(second).removedChunks()).isOne();
+    assertRestores(direct, kept);
+
+    // The remedy.
+    Files.move(
+        direct.directory(kept), direct.root().resolve(kept.toString().replace(':', '\uf022')));
+    assertThat(collect(first).backups()).isOne();
+    assertThat(first.unaccounted()).isEmpty();
+    assertRestores(first, kept);
+    assertRestores(direct, kept);
   }
 
   @ParameterizedTest

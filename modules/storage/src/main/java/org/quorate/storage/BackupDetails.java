@@ -11,7 +11,7 @@ import org.quorate.model.Message;
  *
  * @param fingerprint of its key; empty text if it is not encrypted
  * @param pins the operations that need it, such as live restores
- * @param unreadable an I/O error, because of which the other facts are incomplete
+ * @param unreadable why the other facts are incomplete, such as an I/O error; retention keeps it
  * @param suspect why it may lack data although it is intact
  */
 public record BackupDetails(

@@ -48,12 +48,20 @@ public final class MaintenanceMethods implements MethodSet {
                     "abort-writer",
                     Type.matching("\\w[\\w.-]{0,254}"),
                     "First abort this unfinished backup of a host that is gone; the last collection's log names it")
+                .optional(
+                    "forget-missing",
+                    Type.BOOLEAN,
+                    "Give up the backups that have vanished without a removal, and delete their chunks")
                 .build(),
             administrator,
             call ->
                 maintenance
                     .collect(
-                        call.tasks(), call.user(), storage(call), call.optional("abort-writer"))
+                        call.tasks(),
+                        call.user(),
+                        storage(call),
+                        call.optional("abort-writer"),
+                        call.flag("forget-missing", false))
                     .toString()),
         new Method(
             Verb.POST,

@@ -19,6 +19,7 @@ import org.quorate.model.Message;
 import org.quorate.model.ObjectKind;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
+import org.quorate.model.config.StorageTrait;
 import org.quorate.model.tree.Tree;
 import org.quorate.storage.Content;
 import org.quorate.storage.DirectoryLayout;
@@ -42,6 +43,9 @@ final class ContentMethods implements MethodSet {
   private static final String VOLUME = CONTENT + "/{volume}";
   private static final List<String> VOLUME_KINDS =
       List.of(Content.IMAGES.word(), Content.ROOTDIR.word());
+
+  /** They travel in a header. 'pvesm verify' shows all. */
+  private static final int MAX_WARNINGS = 3;
 
   private final Storages storages;
   private final Tree tree;
@@ -177,6 +181,14 @@ final class ContentMethods implements MethodSet {
           }
         }
       }
+    }
+    // The names are those of any guest's backups.
+    if (storage.has(StorageTrait.DEDUPLICATED)
+        && kind.map(Content.BACKUP.word()::equals).orElse(true)
+        && call.may("/storage/" + storage.id(), "Datastore.Allocate")) {
+      storages.datastores().openWithoutKey(storage.id()).unaccounted().stream()
+          .limit(MAX_WARNINGS)
+          .forEach(call::warn);
     }
     return rows;
   }

@@ -31,7 +31,8 @@ final class MaintenanceCommands {
         arguments,
         ApiCommand.of("gc", Verb.POST, PATH + "gc")
             .arguments("storage")
-            .example("pvesm gc backups"),
+            .example("pvesm gc backups")
+            .example("pvesm gc backups --forget-missing 1"),
         ApiCommand.of("sync", Verb.POST, PATH + "sync")
             .arguments("storage", "target")
             .example("pvesm sync backups offsite"),

@@ -125,6 +125,14 @@ public final class Index {
     return file.endsWith(".fidx") || file.endsWith(".didx");
   }
 
+  /** Whether a file of any name begins like an index. */
+  public static boolean hasMagic(Path file) throws IOException {
+    try (FileChannel channel = RegularFile.open(file)) {
+      long magic = channel.size() < HEADER ? 0 : fill(channel, Long.BYTES).getLong(0);
+      return magic == FIXED || magic == DYNAMIC;
+    }
+  }
+
   /** Reads and checks an index of either kind. */
   public static Index read(Path file) throws IOException {
     try (FileChannel channel = RegularFile.open(file)) {

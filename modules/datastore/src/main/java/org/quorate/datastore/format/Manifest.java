@@ -92,6 +92,12 @@ public record Manifest(
     }
   }
 
+  /** Whether {@link #parse} has refused a file only because of its version. */
+  public static boolean isOfLaterRelease(Message damage) {
+    return damage.code().equals("datastore.newer-format")
+        || (damage.arguments().get("cause") instanceof Message cause && isOfLaterRelease(cause));
+  }
+
   public byte[] encode() {
     return JSON.writeValueAsBytes(this);
   }

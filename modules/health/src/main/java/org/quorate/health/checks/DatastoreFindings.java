@@ -61,6 +61,9 @@ final class DatastoreFindings {
                     .ifPresent(backup -> add.accept(suspect(state, suspects, backup)));
               }
               survey.writers().forEach(writer -> add.accept(unfinished(state, writer)));
+              if (!survey.unaccounted().isEmpty()) {
+                add.accept(unaccounted(state, survey.unaccounted()));
+              }
             });
     return List.copyOf(findings.values());
   }
@@ -162,6 +165,20 @@ final class DatastoreFindings {
             .about(Finding.VMID, backup.id())
             .about(Finding.ACCESS, "/vms/" + backup.id() + " /storage/" + storage)
         : finding;
+  }
+
+  private static Finding unaccounted(DatastoreState state, List<Message> found) {
+    return Finding.warning(
+        id(state, "unaccounted"),
+        Message.of(
+            "finding.datastores.unaccounted",
+            "{datastore} has misplaced, missing or unknown content: {reason}",
+            state.instance().label(),
+            Message.joined("; ", found)),
+        Message.of(
+            "remedy.datastores.unaccounted",
+            "Run 'pvesm verify {storage}', which names every such entry with its remedy. To keep a backup, protect it instead of renaming it.",
+            state.instance().id()));
   }
 
   private static Finding unfinished(DatastoreState state, RunningWriter writer) {

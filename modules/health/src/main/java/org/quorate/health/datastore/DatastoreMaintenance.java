@@ -74,8 +74,10 @@ public final class DatastoreMaintenance {
 
   /**
    * @param abortedWriter an unfinished backup to give up first
+   * @param forgetMissing whether to give up the backups that have vanished without a removal
    */
-  public Upid collect(Tasks tasks, UserId user, StorageId id, Optional<String> abortedWriter)
+  public Upid collect(
+      Tasks tasks, UserId user, StorageId id, Optional<String> abortedWriter, boolean forgetMissing)
       throws IOException {
     return start(
         tasks,
@@ -86,7 +88,10 @@ public final class DatastoreMaintenance {
           if (abortedWriter.isPresent()) {
             store.abortWriter(abortedWriter.get());
           }
-          var logged = GarbageCollection.run(store, log::line);
+          if (forgetMissing) {
+            store.forgetMissing().forEach(gone -> log.line("gave up the missing backup " + gone));
+          }
+          var logged = GarbageCollection.run(store, log::line, found -> log.warn(found.text()));
           return Optional.empty();
         });
   }
@@ -98,6 +103,7 @@ public final class DatastoreMaintenance {
         new Slot(id, MaintenanceJob.VERIFY),
         log -> {
           Datastore store = storages.datastores().openForVerification(id);
+          store.unaccounted().forEach(found -> log.warn(found.text()));
           Verification.Result result = Verification.all(store, RestoreChecks::run, log::line);
           storages.datastores().suspects(store).warn(store.list(), log);
           return VerificationVerdict.of(result, log);
@@ -140,7 +146,7 @@ public final class DatastoreMaintenance {
     if (states.of(state.instance()).isDueOn(node, job)) {
       var started =
           switch (job) {
-            case GC -> collect(tasks, UserId.ROOT, id, Optional.empty());
+            case GC -> collect(tasks, UserId.ROOT, id, Optional.empty(), false);
             case VERIFY -> verify(tasks, UserId.ROOT, id);
             // An invalid target fails inside the task, so that it is recorded.
             case SYNC ->

@@ -34,6 +34,7 @@ import org.quorate.storage.tracking.SuspectBackups;
  *     1970
  * @param bootTests the last one of each group of backups
  * @param suspects those of each guest; apart from the problems, whose kinds older nodes must know
+ * @param unaccounted the first of {@link Datastore#unaccounted}
  */
 public record DatastoreSurvey(
     boolean readOnly,
@@ -46,9 +47,13 @@ public record DatastoreSurvey(
     Map<String, Long> configurations,
     Map<String, LastBoot> bootTests,
     Optional<DatastoreUsage> usage,
-    List<Suspects> suspects) {
+    List<Suspects> suspects,
+    List<Message> unaccounted) {
   /** For each kind, since {@code /etc/pve} is small. The counts are complete. */
   private static final int MAX_PROBLEMS = 20;
+
+  /** A verification names all. */
+  private static final int MAX_UNACCOUNTED = 3;
 
   static final int MAX_REASON_CHARS = 400;
 
@@ -106,6 +111,7 @@ public record DatastoreSurvey(
   public DatastoreSurvey {
     problems = List.copyOf(problems);
     writers = List.copyOf(writers);
+    unaccounted = List.copyOf(Objects.requireNonNullElse(unaccounted, List.of()));
     configurations = Collections.unmodifiableMap(new TreeMap<>(configurations));
     // Earlier records have none.
     bootTests =
@@ -129,6 +135,7 @@ public record DatastoreSurvey(
           Map.of(),
           Map.of(),
           Optional.empty(),
+          List.of(),
           List.of());
     }
     if (!readOnly) {
@@ -179,7 +186,9 @@ public record DatastoreSurvey(
             .flatMap(group -> suspectsOf(group).stream())
             .sorted(Comparator.comparing(found -> !found.newest()))
             .limit(MAX_PROBLEMS)
-            .toList());
+            .toList(),
+        (readOnly ? store.unaccounted() : store.takeInventory())
+            .stream().limit(MAX_UNACCOUNTED).toList());
   }
 
   private static Optional<Suspects> suspectsOf(List<Examined> newestFirst) {

@@ -50,6 +50,8 @@ public record DatastoreSync(StorageId source, StorageId target, boolean again, b
   void run(Storages storages, Progress log) throws IOException {
     Datastore from = storages.datastores().open(source);
     Datastore to = storages.datastores().openForWriting(target);
+    List<Message> unaccounted = from.unaccounted();
+    unaccounted.forEach(found -> log.warn(found.text()));
     Set<BackupId> chosen = new HashSet<>();
     List<BackupFailure> failed = new ArrayList<>();
     int withheld = 0;
@@ -89,7 +91,7 @@ public record DatastoreSync(StorageId source, StorageId target, boolean again, b
               .formatted(target, source));
     }
     failed.addAll(Sync.run(from, to, chosen::contains, again, log::line).failed());
-    prune(storages, from, to, chosen, log);
+    prune(storages, from, to, chosen, unaccounted.isEmpty(), log);
     if (!failed.isEmpty()) {
       throw new ExplainedIOException(
           Message.of(
@@ -110,9 +112,18 @@ public record DatastoreSync(StorageId source, StorageId target, boolean again, b
     }
   }
 
-  /** Other guests' backups in the target are left to the jobs that made them. */
+  /**
+   * Other guests' backups in the target are left to the jobs that made them.
+   *
+   * @param complete whether a backup that the source does not list was removed
+   */
   private void prune(
-      Storages storages, Datastore from, Datastore to, Set<BackupId> originals, Progress log)
+      Storages storages,
+      Datastore from,
+      Datastore to,
+      Set<BackupId> originals,
+      boolean complete,
+      Progress log)
       throws IOException {
     Set<String> groups = originals.stream().map(BackupId::group).collect(Collectors.toSet());
     Optional<String> retention = storages.definition(target).option("prune-backups");
@@ -132,7 +143,7 @@ public record DatastoreSync(StorageId source, StorageId target, boolean again, b
                           .isPresent()));
       // A newer backup's boot test may still be running in the source.
       for (StoredFile booted : lastBooted(marks.keySet())) {
-        if (original(booted, from, to).filter(originals::contains).isPresent()) {
+        if (!complete || original(booted, from, to).filter(originals::contains).isPresent()) {
           marks.remove(booted);
         }
       }

@@ -280,7 +280,9 @@ class DatastoreMaintenanceTest {
     assertThat(findings()).containsExactly("warning job-slow");
     assertThatThrownBy(
             () ->
-                node(2).maintenance().collect(node(2).tasks(), UserId.ROOT, MAIN, Optional.empty()))
+                node(2)
+                    .maintenance()
+                    .collect(node(2).tasks(), UserId.ROOT, MAIN, Optional.empty(), false))
         .hasMessageContaining("already running on node 'node1'");
     cluster.host(1).reports = false;
     reach(2, "copy");
@@ -390,9 +392,75 @@ class DatastoreMaintenanceTest {
     assertThat(after(Duration.ZERO)).isEmpty();
     assertThat(findings()).containsExactlyInAnyOrder("warning job-failed", "warning unreadable");
     Files.move(dir.resolve("away"), dir.resolve("main"));
-    node(2).maintenance().collect(node(2).tasks(), UserId.ROOT, MAIN, Optional.empty());
+    node(2).maintenance().collect(node(2).tasks(), UserId.ROOT, MAIN, Optional.empty(), false);
     finish();
     assertThat(findings()).isEmpty();
+  }
+
+  @Test
+  void aMisplacedBackupIsAFindingAndAWarningOfEachJob() throws Exception {
+    define(NO_JOBS, NO_JOBS);
+    Path own = store(MAIN).directory(backUp(MAIN, "vm", "100"));
+    Path renamed = Files.move(own, Path.of(own + ".keep"));
+    List<String> warnings = new ArrayList<>();
+    collect(false);
+    node(1).maintenance().verify(node(1).tasks(), UserId.ROOT, MAIN);
+    node(1)
+        .maintenance()
+        .sync(node(1).tasks(), UserId.ROOT, new DatastoreSync(MAIN, COPY, false, true));
+    Progress log =
+        new Progress() {
+          @Override
+          public void line(String text) {}
+
+          @Override
+          public void warn(String text) {
+            warnings.add(text);
+          }
+        };
+    assertThat(finish(log)).containsExactly("OK", "OK", "OK");
+    assertThat(warnings).hasSize(3).allMatch(text -> text.contains(renamed.toString()));
+    assertThat(findings()).containsExactly("warning unaccounted");
+    Files.move(renamed, own);
+    after(Duration.ofHours(1));
+    assertThat(findings()).isEmpty();
+  }
+
+  @Test
+  void aScheduledCollectionStopsAtAVanishedBackupUntilItIsForgotten() throws Exception {
+    define(ONLY_GC, NO_JOBS);
+    BackupId backup = backUp(MAIN, "vm", "100");
+    Path chunk = store(MAIN).chunkFile(store(MAIN).backup(backup).index("data.didx").digest(0));
+    after(Duration.ZERO);
+    Files.move(dir.resolve("main/vm"), dir.resolve("away"));
+    after(DAY);
+    assertThat(finish()).singleElement().asString().contains(backup.toString());
+    assertThat(chunk).exists();
+    assertThat(findings()).containsExactlyInAnyOrder("warning unaccounted", "warning job-failed");
+    collect(true);
+    assertThat(finish()).containsExactly("OK");
+    assertThat(chunk).doesNotExist();
+    assertThat(findings()).isEmpty();
+  }
+
+  @Test
+  void aSourceThatIsEmptyOrUnmountedCostsTheTargetNothing() throws Exception {
+    define(NO_JOBS, NO_JOBS + "\tprune-backups keep-last=1\n");
+    List<BackupId> copies = List.of(backUp(COPY, "vm", "100"), backUp(COPY, "vm", "100"));
+    DatastoreSync sync = new DatastoreSync(MAIN, COPY, false, true);
+    node(1).maintenance().sync(node(1).tasks(), UserId.ROOT, sync);
+    assertThat(finish()).containsExactly("OK");
+    Files.move(dir.resolve("main"), dir.resolve("away"));
+    Files.createDirectory(dir.resolve("main"));
+    node(1).maintenance().sync(node(1).tasks(), UserId.ROOT, sync);
+    assertThat(finish()).singleElement().asString().contains("is mounted");
+    assertThat(store(COPY).list()).isEqualTo(copies);
+  }
+
+  private void collect(boolean forgetMissing) throws IOException {
+    node(1)
+        .maintenance()
+        .collect(node(1).tasks(), UserId.ROOT, MAIN, Optional.empty(), forgetMissing);
   }
 
   @Test
@@ -460,7 +528,8 @@ class DatastoreMaintenanceTest {
               node(1).tasks(),
               UserId.ROOT,
               MAIN,
-              Optional.of(store(MAIN).writers().getFirst().name()));
+              Optional.of(store(MAIN).writers().getFirst().name()),
+              false);
       finish();
       assertThat(findings()).isEmpty();
     }

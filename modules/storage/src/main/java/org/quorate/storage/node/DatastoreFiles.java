@@ -18,6 +18,7 @@ import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.io.ExplainedIOException;
 import org.quorate.storage.BackupDetails;
 import org.quorate.storage.Content;
 import org.quorate.storage.StorageDefinition;
@@ -92,9 +93,16 @@ final class DatastoreFiles implements StoredFiles {
             Optional.of(
                 new Verification.Status(
                     Verification.State.DAMAGED, Instant.now().getEpochSecond(), damage.message()));
+        readable(() -> store.whyPossiblyIntact(backup), Optional.<Message>empty(), errors)
+            .ifPresent(why -> errors.add(new ExplainedIOException(why)));
       } else {
         errors.add(failure);
       }
+    }
+    try {
+      store.requireNothingInside(backup);
+    } catch (IOException notRemovable) {
+      errors.add(notRemovable);
     }
     Optional<BootTest> bootTest =
         readable(() -> BootTest.read(store, backup), Optional.empty(), errors);

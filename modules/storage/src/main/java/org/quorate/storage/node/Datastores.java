@@ -237,7 +237,7 @@ public final class Datastores {
     for (StorageDefinition storage : directories.usable()) {
       Path root = DatastoreDirectories.backups(storage);
       if (path.startsWith(root)) {
-        Optional<BackupId> id = BackupId.parse(root.relativize(path).toString());
+        Optional<BackupId> id = BackupId.ofDirectory(root.relativize(path).toString());
         if (id.isPresent()) {
           return Optional.of(VolumeId.of(storage.id(), id.get()));
         }
