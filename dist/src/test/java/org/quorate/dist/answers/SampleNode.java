@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -24,6 +25,7 @@ import org.quorate.datastore.BackupWriter;
 import org.quorate.datastore.Datastore;
 import org.quorate.datastore.StallGuard;
 import org.quorate.dist.Product;
+import org.quorate.guest.lxc.backup.ContainerBackup;
 import org.quorate.guest.lxc.config.IdMap;
 import org.quorate.guest.lxc.rootfs.TreeWalk;
 import org.quorate.guest.lxc.stored.TreeBackup;
@@ -85,7 +87,9 @@ public final class SampleNode implements Closeable {
       TreeBackup tree =
           new TreeBackup(store, writer, StallGuard.NONE, id, tracking, Progress.SILENT);
       Uninterruptible.run(() -> tree.pass(all, id.time(), 0, () -> {}, Progress.SILENT));
-      tree.commit(_ -> {});
+      String config = "rootfs: local:200/vm-200-disk-0.raw,size=1G\n";
+      writer.addBlob("pct.conf.blob", config.getBytes(StandardCharsets.UTF_8));
+      tree.commit(ContainerBackup::requireRestorable);
     }
   }
 
