@@ -197,6 +197,7 @@ public final class MovesWhenItHelps extends Invariant {
                 && restartedMs.getOrDefault(guest, lookedMs) >= due.sinceMs()
             : node.isStartable(guest) && !node.mayLackStorage();
     return canEnd
+        && !node.isBackedUp(guest)
         && !mayWaitForOthers
         && world.services().get(guest) instanceof ServiceConfig config
         && config.requested() == RequestedState.STARTED

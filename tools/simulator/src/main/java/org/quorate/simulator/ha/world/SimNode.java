@@ -53,7 +53,7 @@ public final class SimNode {
   /** The guests that the end of the lease concerns; set by the LRM, and emptied by a reboot. */
   final Set<ServiceId> guarded = new TreeSet<>();
 
-  /** The guests that a backup has locked; emptied by a reboot. */
+  /** The guests that a backup has locked; a backup fails with its guest's process. */
   final Set<ServiceId> backups = new TreeSet<>();
 
   /** Guests with an API job in progress. */
@@ -221,7 +221,6 @@ public final class SimNode {
       interruption = Interruption.NONE;
       busy.clear();
       guarded.clear();
-      backups.clear();
       watchdog.disarm();
       for (ServiceId guest : List.copyOf(running)) {
         closed(guest);
@@ -543,6 +542,10 @@ public final class SimNode {
     }
   }
 
+  public boolean isBackedUp(ServiceId guest) {
+    return backups.contains(guest);
+  }
+
   public void endBackup(ServiceId guest) {
     backups.remove(guest);
   }
@@ -811,6 +814,7 @@ public final class SimNode {
 
   void closed(ServiceId guest) {
     stuck.remove(guest);
+    backups.remove(guest);
     if (running.remove(guest)) {
       world.witnesses.ending(world, this, guest);
       if (!held.isProven(guest) && (GuestType.CONTAINER.matches(guest) || attached.isQueuing())) {
