@@ -200,7 +200,7 @@ public record LedgerFile(
         history);
   }
 
-  /** Earlier releases list no guests for a storage; they have checked all that HA had there. */
+  /** 0.3.0 lists no guests for a storage; it has checked all that HA had on the node. */
   private static ProofScope scope(JsonNode proven) {
     return proven.path("guests").isArray()
         ? new ProofScope.FencedDisks(
