@@ -37,9 +37,9 @@ public final class Sync {
   /** An annotation: the identities of the datastores through which a copy came. */
   static final String ORIGIN = "origin";
 
-  /** Protection and the result of a verification belong to one copy. */
+  /** Protection and the verified checksums belong to one copy; a restore's checks to all. */
   private static final List<String> ANNOTATIONS =
-      List.of("notes", "log", BootTest.ANNOTATION, StoredBackup.SUSPECT);
+      List.of("notes", "log", BootTest.ANNOTATION, StoredBackup.SUSPECT, Verification.RESTORE_CHECK);
 
   /**
    * @param time of the end, in seconds since 1970

@@ -37,7 +37,7 @@ public final class Verification {
    * The result of the {@link RestoreCheck}. It has its own file, because a node with an earlier
    * version replaces {@link #ANNOTATION} after it has compared only the checksums.
    */
-  private static final String RESTORE_CHECK = "restore-check";
+  static final String RESTORE_CHECK = "restore-check";
 
   /** Beyond these, a damaged chunk is reported without its cause, to limit the memory. */
   private static final int CAUSES_MAX = 1000;

@@ -61,6 +61,19 @@ class SyncTest {
   }
 
   @Test
+  void theCopyOfABackupThatARestoreRefusesIsDamagedToo() throws IOException {
+    sync(from, to);
+    assertThatThrownBy(
+            () -> Verification.requireRestorable(from.backup(id(1)), one -> one.blob("no.blob")))
+        .isInstanceOf(DamagedData.class);
+
+    sync(from, to);
+
+    assertThat(Verification.status(to, id(1)).orElseThrow().state())
+        .isEqualTo(Verification.State.DAMAGED);
+  }
+
+  @Test
   void aRemovedBackupReturnsOnlyOnRequest() throws IOException {
     sync(from, to);
     to.remove(id(1));
