@@ -115,7 +115,7 @@ public final class Dispatcher {
     UserId user = caller.user();
     if (request.verb() == Verb.GET || user == null) {
       Supplier<@Nullable Object> read =
-          () -> table.answer(found, caller, request.parameters(), tasks);
+          () -> table.answer(found, caller, request.parameters(), tasks, null, request.warnings());
       return waits != Method.Wait.NOTHING
           ? OwnThread.<@Nullable Object>call(
               Thread.ofPlatform().daemon().name("storage-read"), read)
