@@ -260,6 +260,7 @@ public final class BackupWriter implements AutoCloseable {
       throw explained(failed);
     }
     Uninterruptible.run(() -> confirm(id, manifest));
+    new Inventory(store).add(id);
     return true;
   }
 

@@ -241,6 +241,13 @@ class MisplacedBackupsTest {
   }
 
   @Test
+  void aBackupThatVanishesBeforeAnyScanStopsItToo() throws IOException {
+    Files.move(store.directory(id(0)), outside.resolve("first"));
+
+    assertStops(store, FIRST, "--forget-missing");
+  }
+
+  @Test
   void aRemovalThatDiesAtAnyStepExplainsTheAbsence() throws IOException {
     AtomicInteger left = new AtomicInteger(-1);
     Datastore dying =
