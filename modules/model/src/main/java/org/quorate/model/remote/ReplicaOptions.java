@@ -15,6 +15,9 @@ public final class ReplicaOptions {
 
   public static final String DEFAULT_KEEP = "keep-minutes=15,keep-hourly=24,keep-daily=7";
 
+  /** More than a replica can have. */
+  public static final String KEEP_ALL = "keep-last=9999";
+
   /** Four times what the default retention needs with a sync each minute. */
   public static final int DEFAULT_POINTS = 200;
 

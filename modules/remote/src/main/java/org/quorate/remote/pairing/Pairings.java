@@ -6,15 +6,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.regex.Pattern;
 import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.Secret;
 import org.quorate.model.VmId;
+import org.quorate.model.config.SectionConfig;
 import org.quorate.model.remote.Mappings;
 import org.quorate.model.remote.Peer;
 import org.quorate.model.remote.RemoteApi;
 import org.quorate.model.remote.RemoteName;
 import org.quorate.model.remote.Remotes;
+import org.quorate.model.remote.ReplicaOptions;
 import org.quorate.model.tree.SectionFile;
 import org.quorate.model.tree.TextDigest;
 import org.quorate.model.tree.Tree;
@@ -33,6 +36,8 @@ public final class Pairings implements Remotes {
   public interface Connector {
     RemoteApi to(RemoteName remote, Endpoint endpoint);
   }
+
+  private static final Pattern RETENTION = Pattern.compile("(?i)^\\s*(?!#|comment\\s).*keep-\\w+=");
 
   private final SectionFile file;
   private final Tree tree;
@@ -167,7 +172,18 @@ public final class Pairings implements Remotes {
 
   @Override
   public Optional<String> option(RemoteName remote, String key) throws IOException {
-    return settings(remote).section().get(key);
+    Optional<String> value = settings(remote).section().get(key);
+    return value.isEmpty() && key.equals(ReplicaOptions.KEEP) && hasUnreadRetention()
+        ? Optional.of(ReplicaOptions.KEEP_ALL)
+        : value;
+  }
+
+  /** A skipped or misspelled line may be any remote's retention, and longer than the default. */
+  private boolean hasUnreadRetention() throws IOException {
+    SectionConfig config = file.read();
+    long read =
+        config.sections().stream().filter(one -> one.get(ReplicaOptions.KEEP).isPresent()).count();
+    return config.text().lines().filter(RETENTION.asPredicate()).count() > read;
   }
 
   @Override

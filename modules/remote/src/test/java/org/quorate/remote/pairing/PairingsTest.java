@@ -23,6 +23,7 @@ import org.quorate.model.json.JsonData;
 import org.quorate.model.remote.Peer;
 import org.quorate.model.remote.RemoteApi;
 import org.quorate.model.remote.RemoteName;
+import org.quorate.model.remote.ReplicaOptions;
 import org.quorate.model.tree.FileLock;
 import org.quorate.model.tree.SectionFile;
 import org.quorate.model.tree.Tree;
@@ -45,6 +46,20 @@ class PairingsTest {
         (_, _) -> {
           throw new AssertionError("no remote is called");
         });
+  }
+
+  @Test
+  void aRetentionThatCannotBeReadKeepsEverything() throws IOException {
+    for (String line :
+        List.of(
+            "\n\treplica-keep keep-daily=90",
+            "replica-keep keep-daily=90",
+            "\treplica_keep keep-daily=90")) {
+      assertThat(with("remote: west\n" + line + "\n").option(WEST, ReplicaOptions.KEEP))
+          .contains(ReplicaOptions.KEEP_ALL);
+    }
+    String others = "\tcomment keep-daily=1\n\nremote: east\n\treplica-keep keep-daily=90\n";
+    assertThat(with("remote: west\n" + others).option(WEST, ReplicaOptions.KEEP)).isEmpty();
   }
 
   @Test
