@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.regex.Pattern;
@@ -50,7 +51,9 @@ final class Removals {
                 "'{path}' keeps being changed by another task: try again",
                 store.directory(id)));
       }
+      Optional<BackupId> former = formerName(id);
       if (tryRemove(id)) {
+        new Inventory(store).forget(former.stream().toList());
         return;
       }
     }
@@ -130,6 +133,21 @@ final class Removals {
     return Directories.names(destination).stream()
         .flatMap(name -> Inventory.parse(name).stream())
         .toList();
+  }
+
+  /** The name of a backup before it was moved by hand, unless another backup has that name. */
+  private Optional<BackupId> formerName(BackupId id) {
+    try {
+      Optional<BackupId> former =
+          ContentScan.manifest(store.locate(id)).flatMap(one -> BackupId.parse(one.backup()));
+      boolean moved =
+          former.isPresent()
+              && !store.contains(former.get())
+              && store.annotation(id, Sync.ORIGIN).isEmpty(); // a sync may rename its copies
+      return moved ? former : Optional.empty();
+    } catch (IOException unreadable) {
+      return Optional.empty();
+    }
   }
 
   /** Whatever else is there was not put there by a removal. */

@@ -34,7 +34,7 @@ final class Unaccounted {
             quoted(directory))
         : Message.of(
             "datastore.misplaced-backup",
-            "'{path}' is a renamed or moved backup, which cannot be restored or pruned; its chunks are kept. Move it back to '{backup}' in the datastore, or delete it",
+            "'{path}' is a renamed or moved backup, which cannot be restored or pruned; its chunks are kept. Move it back to '{backup}' in the datastore, or delete it and run 'pvesm gc STORAGE --forget-missing 1'",
             quoted(directory),
             Quoted.of(name));
   }

@@ -241,6 +241,15 @@ class MisplacedBackupsTest {
   }
 
   @Test
+  void theRemovalOfAMovedBackupExplainsItsFormerName() throws IOException {
+    move(FIRST, FIRST.replace("/100/", "/899/"));
+
+    store.remove(new BackupId(id(0).type(), "899", id(0).time()));
+
+    assertThat(collect(store).removedChunks()).isEqualTo(3);
+  }
+
+  @Test
   void aBackupThatVanishesBeforeAnyScanStopsItToo() throws IOException {
     Files.move(store.directory(id(0)), outside.resolve("first"));
 

@@ -37,7 +37,8 @@ public final class Pairings implements Remotes {
     RemoteApi to(RemoteName remote, Endpoint endpoint);
   }
 
-  private static final Pattern RETENTION = Pattern.compile("(?i)^\\s*(?!#|comment\\s).*keep-\\w+=");
+  private static final Pattern RETENTION =
+      Pattern.compile("(?i)^\\s*+(?!#|comment\\s).*keep-\\w+=");
 
   private final SectionFile file;
   private final Tree tree;
