@@ -162,6 +162,52 @@ class ProofScopeStoryTest {
   }
 
   @Test
+  void anAcknowledgementOutlastsACleanPowerOff() {
+    stage.waitingFor.add(sid("vm:102"));
+    stage.service("vm:102", "node3", RequestedState.STARTED).rounds(3);
+
+    lose(Loss.CLEAN_POWER_OFF);
+    stage.rounds(3);
+
+    assertThat(stage.record("vm:102").node()).isNotEqualTo(LOST);
+  }
+
+  private void aGuestInErrorRunsInMaintenance() {
+    stage.stopsFail.add(sid(LEASED));
+    stage.request(LEASED, RequestedState.STOPPED);
+    stage.secondsUntil(() -> stage.state(LEASED) == ServiceState.ERROR);
+    stage.queue.add("enable-node-maintenance node3");
+    stage.rounds(10);
+    assertThat(stage.runs(LEASED, "node3")).isTrue();
+  }
+
+  @Test
+  void aNodeInMaintenanceKeepsItsLeaseForAGuestInError() {
+    aGuestInErrorRunsInMaintenance();
+
+    assertThat(stage.holdsLock("node3")).isTrue();
+    assertThat(stage.at("node3").watchdogs).contains("lrm");
+  }
+
+  @Test
+  void aDaemonThatStopsThereFirstSaysThatItsGuestIsUnguarded() {
+    aGuestInErrorRunsInMaintenance();
+    stage.at("node3").lrmShutdown =
+        new ShutdownRequest(ShutdownRequest.Kind.RESTART_DAEMON, ShutdownRequest.Policy.FAILOVER);
+    stage.secondsUntil(() -> !stage.at("node3").lrmRuns);
+    assertThat(stage.at("node3").watchdogs).doesNotContain("lrm");
+    stage.at("node3").up = false;
+
+    stage.request(LEASED, RequestedState.DISABLED);
+    stage.rounds(3);
+    stage.request(LEASED, RequestedState.STARTED);
+    stage.rounds(LONG);
+
+    assertThat(stage.lrmStatuses.get(LOST).unguarded()).isTrue();
+    assertThat(stage.services.get(sid(LEASED)).home()).isEqualTo(LOST);
+  }
+
+  @Test
   void anIdleNodeAcknowledgesAStoppedGuestThatWasMovedThereByHand() {
     stage.service("vm:102", "node2", RequestedState.STOPPED).rounds(5);
     stage.service("vm:102", "node4", RequestedState.STOPPED).rounds(5);

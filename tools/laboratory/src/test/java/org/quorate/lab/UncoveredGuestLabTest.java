@@ -36,7 +36,7 @@ class UncoveredGuestLabTest {
     assertThat(added.err()).contains("vm:220 may still be running there");
     awaitStatus(survivor, "vm:220 (" + host.name() + ", may still run on " + host.name());
     assertThat(LAB.run(survivor, "ha-manager", "why", "vm:220"))
-        .contains("quorate fence off " + host.name());
+        .contains("quorate fence off " + host.name() + " --force");
     assertThat(FENCING.proof(survivor, host)).isEqualTo("lease");
 
     FAULTS.disconnect(host);

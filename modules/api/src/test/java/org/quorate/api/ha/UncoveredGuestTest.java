@@ -47,7 +47,7 @@ class UncoveredGuestTest extends HaStory {
 
     provenBy("lease");
     assertThat(resources.absenceWarning(GUEST).orElseThrow().text())
-        .contains("vm:200 may still be running there");
+        .contains("vm:200 may still be running there", "quorate fence confirm node2");
     provenBy("fence-agent");
     assertThat(resources.absenceWarning(GUEST)).isEmpty();
   }

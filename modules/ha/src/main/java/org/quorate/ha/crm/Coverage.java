@@ -40,6 +40,18 @@ record Coverage(ManagerRound round) {
     return lrm == null || lrm.stopsByItself() || lrm.switchedOff() ? Guard.LEASED : Guard.KNOWN;
   }
 
+  /** Stores the nodes' acknowledgements, which they publish only while they have a lease. */
+  void keepAcknowledgements() {
+    if (round.reading.lrmStatuses().values().stream().anyMatch(LrmStatus::isGuarding)) {
+      for (ServiceId sid : List.copyOf(round.services.keySet())) {
+        ServiceRecord service = round.record(sid);
+        if (!service.isGuarded()) {
+          round.put(sid, round.keepingGuard(service, service));
+        }
+      }
+    }
+  }
+
   /** Stores the {@link ManagerStatus#uncovered} services. */
   void listUncovered() {
     Set<NodeName> away =

@@ -88,6 +88,7 @@ final class Manager {
       }
       round.scheduling.loadServices();
       round.priorities.begin();
+      round.coverage.keepAcknowledgements();
       round.rules.applyGroups();
       round.rules.compileIfChanged(nodeListChanged);
       new CommandQueue(round).process(round.takenCommandLines());

@@ -773,7 +773,7 @@ public final class Explainer {
       next.add(
           Message.of(
               "why.uncovered-device",
-              "for a guest that is to run, {node} is powered off after {seconds} s unless it answers on another network; 'quorate fence off {node}' does it now, and ends all of its guests",
+              "for a guest that is to run, {node} is powered off when it has not answered on any network for {seconds} s; 'quorate fence off {node} --force' does it now, and ends all of its guests",
               node,
               FencingDuty.UNCOVERED_WAIT_MS / 1000));
     } else {

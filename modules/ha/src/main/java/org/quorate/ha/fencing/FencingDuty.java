@@ -45,8 +45,8 @@ import org.quorate.model.config.Sites;
  * powers nobody off: it could recover nothing, and the lost node may be the only one that can.
  *
  * <p>A guest that no lease covers ({@link ManagerStatus#uncovered}) needs a power-off, also after a
- * narrower proof. That begins after {@link #UNCOVERED_WAIT_MS}, and never while the node answers:
- * the guest is then likely to run, like the node's other guests.
+ * narrower proof. That begins after {@link #UNCOVERED_WAIT_MS} without an answer of the node.
+ * Otherwise the guest is then likely to run, like the node's other guests.
  *
  * <p>Once any node has proven it off, no node powers it off again for the same loss: a device that
  * later reports "on" indicates a booting node. The proof is stored in the shared ledger with the
@@ -193,7 +193,8 @@ public final class FencingDuty {
    * @param outage the last loss of quorum
    * @param proven this node's proofs, until their nodes rejoin
    * @param firstProofs the {@link Loss#proof} of each absent node when its ledger was first read
-   * @param uncoveredSinceMs since when guests wait for the power-off of each absent node
+   * @param uncoveredSinceMs since when guests wait for the power-off of each absent node, or when
+   *     it last answered
    */
   public record Memory(
       Map<NodeName, Long> lostSinceMs,
@@ -284,7 +285,8 @@ public final class FencingDuty {
       if (now.quorate()
           && now.hasUncoveredGuests(lost)
           && !ProofScope.HOST.equals(provenBefore.get(lost))) {
-        uncoveredSince.put(lost, memory.uncoveredSinceMs().getOrDefault(lost, now.nowMs()));
+        long sinceMs = memory.uncoveredSinceMs().getOrDefault(lost, now.nowMs());
+        uncoveredSince.put(lost, now.answers().containsKey(lost) ? now.nowMs() : sinceMs);
       }
     }
     Set<NodeName> needed = new TreeSet<>(lostSince.keySet());
@@ -329,10 +331,7 @@ public final class FencingDuty {
       long dueAt = waiting.getValue() + UNCOVERED_WAIT_MS + turn * NEXT_TURN_MS;
       if (dueAt > now.nowMs()) {
         again = OptionalLong.of(Math.min(dueAt, again.orElse(dueAt)));
-      } else if (turn >= 0
-          && !now.mayBeOutdated()
-          && !outage.awaited().contains(lost)
-          && !now.answers().containsKey(lost)) {
+      } else if (turn >= 0 && !now.mayBeOutdated() && !outage.awaited().contains(lost)) {
         wholeHost.add(lost);
       }
     }

@@ -327,7 +327,7 @@ public final class Lrm {
     if (fenceRequested()) {
       report(HaEvent.problem("fence_requested_in_maintenance"));
       become(LrmState.LOST_AGENT_LOCK);
-    } else if (mode == LrmMode.DISARM && active() == 0 && noWorkLeft()) {
+    } else if (mode == LrmMode.DISARM && active() == 0 && noWorkLeft() && mayEndLease()) {
       letGo(true);
     } else if (reading.armsFirst() && mode == LrmMode.ACTIVE) {
       // Guests may have returned before this round.
@@ -365,7 +365,26 @@ public final class Lrm {
     boolean still =
         reading.toldUnguarded() && (now.active(reading.self()) > 0 || guests().runsUnfrozen());
     return reading.armsFirst()
-        && (mode == LrmMode.DISARM || !watchdogOpen && (now.disarm() != null || still));
+        && (mode == LrmMode.DISARM
+            || leavesGuestsInMaintenance()
+            || !watchdogOpen && (now.disarm() != null || still));
+  }
+
+  /** The master freezes nothing for a daemon that stops in maintenance. */
+  private boolean leavesGuestsInMaintenance() {
+    return state == LrmState.MAINTENANCE
+        && shutdown != null
+        && !shutdown.nodeGoesDown()
+        && active() == 0
+        && guests().runsUnfrozen();
+  }
+
+  /**
+   * The other nodes count on the lease for every guest that is not frozen, also for one in state
+   * error, until they can read that this node is unguarded.
+   */
+  private boolean mayEndLease() {
+    return !guests().runsUnfrozen() || reading.toldUnguarded();
   }
 
   /** Releases lock and watchdog until HA is re-armed. */
@@ -404,7 +423,9 @@ public final class Lrm {
   }
 
   private boolean needsLockWhenEvacuated() {
-    return mustReportBack() || guests().runsWithoutOrder();
+    return mustReportBack()
+        || !mayEndLease()
+        || newestStatus().disarm() == null && guests().runsUnfrozen();
   }
 
   private boolean hasServices() {
@@ -553,7 +574,10 @@ public final class Lrm {
   private void workInMaintenance() {
     boolean leave = false;
     if (refresh()) {
-      if (active() == 0 && noWorkLeft() && (shutdown != null || !needsLockWhenEvacuated())) {
+      // The daemon of a node that goes down keeps the lease for the guests that remain.
+      boolean free =
+          shutdown == null ? !needsLockWhenEvacuated() : shutdown.nodeGoesDown() || mayEndLease();
+      if (active() == 0 && noWorkLeft() && free) {
         leave = shutdown != null;
         releaseLock();
       }

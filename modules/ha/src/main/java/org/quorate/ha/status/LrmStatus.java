@@ -146,6 +146,11 @@ public record LrmStatus(
     return with(GUARDS, uids.isEmpty() ? null : List.copyOf(uids));
   }
 
+  /** Whether it acknowledges any service without a result. */
+  public boolean isGuarding() {
+    return extra.containsKey(GUARDS);
+  }
+
   /** Whether this node has had the service under its lease since the record was written. */
   public boolean knows(ServiceRecord service) {
     return results.containsKey(service.uid())

@@ -467,7 +467,10 @@ class FencingDutyTest {
 
     for (SelfFencing answer : SelfFencing.values()) {
       Situation alive = uncovered(dueMs, ProofScope.LEASE, Map.of(THREE, answer));
-      assertThat(FencingDuty.decide(waited, alive).toSwitchOff()).isEmpty();
+      Decision spared = FencingDuty.decide(waited, alive);
+      Situation gap = uncovered(dueMs + 10_000, ProofScope.LEASE, Map.of());
+      assertThat(spared.toSwitchOff()).isEmpty();
+      assertThat(FencingDuty.decide(spared.memory(), gap).toSwitchOff()).isEmpty();
     }
     Situation off = uncovered(dueMs, ProofScope.HOST, Map.of());
     assertThat(FencingDuty.decide(waited, off).toSwitchOff()).isEmpty();

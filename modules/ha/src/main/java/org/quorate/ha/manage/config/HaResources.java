@@ -15,6 +15,7 @@ import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.fencing.ledger.ProofScope;
 import org.quorate.ha.fencing.FencingDuty;
 import org.quorate.ha.files.ContainerSupport;
+import org.quorate.ha.files.FenceStates;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.LedgerFile;
 import org.quorate.ha.files.PlacementFiles;
@@ -250,13 +251,23 @@ public final class HaResources {
         || isPoweredOff(home)) {
       return Optional.empty();
     }
+    Message how =
+        FenceStates.read(files).canFence(home)
+            ? Message.of(
+                "ha.added-on-absent-node.device",
+                "Its fence device does that when the node has not answered for {seconds} s",
+                FencingDuty.UNCOVERED_WAIT_MS / 1000)
+            : Message.of(
+                "ha.added-on-absent-node.confirm",
+                "When you are sure of that, run 'quorate fence confirm {node}'",
+                home);
     return Optional.of(
         Message.of(
             "ha.added-on-absent-node",
-            "{node} is offline, and {sid} may still be running there. It fails over only after that node is powered off, which a fence device does after {seconds} s unless the node answers. See 'ha-manager why {sid}'",
+            "{node} is offline, and {sid} may still be running there. It fails over only after that node is powered off. {how}",
             home,
             sid,
-            FencingDuty.UNCOVERED_WAIT_MS / 1000));
+            how));
   }
 
   private boolean isPoweredOff(NodeName node) throws IOException {
