@@ -79,10 +79,9 @@ class StorageWarningsTest {
   }
 
   @Test
-  void aSharedStorageIsOnTheRootFileSystem() throws IOException {
-    // The temporary directory may be on a file system of its own.
-    Path link = Files.createSymbolicLink(dir.resolve("root"), Path.of("/"));
-    assertThat(addShared("near", link)).containsExactly("storage.shared-on-root");
+  void aSharedStorageIsOnTheRootFileSystem() {
+    // The temporary directory may be on a file system of its own. This one is never created.
+    assertThat(addShared("near", "/no-such-share")).containsExactly("storage.shared-on-root");
     assertThat(call(Verb.PUT, "/storage/near", "shared=0")).isEmpty();
     assertThat(call(Verb.PUT, "/storage/near", "shared=1"))
         .containsExactly("storage.shared-on-root");

@@ -775,7 +775,7 @@ class QemuMethodsTest {
   @Test
   void onlyRootAndOtherNodesMaySendAGuestHere() {
     assertThat(new MigrationTargetMethods(guestless(), vmid -> true).methods())
-        .hasSize(10)
+        .hasSize(11)
         .allMatch(method -> method.permission() instanceof Permission.RootOnly);
     create(Map.of());
     assertThatThrownBy(() -> call(Verb.POST, GUESTS + "/101/incoming", ARRIVAL))

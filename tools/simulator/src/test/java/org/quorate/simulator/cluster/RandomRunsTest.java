@@ -13,7 +13,7 @@ import org.quorate.testing.Seeds;
 /** No seed violates an invariant. A failure prints the seed's command. */
 class RandomRunsTest {
   private static final int SEEDS = Seeds.repetitions(4, 40);
-  private static final int KINDS_OF_FAULTS = 29;
+  private static final int KINDS_OF_FAULTS = 31;
 
   @Test
   void consecutiveSeeds() {

@@ -14,7 +14,7 @@ import org.quorate.testing.Seeds;
 class RandomRunsTest {
   private static final int SEEDS = Seeds.repetitions(300, 2000);
   private static final int INVARIANTS = 19;
-  private static final int KINDS_OF_FAULTS = 43;
+  private static final int KINDS_OF_FAULTS = 44;
 
   @Test
   void consecutiveSeeds() {
