@@ -25,6 +25,9 @@ record DrawnAdministration(SplittableRandom random, World.Shape shape) {
   /** The share of the actions for which the guest's first node is cut off. */
   private static final int CUT_OFF_PERCENT = 50;
 
+  /** The share of the guests with local disks that wait for their node during a backup. */
+  private static final int TIED_BACKUP_PERCENT = 70;
+
   private static final int CUT_OFF_MIN_MS = 20_000;
   private static final int CUT_OFF_MAX_MS = 160_000;
 
@@ -40,7 +43,12 @@ record DrawnAdministration(SplittableRandom random, World.Shape shape) {
     List<Plan.Trouble> actions = new ArrayList<>();
     if (!faults.isEmpty() && random.nextInt(100) < ACTIVE_PERCENT) {
       for (ServiceId guest : new TreeSet<>(shape.services().keySet())) {
-        if (random.nextInt(100) < GUEST_PERCENT) {
+        if (shape.demands().localDisks().get(guest) instanceof NodeName home
+            && random.nextInt(100) < TIED_BACKUP_PERCENT) {
+          Plan.Trouble cut = cutOff(any(faults).atMs(), home);
+          actions.addAll(
+              List.of(cut, backup(cut.atMs() - random.nextInt(PAUSE_MAX_MS), cut, guest)));
+        } else if (random.nextInt(100) < GUEST_PERCENT) {
           Plan.Trouble fault = any(faults);
           if (random.nextInt(100) < CUT_OFF_PERCENT) {
             fault =
@@ -62,18 +70,17 @@ record DrawnAdministration(SplittableRandom random, World.Shape shape) {
   private Plan.Trouble around(Plan.Trouble fault, ServiceId guest) {
     long beforeMs = Math.max(EARLIEST_MS, fault.atMs() - random.nextInt(BEFORE_MAX_MS));
     long duringMs = during(fault.atMs(), fault.untilMs());
-    Plan.Trouble backup =
-        new Plan.Trouble(
-            beforeMs, fault.untilMs() + random.nextInt(AFTER_MAX_MS), new BackedUpGuest(guest));
-    if (shape.demands().localDisks().containsKey(guest) && random.nextBoolean()) {
-      return backup; // such a guest waits for its own node
-    }
     return switch (random.nextInt(6)) {
       case 0, 1, 2 -> new Plan.Trouble(beforeMs, Math.max(beforeMs, duringMs), outside(guest));
       case 3 -> new Plan.Trouble(duringMs, during(duringMs, fault.untilMs()), outside(guest));
       case 4 -> new Plan.Trouble(duringMs, duringMs, new MovedGuest(node(), guest, node()));
-      default -> backup;
+      default -> backup(beforeMs, fault, guest);
     };
+  }
+
+  private Plan.Trouble backup(long fromMs, Plan.Trouble fault, ServiceId guest) {
+    return new Plan.Trouble(
+        fromMs, fault.untilMs() + random.nextInt(AFTER_MAX_MS), new BackedUpGuest(guest));
   }
 
   private long during(long fromMs, long untilMs) {

@@ -6,7 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -20,9 +23,13 @@ import org.quorate.model.ServiceId;
 import org.quorate.simulator.ha.fault.AnsweringNodes;
 import org.quorate.simulator.ha.fault.BackedUpGuest;
 import org.quorate.simulator.ha.fault.FailingFiles;
+import org.quorate.simulator.ha.fault.Fault;
 import org.quorate.simulator.ha.fault.OutsideHa;
 import org.quorate.simulator.ha.fault.Partition;
 import org.quorate.simulator.ha.fault.PowerCut;
+import org.quorate.simulator.ha.invariant.GuestsKeepMemory;
+import org.quorate.simulator.ha.invariant.Invariant;
+import org.quorate.simulator.ha.invariant.NoStartBeforeProof;
 import org.quorate.simulator.ha.world.BrokenRules;
 import org.quorate.simulator.ha.world.Demands;
 import org.quorate.simulator.ha.world.World;
@@ -30,6 +37,7 @@ import org.quorate.simulator.ha.world.World;
 /** An administrator acts while a node is cut off. */
 class AdministratorTest {
   private static final int SEEDS = 4;
+  private static final int SEARCHED_MAX = 3_000;
   private static final NodeName ONE = new NodeName("node1");
   private static final NodeName TWO = new NodeName("node2");
   private static final NodeName VICTIM = new NodeName("node3");
@@ -44,6 +52,14 @@ class AdministratorTest {
             Map<NodeName, ProofScope> byLedger, Set<NodeName> notMembers) {
           return byLedger.keySet().stream()
               .collect(Collectors.toMap(node -> node, _ -> ProofScope.HOST));
+        }
+      };
+
+  private static final BrokenRules UNLOCKING =
+      new BrokenRules() {
+        @Override
+        public boolean unlocksInPlace() {
+          return true;
         }
       };
 
@@ -124,15 +140,47 @@ class AdministratorTest {
     Plan plan =
         new Plan(
             shape, List.of(new Plan.Trouble(90_000, 380_000, new BackedUpGuest(LEASED)), CUT_OFF));
-    BrokenRules unlocking =
-        new BrokenRules() {
-          @Override
-          public boolean unlocksInPlace() {
-            return true;
-          }
-        };
 
     assertThat(violations(plan, BrokenRules.NONE)).isEmpty();
-    assertThat(violations(plan, unlocking)).anyMatch(one -> one.startsWith("GuestsKeepMemory"));
+    assertThat(violations(plan, UNLOCKING)).anyMatch(one -> one.startsWith("GuestsKeepMemory"));
+  }
+
+  /** The first seed whose plan has that action and violates the invariant with the broken rule. */
+  private static OptionalLong search(
+      BiPredicate<Plan, Fault> action, BrokenRules broken, Supplier<Invariant> invariant) {
+    return LongStream.rangeClosed(1, SEARCHED_MAX)
+        .filter(
+            seed -> {
+              Plan plan = Plan.of(seed);
+              return !plan.lies()
+                  && plan.troubles().stream().anyMatch(one -> action.test(plan, one.fault()));
+            })
+        .filter(
+            seed ->
+                Run.of(seed, Run.Terms.usual().breaking(broken).checkingOnly(invariant.get()))
+                    .violation()
+                    .isPresent())
+        .findFirst();
+  }
+
+  @Test
+  void randomRunsFindBothFaults() {
+    OptionalLong twice =
+        search(
+            (_, fault) -> fault instanceof OutsideHa outside && outside.removed(),
+            EVERY_PROOF_COVERS_THE_HOST,
+            NoStartBeforeProof::new);
+    OptionalLong killed =
+        search(
+            (plan, fault) ->
+                fault instanceof BackedUpGuest(ServiceId guest)
+                    && plan.shape().demands().localDisks().containsKey(guest),
+            UNLOCKING,
+            GuestsKeepMemory::new);
+
+    System.out.printf(
+        "a second instance: seed %s; a killed guest: seed %s%n", twice.orElse(0), killed.orElse(0));
+    assertThat(List.of(twice, killed))
+        .allSatisfy(seed -> assertThat(Run.of(seed.orElseThrow()).violation()).isEmpty());
   }
 }
