@@ -228,7 +228,6 @@ public final class Sync {
                 "the target has different backups of that name and of each second in the next minute: remove one of them"));
       }
       if (writer.commitAs(name, backup.manifest())) {
-        new Inventory(to).add(name);
         progress.line(
             "%s: copied%s, %s new"
                 .formatted(

@@ -3,6 +3,7 @@ package org.quorate.datastore.format;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -57,7 +58,8 @@ public record Manifest(
 
   public Manifest {
     files = List.copyOf(files);
-    attributes = Map.copyOf(attributes);
+    // Sorted, so that a sync writes the same bytes as the backup did.
+    attributes = Collections.unmodifiableMap(new TreeMap<>(Map.copyOf(attributes)));
     if (!UUID.fromString(uuid).toString().equals(uuid)
         || files.stream().map(Entry::filename).distinct().count() != files.size()) {
       throw new IllegalArgumentException("invalid manifest of " + Quoted.of(backup));
