@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.quorate.lab.plan.LabNode;
+import org.quorate.lab.plan.Network;
 import org.quorate.testing.Suite;
 
 /** A guest that is added to HA while its node is cut off may still run there. */
@@ -39,7 +41,7 @@ class UncoveredGuestLabTest {
         .contains("quorate fence off " + host.name() + " --force");
     assertThat(FENCING.proof(survivor, host)).isEqualTo("lease");
 
-    FAULTS.disconnect(host);
+    LAB.cuts.add(List.of(host), List.of(Network.values()));
 
     LAB.waitFor(
         "the failover of VM 220",
