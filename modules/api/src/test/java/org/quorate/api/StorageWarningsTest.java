@@ -75,13 +75,14 @@ class StorageWarningsTest {
         "storage=" + id,
         "path=" + path,
         "shared=1",
-        "create-base-path=0");
+        "create-base-path=0",
+        "create-subdirs=0");
   }
 
   @Test
   void aSharedStorageIsOnTheRootFileSystem() {
-    // The temporary directory may be on a file system of its own. This one is never created.
-    assertThat(addShared("near", "/no-such-share")).containsExactly("storage.shared-on-root");
+    // The temporary directory may be on a file system of its own.
+    assertThat(addShared("near", "/usr")).containsExactly("storage.shared-on-root");
     assertThat(call(Verb.PUT, "/storage/near", "shared=0")).isEmpty();
     assertThat(call(Verb.PUT, "/storage/near", "shared=1"))
         .containsExactly("storage.shared-on-root");
