@@ -1,6 +1,7 @@
 package org.quorate.datastore;
 
 import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.net.URI;
 import java.nio.channels.FileChannel;
@@ -83,7 +84,12 @@ final class InterceptedFiles extends FileSystemProvider {
                       : Stream.of(arguments)
                           .map(one -> one instanceof Path path ? real(path) : one)
                           .toArray();
-              Object result = method.invoke(real, plain);
+              Object result;
+              try {
+                result = method.invoke(real, plain);
+              } catch (InvocationTargetException e) {
+                throw e.getCause();
+              }
               return result instanceof Path path
                   ? wrap(path)
                   : result instanceof FileSystem ? system : result;
