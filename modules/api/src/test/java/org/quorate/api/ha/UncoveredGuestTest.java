@@ -5,10 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.quorate.api.Verb;
+import org.quorate.ha.manage.commands.HaGuestRules;
+import org.quorate.model.GuestType;
 import org.quorate.model.ServiceId;
+import org.quorate.model.VmId;
 
 /** What an administrator sees of a guest that came under HA while its node was offline. */
 class UncoveredGuestTest extends HaStory {
@@ -77,5 +83,32 @@ class UncoveredGuestTest extends HaStory {
     call(Verb.PUT, RESOURCES + "/vm:200", Map.of("state", "started"));
 
     assertThat(directory.resolve("ha/crm_commands")).hasContent("re-add vm:200");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"VM,start", "CONTAINER,start", "VM,arrival"})
+  void theMasterIsToldOnceBeforeAGuestRunsThatAnEditorTookOutOfHa(GuestType type, String way)
+      throws IOException {
+    VmId vmid = new VmId(200);
+    ServiceId sid = type.service(vmid);
+    write("ha/resources.cfg", "");
+    write(
+        "ha/manager_status",
+        """
+        {"master_node":"node2","timestamp":1,"node_status":{"node1":"online","node2":"online"},
+         "service_status":{"%s":{"state":"stopped","node":"node1","uid":"a"}}}
+        """
+            .formatted(sid));
+    HaGuestRules rules = new HaGuestRules(type, commands);
+
+    for (VmId guest : List.of(new VmId(201), vmid, vmid)) {
+      if (way.equals("start")) {
+        rules.requireMayStartHere(guest, _ -> false);
+      } else {
+        assertThat(rules.mayRunHere(guest, _ -> false)).isTrue();
+      }
+    }
+
+    assertThat(directory.resolve("ha/crm_commands")).hasContent("re-add " + sid);
   }
 }

@@ -371,6 +371,11 @@ public final class HaFiles {
         .toList();
   }
 
+  /** Whether this line waits for a master to take it. */
+  public boolean isQueued(String line) throws IOException {
+    return lines(COMMANDS).contains(line);
+  }
+
   /** Appends a line for the master. Call with the lock "domain-ha" held. */
   public void queueCommand(String line) throws IOException {
     List<String> lines = new ArrayList<>(lines(COMMANDS));

@@ -63,6 +63,9 @@ class AdministratorTest {
         }
       };
 
+  private record Announcing(boolean announcesReturns, boolean announcesStarts)
+      implements BrokenRules {}
+
   private static ServiceConfig on(NodeName node) {
     return ServiceConfig.of(RequestedState.STARTED, node);
   }
@@ -120,16 +123,12 @@ class AdministratorTest {
                     61_000, 190_000, new OutsideHa(ONE, LEASED, true, Optional.empty(), 55_000)),
                 new Plan.Trouble(90_000, 100_000, new PowerCut(VICTIM)),
                 new Plan.Trouble(180_000, 350_000, new Partition(Set.of(VICTIM)))));
-    BrokenRules silent =
-        new BrokenRules() {
-          @Override
-          public boolean announcesReturns() {
-            return false;
-          }
-        };
 
     assertThat(violations(plan, BrokenRules.NONE)).isEmpty();
-    assertThat(violations(plan, silent)).anyMatch(one -> one.startsWith("NoStartBeforeProof"));
+    assertThat(violations(plan, new Announcing(false, true))).as("with an editor").isEmpty();
+    assertThat(violations(plan, new Announcing(true, false))).as("on an older node").isEmpty();
+    assertThat(violations(plan, new Announcing(false, false)))
+        .anyMatch(one -> one.startsWith("NoStartBeforeProof"));
   }
 
   @Test

@@ -115,6 +115,13 @@ public final class CrmCommands implements HaRequests {
   }
 
   @Override
+  public void announceRunOutsideHa(ServiceId sid) throws IOException {
+    if (!managed(sid) && resources.files().managerStatus().services().containsKey(sid)) {
+      resources.edits().invalidateRecord(sid);
+    }
+  }
+
+  @Override
   public void request(ServiceId sid, RequestedState state) {
     resources.request(sid, state);
   }

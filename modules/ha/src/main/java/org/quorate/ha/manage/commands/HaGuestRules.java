@@ -71,6 +71,7 @@ public final class HaGuestRules {
 
     if (!ha.steered(sid)) {
       requireMayStart(vmid);
+      ha.announceRunOutsideHa(sid);
     } else if (!ha.wantsRunningHere(sid)) {
       throw new Refused(
           Message.of(
@@ -106,7 +107,11 @@ public final class HaGuestRules {
    */
   public boolean mayRunHere(VmId vmid, Predicate<ServiceId> protectedHere) throws IOException {
     ServiceId sid = type.service(vmid);
-    return ha.steered(sid) ? protectedHere.test(sid) : ha.obstacle(sid).isEmpty();
+    if (ha.steered(sid)) {
+      return protectedHere.test(sid);
+    }
+    ha.announceRunOutsideHa(sid);
+    return ha.obstacle(sid).isEmpty();
   }
 
   /** Puts a new guest under HA management. */

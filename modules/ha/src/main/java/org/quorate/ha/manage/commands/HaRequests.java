@@ -68,6 +68,12 @@ public interface HaRequests {
   Optional<Message> obstacle(ServiceId sid) throws IOException;
 
   /**
+   * Call it before a guest runs that HA does not control. If the guest has left HA and no master
+   * has noticed, its old record must not claim later that a lease covers it.
+   */
+  default void announceRunOutsideHa(ServiceId sid) throws IOException {}
+
+  /**
    * Sets the requested state of a managed guest; the HA manager applies it.
    *
    * @throws Refused if it is not managed, or is in error and the new state is not disabled

@@ -106,9 +106,20 @@ public final class HaConfigEditor {
     }
     for (ServiceId sid : recorded) {
       if (entering.contains(sid.toString())) {
-        files.queueCommand("re-add " + sid);
+        files.queueCommand(addAgain(sid));
       }
     }
+  }
+
+  /** Makes the next master replace the service's record. */
+  public void invalidateRecord(ServiceId sid) throws IOException {
+    if (!files.isQueued(addAgain(sid))) {
+      queue(addAgain(sid));
+    }
+  }
+
+  private static String addAgain(ServiceId sid) {
+    return "re-add " + sid;
   }
 
   private static Set<String> managedIds(SectionConfig resources) {

@@ -46,6 +46,11 @@ public interface BrokenRules {
     return true;
   }
 
+  /** Whether the master is told before a guest starts by hand that it has not seen leave HA. */
+  default boolean announcesStarts() {
+    return true;
+  }
+
   /** Whether the master removes the lock of a guest that it recovers to the same node. */
   default boolean unlocksInPlace() {
     return false;

@@ -127,6 +127,17 @@ final class GuestJobs {
 
   /** Starts a guest that HA does not control. */
   void startManually(ServiceId guest) {
+    if (node.tree.isOutsideHa(guest)
+        && node.tree.managerStatus().services().containsKey(guest)
+        && world.brokenRules.announcesStarts()) {
+      // As ha.manage.commands.HaGuestRules does.
+      world.command(node.name, "re-add " + guest, () -> duringThisBoot(0, () -> launch(guest)));
+    } else {
+      launch(guest);
+    }
+  }
+
+  private void launch(ServiceId guest) {
     exclusively(
         guest,
         0,

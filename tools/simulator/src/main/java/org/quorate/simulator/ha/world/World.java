@@ -251,7 +251,7 @@ public final class World {
     command(at, line, () -> {});
   }
 
-  private void command(NodeName at, String line, Runnable whenQueued) {
+  void command(NodeName at, String line, Runnable whenQueued) {
     long order = orders.size() + 1L;
     orders.put(order, false);
     tell(() -> "order " + order + ": " + line);
