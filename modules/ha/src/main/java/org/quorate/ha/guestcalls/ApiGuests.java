@@ -52,6 +52,9 @@ public final class ApiGuests implements Guests {
   /** The allowance for a start or shutdown beyond its own timeout; a migration may take hours. */
   private static final Duration TASK_MARGIN = Duration.ofSeconds(240);
 
+  /** The hold of a killed guest ends within a second or two if its storage works. */
+  private static final Duration HOLD_END_MAX = Duration.ofSeconds(20);
+
   private static final Duration MOVE_MAX = Duration.ofHours(12);
 
   /** For a final sync that makes progress; quorate-api ends one that does not. */
@@ -412,8 +415,15 @@ public final class ApiGuests implements Guests {
 
   @Override
   public boolean move(ServiceId sid, NodeName target, boolean live) {
-    if ((!live || isAbandoned(sid) || !runs(sid)) && abandon(sid)) {
-      return moveAbandoned(sid, target);
+    if (holds.isHeld(sid) && (!live || isAbandoned(sid) || !runs(sid))) {
+      // As in a failover, without the guest's lock: its cleanup may hold that while it waits for
+      // the storage, and the record of the hold keeps quorate-api from any other operation.
+      if (abandon(sid) && directMove.test(sid, target)) {
+        return true;
+      }
+      if (!stop(sid, 0) || !awaitEndOfHold(sid)) {
+        return false;
+      }
     }
     if (tasks.isUnanswered(sid) && movedDirectly(sid, target)) {
       return true;
@@ -441,16 +451,22 @@ public final class ApiGuests implements Guests {
         && task(sid, MIGRATE, there, MOVE_MAX);
   }
 
-  /**
-   * As in a failover, without the guest's lock: its cleanup may hold that while it waits for the
-   * storage, and the record of the hold keeps quorate-api from any other operation.
-   */
-  private boolean moveAbandoned(ServiceId sid, NodeName target) {
-    boolean moved = directMove.test(sid, target);
-    if (!moved) {
-      tell(sid, MIGRATE, "the guest is locked, or its configuration cannot move to " + target);
+  /** Until then, quorate-api refuses to migrate the guest. */
+  private boolean awaitEndOfHold(ServiceId sid) {
+    long deadline = System.nanoTime() + HOLD_END_MAX.toNanos();
+    try {
+      while (holds.isHeld(sid)) {
+        if (System.nanoTime() > deadline) {
+          tell(sid, MIGRATE, "the held guest was killed, and can move when its storage responds");
+          return false;
+        }
+        Thread.sleep(POLL);
+      }
+      return true;
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+      return false;
     }
-    return moved;
   }
 
   @Override

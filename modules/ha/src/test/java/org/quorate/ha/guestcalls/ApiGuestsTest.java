@@ -25,8 +25,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -41,6 +43,7 @@ import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.model.VmId;
+import org.quorate.model.hold.HoldRecords;
 import org.quorate.model.local.LocalFrame;
 import org.quorate.model.process.GuestLockFiles;
 import org.quorate.model.tree.Tree;
@@ -290,6 +293,30 @@ class ApiGuestsTest {
     assertThat(containers(socket()).move(CT, new NodeName("node2"), false)).isFalse();
     assertThat(calls).anyMatch(call -> call.contains("/lxc/200/status/stop"));
     assertThat(calls).noneMatch(call -> call.contains("/migrate"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"vm:100", "ct:200"})
+  void aHeldGuestIsKilledAndRelocatedWhenItsHoldHasEnded(String name) throws IOException {
+    ServiceId guest = ServiceId.parse(name);
+    HoldRecords holds = new HoldRecords(directory.resolve(HoldRecords.NAME));
+    holds.begin(guest);
+    FakeContainers host = new FakeContainers(directory);
+    host.populate(true);
+    answers =
+        call -> {
+          if (call.contains("/status/stop")) {
+            host.populate(false);
+            CompletableFuture.delayedExecutor(300, TimeUnit.MILLISECONDS)
+                .execute(() -> assertThatNoException().isThrownBy(() -> holds.end(guest, "kill")));
+          }
+          if (call.contains("/migrate") && holds.isHeld(guest)) {
+            return "{\"status\":500,\"message\":\"it is held\"}";
+          }
+          return call.contains("/tasks/") ? TASK_OK : "{\"status\":200,\"data\":\"UPID:node1\"}";
+        };
+
+    assertThat(containers(socket()).move(guest, new NodeName("node2"), false)).isTrue();
   }
 
   @Test
