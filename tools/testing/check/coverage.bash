@@ -2,12 +2,12 @@
 # shellcheck shell=bash
 : "${reports?}"
 
-coverage=no # from --coverage
+coverage=${CHECK_COVERAGE:-no} # from --coverage
 readonly jacoco=$PWD/target/jacoco
 
 fetch_jacoco() {
   local version artifact
-  exec 6>"$jacoco.lock" # the lanes begin at the same time
+  exec 6>"$jacoco.lock" # several steps begin at the same time
   flock 6
   [ ! -e "$jacoco/dump.jar" ] || return 0
   version=$(sed -n 's:.*<jacoco.version>\(.*\)</jacoco.version>.*:\1:p' pom.xml)
@@ -24,8 +24,8 @@ fetch_jacoco() {
 
 # For the run in progress. A lab lets its nodes see the two directories.
 measure_coverage() {
-  [ $coverage = yes ] || return 0
-  [ -e "$jacoco/dump.jar" ] || essential_stage JaCoCo fetch_jacoco
+  [ "$coverage" = yes ] || return 0
+  [ -e "$jacoco/dump.jar" ] || (fetch_jacoco)
   export QUORATE_COVERAGE=$reports/coverage QUORATE_COVERAGE_AGENTS=$jacoco
   mkdir -m 1777 "$QUORATE_COVERAGE"
   export QUORATE_COVERAGE_OPTIONS="-javaagent:$jacoco/org.jacoco.agent-runtime.jar=output=none,includes=org.quorate.* -javaagent:$jacoco/dump.jar=$QUORATE_COVERAGE"
@@ -35,7 +35,6 @@ measure_coverage() {
 write_coverage_report() { # directory, report directories
   local data module classes=()
   [ -e "$jacoco/dump.jar" ] || fetch_jacoco
-  build # the runs may all have been skipped
   mapfile -t data < <(find "${@:2}" -name '*.exec')
   for module in modules/*/src/main/java; do
     classes+=(--classfiles "${module%/src/*}/target/classes" --sourcefiles "$module")
@@ -45,7 +44,7 @@ write_coverage_report() { # directory, report directories
 }
 
 report_coverage() { # report directories
-  [ $coverage = yes ] || return 0
+  [ "$coverage" = yes ] || return 0
   local directory=target/check/coverage
   rm -rf $directory
   mkdir -p $directory

@@ -1,14 +1,22 @@
 # Compiles once, and runs Java tests with Maven.
 # shellcheck shell=bash
-: "${seed?}" "${soak:?}" "${documents:?}" "${background_lane?}"
+: "${seed?}" "${soak:?}"
 
-memory=''       # see in_memory
-may_rebuild=yes # not while another lane may be using the classes
+memory='' # see in_memory
 
 # Holds the digest of the sources whose tests this ./check has compiled.
 readonly compiled_sources=target/check.compiled
 # Tells bin/compile-tests the same.
 export QUORATE_COMPILED_SOURCES=$PWD/$compiled_sources
+
+# The digest of the files that a build reads.
+sources_digest() {
+  {
+    git ls-files -z --cached --others --exclude-standard 2>/dev/null ||
+      # An unpacked archive has no repository. A bare system gets git during its first run, and both lists must be equal.
+      find . \( -name .git -o -name target -o -name node_modules -o -name .lab \) -prune -o ! -type d -printf '%P\0'
+  } | grep -zE '(^|/)(src/|pom\.xml$)|^modules/web/' | LC_ALL=C sort -zu | { xargs -0 cksum 2>/dev/null || true; } | sha256sum
+}
 
 compile_tests() {
   local stamp=dist/target/tests-compiled
@@ -21,13 +29,13 @@ compile_tests() {
 
 # Builds the product and its tests, unless an earlier run of this ./check has. With --lint, always and with the linters.
 build() { # [--lint [-DPROPERTY=VALUE]]
-  { flock 6; build_alone "$@"; } 6>target/check.build.lock # the lanes begin at the same time
+  { flock 6; build_alone "$@"; } 6>target/check.build.lock # several steps begin at the same time
 }
 build_alone() {
   local sources
-  sources=$(manifest | grep -vE "$documents" | sha256sum)
+  sources=$(sources_digest)
   [ $# != 0 ] || [ "$(cat $compiled_sources 2>/dev/null)" != "$sources" ] || return 0
-  if [ $may_rebuild = no ] && [ -e $compiled_sources ]; then
+  if [ $# = 0 ] && [ -e $compiled_sources ]; then # another step may be using the classes
     echo "The sources have changed during this run. Run ./check again."
     return 1
   fi
@@ -55,7 +63,7 @@ in_memory() { # function, arguments
 # Test failures do not stop Maven, so that they hide no other module's; the counts fail the run.
 maven_tests() { # options
   local options=(-Dtest.reports="$QUORATE_TEST_REPORTS" -Dtest.jvm.more="${QUORATE_COVERAGE_OPTIONS:-} ${memory:+-Djava.io.tmpdir=$memory}")
-  options+=("-DtempDir=surefire$background_lane") # Surefire deletes it when it ends
+  options+=("-DtempDir=surefire-$BASHPID") # Surefire deletes it when it ends
   [ ! -e $compiled_sources ] || options+=(-Pcompiled)
   [ -z "$seed" ] || options+=("-Dquorate.seed=$seed")
   [ "$soak" = no ] || options+=(-Dquorate.soak)
@@ -90,9 +98,4 @@ test_classes() { # source files (one per line), Maven options
     -Dtest="$(classes_of "${sources[@]}")" -Dsurefire.failIfNoSpecifiedTests=false "$@" || code=$?
   require_reports "${sources[@]}" || code=1
   return $code
-}
-
-# The Java tests with a tag, one class at a time.
-tagged_tests() { # tag, Maven options
-  test_classes "$(tagged_sources "$1")" -Dsuite="$1" "${@:2}"
 }

@@ -1,12 +1,12 @@
-# Runs the gate and suites stage by stage. A failed stage is recorded, and the next one runs.
+# Runs the gate stage by stage, and the suites through the runner. A failed stage is recorded, and the next one runs.
 # Everything that is counted is a JUnit XML report below target/check/RUN/STAGE, beside the stage's output.log.
 # shellcheck shell=bash disable=SC2034,SC2154 # the files of this directory share their variables
 
-seed=''    # from --seed, or of the soak's round
-soak=no    # whether tests repeat their cases, as in the soak
+seed=''    # from --seed
+soak=no    # the gate repeats nothing
 verbose=no # from --verbose
 reports='' # directory of the run in progress
-background_lane='' # see lanes.bash
+incomplete=no # see run_units
 finished=() # the report directories of the runs so far
 
 readonly failure_lines=30 # of a failed stage's output, on the terminal
@@ -58,10 +58,9 @@ stage() { # name, command
 # A stage without which the later ones of its run would only fail too.
 essential_stage() { essential=1 stage "$@"; }
 
-# Runs a function in the background, until wait_for_others; beside other lanes, which use the second core, it runs it now.
+# Runs a function in the background, until wait_for_others.
 others=()
 beside() {
-  [ -z "$background_lane" ] || { "$@"; return; }
   (
     trap 'exit 130' INT # bash lets background commands ignore it
     "$@"
@@ -77,39 +76,6 @@ wait_for_others() {
   return $code
 }
 
-descendants() { # process ID, another whose subtree is left out
-  cat /proc/[0-9]*/stat 2>/dev/null | awk -v root="$1" -v except="$2" '
-    function below(pid,  n, i, list) { n = split(children[pid], list); for (i = 1; i <= n; i++) if (list[i] != except) { print list[i]; below(list[i]) } }
-    { pid = $1; sub(/.*\) /, ""); children[$2] = children[$2] " " pid }
-    END { below(root) }' || true
-}
-
-# Ends the calling subshell and all its processes when ./check itself has been killed.
-end_with_check() {
-  local run=$BASHPID
-  (
-    trap '' INT # a program that survives it, or that starts just after it, must still be ended
-    self=$BASHPID
-    while kill -0 $$ && kill -0 $run; do sleep 0.5; done
-    mapfile -t processes < <(descendants $run "$self")
-    kill -0 $$ || kill -TERM $run "${processes[@]}"
-  ) </dev/null >/dev/null 2>&1 7>&- &
-}
-
-# What the labs logged when their tests failed; the first failure tends to explain the others.
-keep_lab_failures() {
-  local files
-  [ -z "$background_lane" ] || return 0
-  # A lab that did not come up has only its nodes' own logs, and a bare system is removed with them.
-  if grep -rqs --include='*.xml' LabFailure "$reports"; then
-    tar -czf "$reports/node-logs.tar.gz" tools/laboratory/target/*/nodes/*/{console.log,disk/var/log} 2>/dev/null || true
-  fi
-  mapfile -t files < <(find tools/laboratory/target/lab-reports -name 'last-words-*.txt' -printf '%T@ %p\n' 2>/dev/null | sort -n | cut -d ' ' -f 2-)
-  [ ${#files[@]} != 0 ] || return 0
-  mv "${files[@]}" "$reports/"
-  echo "         the nodes' logs at the first failure: ${reports#"$PWD/"}/${files[0]##*/}"
-}
-
 busy_seconds() { # of all processors of this machine since it booted
   awk -v hertz="$(getconf CLK_TCK)" '$1 == "cpu" { printf "%d\n", ($2 + $3 + $4 + $7 + $8) / hertz }' /proc/stat
 }
@@ -121,45 +87,55 @@ begin_runs() {
   # The stages of a run that was just interrupted take a moment to end.
   flock -w 3 7 || refuse "another ./check is running in this checkout. Wait for it, or use a second clone."
   trap 'exit 130' INT # a JVM catches the signal, and bash would go on with the next stage
-  rm -f "$compiled_sources"
+  rm -rf "$compiled_sources" target/check.prepared
   busy_before=$(busy_seconds)
   JAVA_HOME=$(bin/find-jdk)
   # The option silences a warning of Debian's Maven about its own libraries.
   export JAVA_HOME MAVEN_OPTS="${MAVEN_OPTS:-} --sun-misc-unsafe-memory-access=allow"
 }
 
-new_reports() { # name of the directory
+run_stages() { # fast, gate or merge
+  local code
   reports=$PWD/target/check/$1
   finished+=("$reports")
   rm -rf "$reports"
-  [ -n "$background_lane" ] || rm -rf tools/laboratory/target/lab-reports
   mkdir -p "$reports"
-}
-
-execute() { # gate, fast or the name of a suite
-  local began=$SECONDS function code
-  function=$(function_of "$1")
-  [[ $1 != gate && $1 != fast ]] || function=run_$1
+  echo "$1"
   set +e
   (
     set -e
     trap 'exit 130' INT
-    end_with_check
+    end_with $$
     measure_coverage
-    "$function"
+    "run_$1"
   )
   code=$?
   set -e
   [ $code != 130 ] || exit 130
   [ $code = 0 ] || QUORATE_TEST_REPORTS=$reports record "the remaining stages did not run" $code 0
-  keep_lab_failures
-  echo $((SECONDS - began)) >"$reports/seconds"
 }
 
-has_passed() { bin/count-tests "$reports" >/dev/null; }
+runner() { bin/run-check-tool runner.Runner "$@"; }
+
+# Runs the classes and scripts of suites: see the class Runner. Sets $incomplete if the time was too short for some.
+run_units() { # directory of the reports, seconds, "due" or "every", whether to record verdicts, suites
+  local name code=0
+  for name in "${@:5}"; do rm -rf "${1:?}/$name"; done
+  mkdir -p "$1"
+  runner run "$@" 7>&- || code=$?
+  case $code in
+    0) ;;
+    4) incomplete=yes ;;
+    *) exit $code ;;
+  esac
+  for name in "${@:5}"; do
+    [ ! -d "$1/$name" ] || [ -z "$(find "$1/$name" -name '*.xml' -print -quit)" ] || finished+=("$PWD/$1/$name")
+  done
+}
 
 # Prints the failures and the counts, and fails if a test did.
-end_runs() {
-  echo "$SECONDS s; this machine used $((($(busy_seconds) - busy_before + 30) / 60)) CPU minutes. Reports: target/check"
-  bin/count-tests "${finished[@]}"
+end_runs() { # [budget in minutes]
+  local cpu=$((($(busy_seconds) - busy_before + 30) / 60))
+  echo "$((SECONDS / 60)) min $((SECONDS % 60)) s${1:+ of a budget of $1 min}; this machine used $cpu CPU minutes. Reports: target/check"
+  [ ${#finished[@]} = 0 ] || bin/count-tests "${finished[@]}"
 }

@@ -1,34 +1,74 @@
-# The stages of each suite in suites.tsv. An emulated machine uses one core, so one other stage may run beside it.
+# The steps of each suite in suites.tsv; the file "steps" defines before, reads, script and classes.
+# A step's name must not depend on the seed or the soak.
 # shellcheck shell=bash
-: "${test_roots:?}" "${seed?}"
+: "${seed?}" "${soak:?}"
 
-prepared() { # sets of packages
-  bin/install-packages build console "$@"
-  build
-  [[ " $* " != *" lab "* ]] || ./lab fetch # the tests' own hosts have no network to the outside
+prepare() { # sets of packages
+  before bin/install-packages build console "$@"
+  before build
+  [[ " $* " != *" lab "* ]] || before ./lab fetch # the tests' own hosts have no network to the outside
 }
-prepare() { essential_stage "Debian packages and build" prepared "$@"; }
 prepare_package() {
   prepare installation "$@"
-  essential_stage "Debian package of Quorate" ./package
+  before ./package
 }
-
 prepare_containers() {
   prepare lab containers
-  stage "a Debian template" bin/container-template debian # the tests' own hosts have no network to the outside
+  before bin/container-template debian
 }
 
-usual_or_soak() { if [ "${soak:?}" = no ]; then echo "$1"; else echo "$2"; fi; }
+usual_or_soak() { if [ "$soak" = no ]; then echo "$1"; else echo "$2"; fi; }
 
-tagged() { stage "tests tagged $1" tagged_tests "$1"; }
+test_selected() { test_classes "${selected:?}" "$@"; } # Maven options
+tagged_as() { classes "$1" "$(tagged_sources "$2")" test_selected -Dsuite="$2" "${@:3}"; } # label, tag, Maven options
+tagged() { tagged_as '' "$@"; } # tag, Maven options
 
-# The gate has these too. They are a suite so that a change of a document repeats nothing else.
-document_tests() { test_classes "$(untagged_sources '\.md"|\bDocuments\b')"; }
-suite_documents() {
+# Containers need cgroups and a network of their own.
+on_own_host() { QUORATE_OWN_CGROUPS=1 test_selected -Djvm="$PWD/tools/laboratory/src/test/own-host/bin/java" "$@"; }
+tagged_on_own_host() { classes '' "$(tagged_sources "$1")" on_own_host -Dsuite="$1"; } # tag
+
+class_names() { sed 's#.*/src/test/java/##; s/\.java$//; s#/#.#g'; }
+
+rebuild_with_linters() {
+  rm -rf target/check.prepared # if it fails, the next step must build again
+  build_with_linters
+}
+
+# The next five suites are the gate and the slow tests, divided into units.
+suite_linters() {
+  reads everything
+  before bin/install-packages build console scripts manual
+  script "Error Prone and NullAway" rebuild_with_linters
+  script "Java formatting" check_formatting
+  script "ESLint, types and unit tests of the console" bin/check-console
+  script shellcheck bin/check-scripts
+}
+
+# A class alone in its JVM is measured correctly.
+unit_classes() { classes '' "$1" in_memory test_selected -Dtest.jvms=1 "${@:2}"; } # sources, Maven options
+document_tests() { untagged_sources '\.md"|\bDocuments\b'; }
+
+suite_unit() {
   prepare unit
-  stage "the tests that read documents" document_tests
-  stage "the console's tests that read documents" bin/check-console --tests
-  stage "manual: site and links" bin/check-manual
+  unit_classes "$(untagged_sources . | grep -vxFf <(document_tests))"
+}
+
+suite_documents() {
+  reads everything
+  prepare unit manual
+  unit_classes "$(document_tests)"
+  script "the console's unit tests" bin/check-console --tests
+  script "the manual's site and links" bin/check-manual
+}
+
+suite_slow() {
+  prepare unit
+  unit_classes "$(tagged_sources slow)" -Dsuite=slow
+}
+
+suite_demo() {
+  prepare lab
+  tagged gate
 }
 
 suite_clusterfs() {
@@ -39,15 +79,15 @@ suite_clusterfs() {
 suite_cluster() {
   prepare lab
   tagged cluster
-  stage "three faults of the nemesis" ./lab nemesis cluster --seed 1 --rounds 3 --faults pause-clusterfs,hung-disk,clock-back
+  script "three faults of the nemesis" ./lab nemesis cluster --seed 1 --rounds 3 --faults pause-clusterfs,hung-disk,clock-back
 }
 
 suite_nemesis() {
   local nemesis=(./lab nemesis cluster --seed "${seed:-1}")
   prepare lab
-  stage "the nemesis on three nodes" "${nemesis[@]}" --minutes 8
-  stage "the nemesis without fence devices" "${nemesis[@]}" --minutes 6 --no-fence-devices
-  stage "the nemesis on two nodes with a QDevice" "${nemesis[@]}" --minutes 8 --qdevice --no-fence-devices
+  script "the nemesis on three nodes" "${nemesis[@]}" --minutes 8
+  script "the nemesis without fence devices" "${nemesis[@]}" --minutes 6 --no-fence-devices
+  script "the nemesis on two nodes with a QDevice" "${nemesis[@]}" --minutes 8 --qdevice --no-fence-devices
 }
 
 suite_ha() {
@@ -62,21 +102,18 @@ suite_fence_devices() {
 
 suite_verdicts() {
   prepare verdicts installation
-  stage "guards against the real programs of Debian 12 and 13" bin/test-verdicts # the tests tagged verdicts, and some others
+  reads "$(tagged_sources verdicts | class_names)"
+  script "guards against the real programs of Debian 12 and 13" bin/test-verdicts # also some tests of other suites
 }
 
 suite_firewall_host() {
   prepare lab firewall # without br_netfilter, the differential test boots the lab's kernel
-  if [ "$soak" = no ]; then
-    tagged firewall
-  else
-    stage "generated rules and packets" test_classes "$(tagged_sources firewall | grep /differential/)" -Dsuite=firewall
-  fi
+  tagged firewall
 }
 
 suite_firewall_kernel() {
   prepare lab firewall
-  stage "generated rules and packets in bin/in-machine" tagged_tests firewall-kernel
+  tagged firewall-kernel
 }
 
 suite_firewall_lab() {
@@ -91,36 +128,40 @@ suite_access() {
 
 # Guests migrate between Debian 12 and 13, so what depends on QEMU's version is tested with both.
 with_other_qemu() {
-  local qemu sources
+  local qemu
   qemu=$(bin/fetch-qemu)
   "$qemu" --version | sed -n 1p
-  sources=$(tagged_sources other-qemu; ls modules/guest/src/test/java/org/quorate/guest/{lifecycle/RunningGuest,launch/PublishedConfigs,replication/source/MirroredReplica,replication/source/MigratedBitmaps}Test.java modules/ha/src/test/java/org/quorate/ha/hold/vm/VmHoldTest.java)
-  test_classes "$sources" -Dsuite='guests | other-qemu' -Dqemu="$qemu"
+  test_selected -Dsuite='guests | other-qemu' -Dqemu="$qemu"
+}
+other_qemu_tests() {
+  tagged_sources other-qemu
+  printf '%s\n' modules/ha/src/test/java/org/quorate/ha/hold/vm/VmHoldTest.java \
+    modules/guest/src/test/java/org/quorate/guest/{lifecycle/RunningGuest,launch/PublishedConfigs,replication/source/{MirroredReplica,MigratedBitmaps}}Test.java
 }
 suite_guests() {
   prepare lab
-  stage "a Debian guest" bin/udev-guest # the tests' own hosts have no network to the outside
-  stage "tests tagged guests" tagged_tests guests -DexcludedGroups=other-qemu
-  stage "with the QEMU of the other Debian release" with_other_qemu
-  stage "guests' network under ifupdown2" bin/test-guest-network "$(tagged_sources guest-network | class_names)"
+  before bin/udev-guest
+  tagged guests -DexcludedGroups=other-qemu
+  classes "with the other release's QEMU" "$(other_qemu_tests)" with_other_qemu
+  script "guests' network under ifupdown2" bin/test-guest-network "$(tagged_sources guest-network | class_names)"
 }
 
 suite_containers_host() {
   prepare_containers
-  QUORATE_OWN_CGROUPS=1 stage "tests tagged containers" tagged_tests containers -Djvm="$PWD/tools/laboratory/src/test/own-host/bin/java"
+  tagged_on_own_host containers
 }
 
 suite_containers_lab() {
   prepare_containers
   tagged containers-lab
-  stage "failover after a power cut and after a partition" tagged_tests container-failover -Dlab.rounds=1
+  tagged_as "with one round" container-failover -Dlab.rounds=1
 }
 
 suite_containers_kernel() {
-  local classes
-  mapfile -t classes < <(tagged_sources kernel-containers | class_names)
+  local names
+  mapfile -t names < <(tagged_sources kernel-containers | class_names)
   prepare_containers
-  stage "containers under cgroup v2, AppArmor and systemd" bin/test-container-kernel "${classes[@]}"
+  script "containers under cgroup v2, AppArmor and systemd" bin/test-container-kernel "${names[@]}"
 }
 
 suite_container_power() {
@@ -160,19 +201,19 @@ suite_storage_lab() {
 
 suite_datastore_host() {
   prepare lab containers datastore
-  QUORATE_OWN_CGROUPS=1 stage "tests tagged datastore" tagged_tests datastore -Djvm="$PWD/tools/laboratory/src/test/own-host/bin/java"
+  tagged_on_own_host datastore
 }
 
 suite_datastore_lab() {
   prepare lab containers datastore debian-guests
-  stage "a Debian cloud image" bin/debian-guest # the tests' own hosts have no network to the outside
-  stage "libguestfs's appliance" bin/guestfs-appliance
+  before bin/debian-guest
+  before bin/guestfs-appliance
   tagged datastore-lab
 }
 
 suite_datastore_model() {
   prepare lab
-  stage "random sequences with datastores" bin/test-storage-model --datastore dir "${seed:-1001}" "$(usual_or_soak 200 50)"
+  script "random sequences with datastores" bin/test-storage-model --datastore dir "${seed:-1001}" "$(usual_or_soak 200 50)"
   model_kill_points dir 10 'datastore-.*'
 }
 
@@ -180,32 +221,32 @@ suite_datastore_kernel() {
   local type
   prepare lab
   for type in lvm lvmthin zfs; do
-    stage "a random sequence with datastores on $type" bin/test-storage-model --datastore "$type" "${seed:-1}" 1
+    script "a random sequence with datastores on $type" bin/test-storage-model --datastore "$type" "${seed:-1}" 1
   done
 }
 
 suite_storage_model() {
   prepare lab
-  stage "random sequences on directories" bin/test-storage-model dir "${seed:-1001}" "$(usual_or_soak 200 50)"
-  stage "kill points on directories" bin/test-storage-model --kill-points dir "${seed:-1}" 20
+  script "random sequences on directories" bin/test-storage-model dir "${seed:-1001}" "$(usual_or_soak 200 50)"
+  script "kill points on directories" bin/test-storage-model --kill-points dir "${seed:-1}" 20
 }
 
 model_kill_points() { # storage type, stride, operations
-  stage "kill points on $1" bin/test-storage-model --kill-points "$1" "${seed:-1}" "$2" \
+  script "kill points on $1" bin/test-storage-model --kill-points "$1" "${seed:-1}" "$2" \
     -Dquorate.model.operations="${3:-move-running|resume|snapshot-running|node-poweroff(-shared)?}"
 }
 
 suite_rbd_model() {
   prepare lab ceph
-  stage "random sequences on RBD" bin/test-storage-model rbd "${seed:-1}" "$(usual_or_soak 4 20)"
-  stage "random sequences with datastores on RBD" bin/test-storage-model --datastore rbd "${seed:-1}" "$(usual_or_soak 2 10)"
+  script "random sequences on RBD" bin/test-storage-model rbd "${seed:-1}" "$(usual_or_soak 4 20)"
+  script "random sequences with datastores on RBD" bin/test-storage-model --datastore rbd "${seed:-1}" "$(usual_or_soak 2 10)"
   model_kill_points rbd 15
 }
 
 model_sequences() { # storage types
   local type
   for type in "$@"; do
-    stage "a random sequence on $type" bin/test-storage-model "$type" "${seed:-1}" 1
+    script "a random sequence on $type" bin/test-storage-model "$type" "${seed:-1}" 1
     case $type in
       lvmthin) model_kill_points "$type" 30 ;;
       zfs) model_kill_points "$type" 5 snapshot-running ;; # each point takes minutes under emulation
@@ -214,54 +255,51 @@ model_sequences() { # storage types
 }
 suite_kernel_model() {
   prepare lab
-  beside model_sequences zfs
-  model_sequences lvm lvmthin
-  wait_for_others
+  model_sequences lvmthin
 }
-
-class_names() {
-  sed 's#.*/src/test/java/##; s/\.java$//; s#/#.#g'
+suite_kernel_model_others() {
+  prepare lab
+  model_sequences lvm zfs
 }
 
 suite_kernel_storage_user_mode() {
-  local classes
-  mapfile -t classes < <(tagged_sources kernel-storage | class_names)
+  local names
+  mapfile -t names < <(tagged_sources kernel-storage | class_names)
   prepare lab
-  beside stage "the storage contract and containers' volumes on LVM, NFS and CIFS; iSCSI" bin/test-storages \
-    org.quorate.storage.{StorageContractTest,block.LvmStorageTest} "${classes[@]}"
-  stage "SCSI reservations on an iSCSI server" bin/test-reservations
-  wait_for_others
-  stage "shared LVM from two kernels" bin/test-storages --shared-lvm "$(tagged_sources shared-lvm | class_names)"
+  script "the storage contract and containers' volumes on LVM, NFS and CIFS; iSCSI" bin/test-storages \
+    org.quorate.storage.{StorageContractTest,block.LvmStorageTest} "${names[@]}"
+  script "SCSI reservations on an iSCSI server" bin/test-reservations
+  script "shared LVM from two kernels" bin/test-storages --shared-lvm "$(tagged_sources shared-lvm | class_names)"
 }
 
 suite_kernel_guests_user_mode() {
-  local classes
-  mapfile -t classes < <(tagged_sources kernel-guests | class_names)
+  local names
+  mapfile -t names < <(tagged_sources kernel-guests | class_names)
   prepare lab
-  stage "guests, backups and replicas on LVM and NFS" bin/test-storages "${classes[@]}"
+  script "guests, backups and replicas on LVM and NFS" bin/test-storages "${names[@]}"
 }
 
 suite_kernel_zfs() {
-  local classes
-  mapfile -t classes < <({ tagged_sources kernel-storage; tagged_sources kernel-guests; } | class_names)
+  local names
+  mapfile -t names < <({ tagged_sources kernel-storage; tagged_sources kernel-guests; } | class_names)
   prepare lab
-  stage "the cases on ZFS" bin/test-storages --zfs org.quorate.storage.StorageContractTest "${classes[@]}"
+  script "the cases on ZFS" bin/test-storages --zfs org.quorate.storage.StorageContractTest "${names[@]}"
 }
 
 suite_remote_storages_host() {
   prepare lab containers
-  QUORATE_OWN_CGROUPS=1 stage "two clusters on btrfs" tagged_tests remote-storages -Djvm="$PWD/tools/laboratory/src/test/own-host/bin/java"
+  tagged_on_own_host remote-storages
 }
 
 suite_remote_storages_user_mode() {
   prepare lab containers ceph
-  stage "two clusters on LVM, thin LVM and NFS" bin/test-storages "$(tagged_sources remote-storages | class_names)"
-  stage "two clusters on RBD" bin/test-storages --krbd "$(tagged_sources remote-storages | class_names)"
+  script "two clusters on LVM, thin LVM and NFS" bin/test-storages "$(tagged_sources remote-storages | class_names)"
+  script "two clusters on RBD" bin/test-storages --krbd "$(tagged_sources remote-storages | class_names)"
 }
 
 suite_remote_storages_zfs() {
   prepare lab containers
-  stage "two clusters on ZFS" bin/test-storages --zfs "$(tagged_sources remote-storages | class_names)"
+  script "two clusters on ZFS" bin/test-storages --zfs "$(tagged_sources remote-storages | class_names)"
 }
 
 suite_disk_moves() {
@@ -271,21 +309,21 @@ suite_disk_moves() {
 
 suite_debian_guests() {
   prepare lab containers debian-guests
-  stage "a Debian cloud image" bin/debian-guest # the tests' own hosts have no network to the outside
-  stage "the template of the container guide" bin/guide-template
+  before bin/debian-guest
+  before bin/guide-template
   tagged debian-guests
 }
 
 suite_rbd_host() {
   prepare lab ceph
-  stage "the storage contract on a real RBD pool" test_classes \
-    modules/storage/src/test/java/org/quorate/storage/StorageContractTest.java -Djvm="$PWD/modules/storage/src/test/with-ceph/bin/java"
-  stage "saved memory on, and destroying of, real Ceph pools" tagged_tests rbd -Djvm="$PWD/modules/storage/src/test/with-ceph/bin/java"
+  classes "on RBD" modules/storage/src/test/java/org/quorate/storage/StorageContractTest.java \
+    test_selected -Djvm="$PWD/modules/storage/src/test/with-ceph/bin/java"
+  tagged rbd -Djvm="$PWD/modules/storage/src/test/with-ceph/bin/java"
 }
 
 suite_rbd_kernel() {
   prepare lab ceph
-  stage "containers' volumes on the kernel's RBD client" bin/test-storages --krbd "$(tagged_sources krbd | class_names)"
+  script "containers' volumes on the kernel's RBD client" bin/test-storages --krbd "$(tagged_sources krbd | class_names)"
 }
 
 suite_ceph_lab() {
@@ -295,17 +333,16 @@ suite_ceph_lab() {
 
 suite_ceph_kernel() {
   prepare lab ceph
-  stage "an OSD on a real disk" bin/test-osd
+  script "an OSD on a real disk" bin/test-osd
 }
 
-outages_on() { # cluster, Maven options
-  local options=("${@:2}")
-  [ "$soak" = no ] || options+=(-Dlab.outages=600 -Dlab.steps=^outage)
+# The soak swaps the kinds of fencing between the two clusters, and has a longer outage.
+outages_with() { # fencing, the soak's, Maven options
   prepare lab containers
-  stage "outages on $1" tagged_tests outages "${options[@]}"
+  tagged outages -Dlab.fencing="$(usual_or_soak "$1" "$2")" -Dlab.outages="$(usual_or_soak 15,100 15,600)" "${@:3}"
 }
-suite_outages() { outages_on "three nodes"; }
-suite_outages_qdevice() { outages_on "two nodes with a QDevice" -Dlab.qdevice=true; }
+suite_outages() { outages_with DEVICES NONE; }
+suite_outages_qdevice() { outages_with NONE DEVICES -Dlab.qdevice=true; }
 
 suite_witness() {
   prepare lab
@@ -324,33 +361,33 @@ suite_remote() {
 
 suite_console_host() {
   prepare
-  stage "the console on a mock server" bin/test-console-pages
+  script "the console on a mock server" bin/test-console-pages
 }
 
 suite_console_lab() {
   prepare lab ceph
-  stage "the console on real nodes" bin/test-console
+  script "the console on real nodes" bin/test-console
 }
 
 suite_console_kernel() {
   prepare_package
-  stage "disks and Ceph in the console" bin/test-console-disks
+  script "disks and Ceph in the console" bin/test-console-disks
 }
 
 suite_clients() {
   prepare_package lab containers
-  stage "clients of the REST API" bin/test-clients
+  script "clients of the REST API" bin/test-clients
   tagged clients
 }
 
 suite_package_lab() {
   prepare_package
-  stage "installation on three hosts" bin/test-installation
+  script "installation on three hosts" bin/test-installation
 }
 
 suite_package_alone() {
   prepare_package
-  stage "a second build gives the same packages" bin/test-reproducible
+  script "a second build gives the same packages" bin/test-reproducible
 }
 
 suite_monitoring() {
@@ -360,34 +397,37 @@ suite_monitoring() {
 
 suite_update() {
   prepare_package lab monitoring
-  stage "a rolling update of three hosts" bin/test-update
+  script "a rolling update of three hosts" bin/test-update
 }
 
 suite_hosts() {
   prepare_package lab
-  stage "failover on three virtual servers" bin/test-servers
+  script "failover on three virtual servers" bin/test-servers
 }
 
 suite_watchdogs() {
   prepare_package lab disks
   tagged hosts
-  stage "real watchdogs" bin/test-watchdog
+  script "real watchdogs" bin/test-watchdog
 }
 
 suite_beside() {
   prepare_package
-  stage "quorate-ha on mock Proxmox VE hosts" bin/test-beside
+  script "quorate-ha on mock Proxmox VE hosts" bin/test-beside
 }
 
-seeded_tests() { test_classes "$(untagged_sources 'Seeds\.(ofRun|repetitions)|@Property\b')" -T 2; }
 simulate() { # simulator, runs, further options
-  local first=${seed:-1000000} # the gate's runs begin at 1
-  stage "$2 runs of the $1 simulator${3:+ with ${*:3}} from seed $first" ./quorate simulate "$1" --seeds "$2" --from "$first" "${@:3}"
+  script "the $1 simulator${3:+ with ${*:3}}" ./quorate simulate "$1" --seeds "$2" --from "${seed:-1000000}" "${@:3}" # the gate's seeds begin at 1
 }
 
-suite_seeds() {
+# The gate runs these with the fixed seed.
+suite_seeds_properties() {
   prepare unit
-  [ -z "$seed" ] || stage "properties and random tests with seed $seed" seeded_tests # the gate has the fixed seed
+  unit_classes "$(untagged_sources 'Seeds\.(ofRun|repetitions)|@Property\b')"
+}
+
+suite_seeds_simulators() {
+  prepare unit
   simulate ha "$(usual_or_soak 1000 20000)"
   simulate ha "$(usual_or_soak 3 40)" --nodes 32
   simulate ha "$(usual_or_soak 200 2000)" --impairments
@@ -402,5 +442,5 @@ suite_seeds_clusterfs() {
 }
 
 suite_epoch_model() {
-  stage "searches in the Spin model of the epochs" bin/test-epoch-model "--$(usual_or_soak usual soak)"
+  script "searches in the Spin model of the epochs" bin/test-epoch-model "--$(usual_or_soak usual soak)"
 }

@@ -1,7 +1,9 @@
 package org.quorate.dist;
 
+import static java.nio.file.StandardOpenOption.APPEND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -22,7 +24,7 @@ class CheckScriptTest {
 
   @Test
   void aGateWhoseStagesPassIsGreenAndPrintsOneLineForEach() throws Exception {
-    checkout.copy("bin/count-tests");
+    checkout.copy("bin/run-check-tool");
     checkout.copy("tools/testing/src/main/java");
     checkout.program("check-scripts", "echo chatter");
     Ran ran = checkout.run("./check --fast");
@@ -82,24 +84,65 @@ class CheckScriptTest {
 
   @Test
   void changesSelectTheSuitesThatCoverThem() throws Exception {
+    checkout.suites(
+        """
+        cluster all - lab joining api:.
+        moves all - lab disks guest:disk
+        console all - host pages modules/web
+        power - soak lab repeats modules/web
+        """,
+        """
+        suite_cluster() { script one true; }
+        suite_moves() { classes '' "$(tagged_sources disk-moves)" true; }
+        suite_console() { script one true; }
+        suite_power() { script one true; }
+        """);
     checkout.write("modules/ha/src/test/java/a/Moves.java", "@" + "Tag(Suite.DISK_MOVES) Fixture");
-    checkout.git("init -b main", "add .", "commit -m first");
+    checkout.commit();
     checkout.write("LICENSE", "");
     assertThat(checkout.run("./check --changed").output())
         .startsWith("No suite covers the changes");
     checkout.write("modules/web/src/new.ts", "");
-    assertThat(selected()).containsExactly("console.lab", "console.host");
+    checkout.write("modules/api/src/main/java/org/quorate/api/below/Other.java", "");
+    assertThat(selected()).containsExactly("console");
     checkout.git("switch -c topic", "add .", "commit -m next");
-    assertThat(selected())
-        .as("what the branch has committed")
-        .containsExactly("console.lab", "console.host");
+    assertThat(selected()).as("what the branch has committed").containsExactly("console");
     checkout.write("modules/ha/src/test/java/a/Fixture.java", "");
+    assertThat(selected()).containsExactly("moves", "console");
     checkout.write("modules/api/src/main/java/org/quorate/api/Top.java", "");
-    checkout.write("README.md", "");
-    assertThat(selected())
-        .containsExactly("cluster", "disk-moves", "console.lab", "documents", "console.host");
+    assertThat(selected()).containsExactly("cluster", "moves", "console");
+  }
+
+  @Test
+  void theGateLintsTheChangedFilesAndTheMergeTierAllOfThem() throws Exception {
+    checkout.suites(
+        """
+        slow all - compute slow
+        smoke.lab - - lab smoke
+        """,
+        """
+        suite_slow() { script "a slow test" true; }
+        suite_smoke_lab() { script "a scenario" true; }
+        """);
+    checkout.write("tools/testing/check/gate.bash", "\ngate_lab() { :; }", APPEND);
+    checkout.program("build-product", "mkdir -p dist/target; echo \"$@\" >>target/builds");
     checkout.write("pom.xml", "");
-    assertThat(selected()).contains("clusterfs", "seeds").doesNotContain("container-power");
+    checkout.commit();
+    checkout.write("modules/model/src/main/java/a/Committed.java", "");
+    checkout.commit();
+    checkout.write("modules/model/src/main/java/a/Edited.java", "");
+
+    Ran gate = checkout.run("./check");
+    checkout.commit();
+    Ran merge = checkout.run("./check --merge");
+
+    assertThat(gate.output()).contains("of a budget of 15 min").doesNotContain("a slow test");
+    assertThat(merge.output()).contains("of a budget of 50 min", "a slow test", "a scenario");
+    assertThat(Files.readAllLines(checkout.tree.resolve("target/builds")))
+        .containsExactly(
+            "--lint -Dlint.excluded=.*/(?!Committed.java|Edited.java)[^/]*",
+            "--lint -Dlint.excluded=.*/(?![^/]*\\.java)[^/]*");
+    assertThat(checkout.tree.resolve("tools/testing/verified.tsv")).doesNotExist();
   }
 
   private List<String> selected() throws Exception {
@@ -123,7 +166,9 @@ class CheckScriptTest {
     "--bare 11, --bare needs a Debian release",
     "--soak, --soak needs a number of minutes",
     "--soak 5 --suite beside, has no repetitions",
-    "--soak 1, no round fits into 1 minutes",
+    "--all --budget 0, --budget needs a number of minutes",
+    "--budget 5, --budget needs --all",
+    "--status --all, --status takes no other option",
     "--names, --names needs --list",
     "ha, unknown option 'ha'"
   })

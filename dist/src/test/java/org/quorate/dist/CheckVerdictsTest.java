@@ -1,51 +1,51 @@
 package org.quorate.dist;
 
+import static java.nio.file.StandardOpenOption.APPEND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.dist.SmallCheckout.Ran;
+import org.quorate.testing.Suite;
 
-/** What {@code ./check --all} repeats and skips, and how the soak is replayed. */
+/** What {@code ./check} records, repeats and skips, and how the soak is replayed. */
 class CheckVerdictsTest {
-  private static final String HA_TEST = "modules/ha/src/test/java/a/FailoverTest.java";
+  private static final String VERDICTS = "tools/testing/verified.tsv";
+  private static final String TESTS = "modules/ha/src/test/java/a/";
 
   private SmallCheckout checkout;
 
-  /** Each run notes its name in target/calls, and then runs target/NAME if that exists. */
+  /** Each unit notes its name in target/calls, and then runs target/NAME if that exists. */
   @BeforeEach
   void createCheckout(@TempDir Path directory) throws Exception {
     checkout = new SmallCheckout(directory);
-    checkout.write(
-        "tools/testing/check/suites.tsv",
+    checkout.suites(
         """
-        documents\t1\t-\tlab\tdocuments\tdocs
-        ha\t1\t1\tlab\tfailover\tmodules/ha
-        sites\t1\t-\tlab\ttypes a page\tdocs/sites.md
-        power\t-\t1\tlab\tonly repeats
-        """);
-    checkout.write(
-        "tools/testing/check/gate.bash",
+        ha all soak host failover modules/ha
+        sites all - host pages docs/sites.md
+        power - soak host repeats
+        """,
         """
         called() { echo "$1${seed:+ $seed $soak}" >>target/calls; [ ! -e "target/$1" ] || . "target/$1"; }
-        run_gate() { stage gate called gate; }
+        junit() {
+          for name in $(xargs basename -s .java <<<"$selected"); do
+            called "$name" && failure='' || failure='<failure/>'
+            echo "<testsuite><testcase name='one'>$failure</testcase></testsuite>" >"$reports/TEST-a.$name.xml"
+          done
+        }
+        suite_ha() { classes '' "$(tagged_sources ha)" junit; }
+        suite_sites() { script page called page bin/test-sites; }
+        suite_power() { script power called power; }
         """);
-    checkout.write(
-        "tools/testing/check/suites.bash",
-        """
-        suite_documents() { stage documents called documents; }
-        suite_ha() { stage first called ha "$(tagged_sources ha)"; stage second true; }
-        suite_sites() { stage sites called sites bin/test-sites; }
-        suite_power() { stage power called power; }
-        """);
-    checkout.countWithoutJvm();
     checkout.program("test-sites", "");
-    checkout.write("docs/sites.md", "Type:\n\n    node1# pvecm status\n");
-    checkout.write(HA_TEST, "@" + "Tag(Suite.HA)");
+    checkout.write(TESTS + "FailoverTest.java", "@" + "Tag(Suite.HA)");
+    checkout.write(TESTS + "FenceTest.java", "@" + "Tag(Suite.HA)");
+    checkout.commit();
   }
 
   private List<String> runsOf(String options, int code) throws Exception {
@@ -55,94 +55,96 @@ class CheckVerdictsTest {
     return Files.readAllLines(calls);
   }
 
-  private List<String> runsAfterChanging(String file, String text) throws Exception {
-    checkout.write(file, text);
-    return runsOf("--all", 0);
+  private Ran status() throws Exception {
+    return checkout.run("./check --status");
   }
 
   @Test
-  void anInterruptedRunResumesAndCountsWhatItSkips() throws Exception {
-    Path interruption = checkout.write("target/ha", "kill -INT 0");
-    assertThat(runsOf("--all", 130)).containsExactly("gate", "documents", "ha");
-    Files.delete(interruption);
-    assertThat(runsOf("--all", 0)).containsExactly("ha", "sites");
-    assertThat(checkout.run("./check --all").output())
-        .contains("ha: passed with the same inputs")
-        .endsWith("5 reports\n");
-    assertThat(runsOf("--all --again", 0)).containsExactly("gate", "documents", "ha", "sites");
-  }
-
-  /** On a bare system, the first run installs git. */
-  @Test
-  void aRunThatInstallsGitIsRemembered() throws Exception {
-    checkout.program("git", "[ -e target/has-git ] && PATH=${PATH#*:} exec git \"$@\"");
-    Path installed = checkout.write("target/has-git", "");
-    Files.createSymbolicLink(checkout.tree.resolve("link"), Path.of("check"));
-    checkout.git("init");
-    Files.delete(installed);
-    checkout.write("target/gate", "touch target/has-git");
-    assertThat(runsOf("--all", 0)).contains("gate");
-    assertThat(runsOf("--all", 0)).isEmpty();
-  }
-
-  @Test
-  void aKilledRunEndsItsStages() throws Exception {
-    checkout.write("target/gate", "kill -KILL $$; sleep 80; echo continued >>target/calls");
-    Path calls = checkout.write("target/calls", "");
-    checkout.run("./check --all");
-    assertThat(checkout.run("flock target/check.lock true").code()).isZero();
-    assertThat(calls).hasContent("gate");
-  }
-
-  @Test
-  void onlyAPassOfUnchangedFilesIsRemembered() throws Exception {
-    Path failure = checkout.write("target/ha", "false");
-    Path edit = checkout.write("target/sites", "echo changed >bin/test-sites");
-    runsOf("--all", 1);
+  void aFailureIsRecordedAndRepeatedFirst() throws Exception {
+    Path failure = checkout.write("target/FenceTest", "false");
+    assertThat(runsOf("--suite ha", 1)).containsExactly("FailoverTest", "FenceTest");
+    assertThat(status().output())
+        .contains("FAILED ha: a.FenceTest (commit ")
+        .endsWith("1 current, 0 outdated, 1 failed, 1 missing\n");
     Files.delete(failure);
-    Files.delete(edit);
-    checkout.program("test-sites", "");
-    assertThat(runsOf("--all", 0)).containsExactly("ha", "sites");
+    checkout.write(TESTS + "FailoverTest.java", " changed", APPEND);
+    checkout.commit();
 
-    checkout.write("target/ha", "false");
-    assertThat(runsOf("--suite ha", 1)).as("a named suite always runs").containsExactly("ha");
-    assertThat(runsOf("--all", 1)).as("its failure outweighs the pass").containsExactly("ha");
-  }
+    assertThat(runsOf("--all", 0)).containsExactly("FenceTest", "page", "FailoverTest");
 
-  /** The vendor decides whether a cluster mixes Debian releases. */
-  @Test
-  void anotherVendorsJdkRepeatsEverything() throws Exception {
-    String release = "JAVA_VERSION=\"25.0.1\"\nIMPLEMENTOR=";
-    checkout.program("find-jdk", "echo $PWD/target");
-    runsAfterChanging("target/release", release + "Debian");
-    assertThat(runsAfterChanging("target/release", release + "Adoptium"))
-        .containsExactly("gate", "documents", "ha", "sites");
+    assertThat(status()).isEqualTo(new Ran(0, "3 current, 0 outdated, 0 failed, 0 missing\n"));
+    assertThat(runsOf("--all", 0)).isEmpty();
+    assertThat(Files.readString(checkout.tree.resolve(VERDICTS)))
+        .containsPattern("\nha\ta.FailoverTest\tpassed\t2\t\\p{XDigit}{12}\t\\p{XDigit}{9}\t")
+        .contains("\nha\ta.FenceTest\tpassed\t1\t");
   }
 
   @Test
-  void aChangeRepeatsOnlyTheRunsThatReadTheFile() throws Exception {
-    checkout.git("init -b main");
+  void aClassWithoutAReportHasFailed() throws Exception {
+    checkout.write("target/FenceTest", "exit 0");
+
+    runsOf("--suite ha", 1);
+
+    assertThat(status().output()).contains("FAILED ha: a.FenceTest").contains("1 current");
+  }
+
+  @Test
+  void onlyACommittedTreeWithTheFixedSeedGetsVerdicts() throws Exception {
+    runsOf("--suite sites --seed 7", 0);
+    checkout.write("target/page", "echo changed >>bin/test-sites");
+    assertThat(checkout.run("./check --suite sites").output())
+        .contains("bin/test-sites differs from commit");
+    runsOf("--suite ha", 0);
+
+    assertThat(checkout.tree.resolve(VERDICTS)).doesNotExist();
+  }
+
+  @Test
+  void aBudgetLeavesOutWhatWouldNotEndInTime() throws Exception {
+    assertThat(runsOf("--all --budget 2", 0)).containsExactly("FailoverTest", "FenceTest");
+
+    Ran rest = checkout.run("./check --all --budget 2");
+
+    assertThat(rest.output()).contains("did not fit into the budget, the first being sites: page");
+    assertThat(rest.code()).isEqualTo(4);
+    assertThat(status().code()).isOne();
+  }
+
+  @Test
+  @Tag(Suite.SLOW)
+  void aUnitThatOverrunsTheBudgetIsEndedWithoutAVerdict() throws Exception {
     runsOf("--all", 0);
-    assertThat(runsAfterChanging("docs/sites.md", "Enter:\n\n    node1# pvecm status\n"))
-        .containsExactly("documents");
-    assertThat(runsAfterChanging("docs/sites.md", "Enter:\n\n    node1# pvecm nodes\n"))
-        .containsExactly("documents", "sites");
-    assertThat(runsAfterChanging("bin/test-sites", "changed"))
-        .containsExactly("gate", "documents", "sites");
-    assertThat(runsAfterChanging("bin/check-scripts", "")).containsExactly("gate", "documents");
-    runsAfterChanging("bin/test-sites", "prepare_package; bin/in-user-mode");
-    assertThat(runsAfterChanging("dist/src/main/package/control", ""))
-        .containsExactly("gate", "documents", "sites");
-    assertThat(runsAfterChanging("bin/in-machine", ""))
-        .containsExactly("gate", "documents", "sites");
-    assertThat(runsAfterChanging(HA_TEST, "@" + "Tag(Suite.HA) OtherTest"))
-        .containsExactly("gate", "documents", "ha");
-    assertThat(runsAfterChanging("modules/ha/src/test/java/a/OtherTest.java", ""))
-        .containsExactly("gate", "documents", "ha");
-    assertThat(runsAfterChanging("modules/ha/src/test/java/a/UnrelatedTest.java", ""))
-        .containsExactly("gate", "documents");
-    assertThat(runsAfterChanging("modules/model/src/main/java/a/Any.java", ""))
-        .containsExactly("gate", "documents", "ha", "sites");
+    String before = Files.readString(checkout.tree.resolve(VERDICTS));
+    checkout.write("target/page", "sleep 600");
+
+    assertThat(runsOf("--suite sites --budget 1", 4)).containsExactly("page");
+
+    assertThat(checkout.tree.resolve(VERDICTS)).hasContent(before);
+  }
+
+  @Test
+  void aDamagedLineIsNoVerdictAndSpoilsNoOther() throws Exception {
+    runsOf("--all", 0);
+    String text = Files.readString(checkout.tree.resolve(VERDICTS));
+    checkout.write(VERDICTS, text.replace("page\tpassed", "page\tfine").replace("\n", "\r\n"));
+
+    assertThat(status().output())
+        .contains("line 5 of", "2 current, 0 outdated, 0 failed, 1 missing");
+  }
+
+  @Test
+  void theVerdictsOfABareSystemAreTakenOver() throws Exception {
+    checkout.program(
+        "in-bare-debian",
+        """
+        git clone -q . target/copy && cd target/copy && "${@:2}"
+        cp -r target/check "../bare-$1"
+        """);
+    checkout.commit();
+
+    runsOf("--bare 13 --suite sites", 0);
+
+    assertThat(status().output()).endsWith("1 current, 0 outdated, 0 failed, 2 missing\n");
   }
 
   @Test
@@ -152,7 +154,7 @@ class CheckVerdictsTest {
     Ran soak = checkout.run("./check --soak 0");
     assertThat(soak.code()).isOne();
     List<String> rounds = Files.readAllLines(calls);
-    assertThat(rounds).hasSize(2).allMatch(round -> round.matches("(ha|power) \\d+ yes"));
+    assertThat(rounds).hasSize(3).allMatch(round -> round.matches("\\w+ \\d+ yes"));
 
     String prefix = "To replay a failed round: ./check ";
     List<String> replays = soak.output().lines().filter(line -> line.startsWith(prefix)).toList();
@@ -160,5 +162,6 @@ class CheckVerdictsTest {
     assertThat(runsOf(replays.getFirst().substring(prefix.length()), 1))
         .isEqualTo(rounds.stream().filter(round -> round.startsWith("power")).toList());
     assertThat(runsOf("--soak 0", 1)).as("fresh seeds").doesNotContainAnyElementsOf(rounds);
+    assertThat(checkout.tree.resolve(VERDICTS)).doesNotExist();
   }
 }

@@ -6,6 +6,7 @@ import static org.quorate.dist.Documents.ROOT;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -25,12 +26,11 @@ final class SmallCheckout {
   record Ran(int code, String output) {}
 
   final Path tree;
-  private final Path cache;
 
   SmallCheckout(Path directory) throws Exception {
     tree = directory.resolve("checkout");
-    cache = directory.resolve("cache");
-    for (String part : List.of("check", "tools/testing/check", "bin/find-jdk", ".gitignore")) {
+    for (String part :
+        List.of("check", "tools/testing/check", "bin/find-jdk", "bin/count-tests", ".gitignore")) {
       copy(part);
     }
     for (String name :
@@ -41,20 +41,22 @@ final class SmallCheckout {
     program("mvn", WRITES_REPORT);
     program("id", "echo 0");
     program(
-        "count-tests",
-        "exec '%s/bin/java' -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp '%s' %s \"$@\""
+        "run-check-tool",
+        "exec '%s/bin/java' -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp '%s' org.quorate.testing.\"$@\""
             .formatted(
                 System.getProperty("java.home"),
-                System.getProperty("java.class.path"),
-                Counts.class.getName()));
+                Path.of(Counts.class.getProtectionDomain().getCodeSource().getLocation().toURI())));
     write("modules/model/src/test/java/a/OneTest.java", "class OneTest {}");
   }
 
-  /** For tests with many runs, after each of which the reports are counted. */
-  void countWithoutJvm() throws IOException {
-    program(
-        "count-tests",
-        "echo $(find \"$@\" -name '*.xml' | wc -l) reports; ! grep -rq '<failure' \"$@\"");
+  /** Replaces the suites; each row is the first five or six columns, separated by blanks. */
+  void suites(String rows, String functions) throws IOException {
+    write("tools/testing/check/suites.tsv", rows.replace(' ', '\t'));
+    write("tools/testing/check/suites.bash", functions);
+  }
+
+  void commit() throws Exception {
+    git("init -b main", "add .", "commit --allow-empty -m next");
   }
 
   /** Copies a file or directory of the real checkout. */
@@ -69,9 +71,9 @@ final class SmallCheckout {
     }
   }
 
-  Path write(String name, String text) throws IOException {
+  Path write(String name, String text, OpenOption... options) throws IOException {
     Files.createDirectories(tree.resolve(name).getParent());
-    return Files.writeString(tree.resolve(name), text);
+    return Files.writeString(tree.resolve(name), text, options);
   }
 
   /** Writes a script into {@code bin}, which is first in the path. */
@@ -93,8 +95,7 @@ final class SmallCheckout {
             .directory(tree.toFile())
             .redirectErrorStream(true);
     builder.environment().merge("PATH", tree + "/bin", (usual, ours) -> ours + ":" + usual);
-    builder.environment().keySet().removeIf(name -> name.matches("(GIT|QUORATE)_.*"));
-    builder.environment().put("XDG_CACHE_HOME", cache.toString());
+    builder.environment().keySet().removeIf(name -> name.matches("(GIT|QUORATE|CHECK)_.*"));
     Process process = builder.start();
     String output = new String(process.getInputStream().readAllBytes(), UTF_8);
     return new Ran(process.waitFor(), output);

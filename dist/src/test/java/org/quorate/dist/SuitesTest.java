@@ -1,6 +1,5 @@
 package org.quorate.dist;
 
-import static java.util.function.Predicate.not;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.quorate.dist.Documents.ROOT;
 
@@ -22,11 +21,6 @@ import org.quorate.testing.Suite;
 
 /** Every test is in the gate or in a suite, and the table of suites is true. */
 class SuitesTest {
-  private static final int MINUTES_MAX = 30;
-
-  /** Its three emulated servers go through one story, which cannot be divided. */
-  private static final int HOSTS_MINUTES_MAX = 45;
-
   private static final Pattern TEST_METHOD =
       Pattern.compile(
           "(?m)^\\s*@(Test|ParameterizedTest|RepeatedTest|TestFactory|TestTemplate|FuzzTest|Property)\\b");
@@ -86,7 +80,10 @@ class SuitesTest {
     assertThat(used)
         .containsExactlyInAnyOrderElementsOf(
             Stream.of(Suite.class.getFields()).map(tag -> "Suite." + tag.getName()).toList());
-    Set<String> run = found(Pattern.compile("\\btagged(?:_tests|_sources)? ([a-z-]+)"), stages());
+    Set<String> run =
+        found(
+            Pattern.compile("\\btagged(?:_as \"[^\"]*\"|_on_own_host|_sources)? ([a-z-]+)"),
+            stages());
     for (Field constant : Suite.class.getFields()) {
       String tag = constant.getName().toLowerCase(Locale.ROOT).replace('_', '-');
       assertThat(constant.get(null)).as("./check finds a tag by its constant").isEqualTo(tag);
@@ -133,21 +130,14 @@ class SuitesTest {
 
   @Test
   void theTableAndTheStagesNameTheSameSuites() throws IOException {
-    List<String[]> suites = rows().stream().filter(row -> !row[0].equals("*")).toList();
+    List<String[]> suites = rows();
     assertThat(suites.stream().map(row -> row[0].replaceAll("[-.]", "_")))
         .containsExactlyInAnyOrderElementsOf(
             found(Pattern.compile("(?m)^suite_(\\w+)\\(\\)"), stages()));
     assertThat(suites)
-        .allSatisfy(
-            row -> {
-              assertThat(row[3]).as("lane of %s", row[0]).isIn("lab", "host", "machine", "alone");
-              List<String> lengths = Stream.of(row[1], row[2]).filter(not("-"::equals)).toList();
-              int max = row[0].equals("hosts") ? HOSTS_MINUTES_MAX : MINUTES_MAX;
-              assertThat(lengths)
-                  .as("minutes of %s, in --all or in the soak", row[0])
-                  .isNotEmpty()
-                  .allSatisfy(minutes -> assertThat(Integer.parseInt(minutes)).isBetween(1, max));
-            });
+        .filteredOn(row -> !row[0].startsWith("smoke"))
+        .allMatch(
+            row -> row[1].equals("all") || row[2].equals("soak"), "runs in --all or the soak");
   }
 
   @Test

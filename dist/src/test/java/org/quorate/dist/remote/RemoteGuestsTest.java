@@ -6,11 +6,14 @@ import static org.awaitility.Awaitility.await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.quorate.testing.Suite;
 import tools.jackson.databind.JsonNode;
 
 /** The claims of two whole daemons, through their commands. */
+@Tag(Suite.SLOW)
 class RemoteGuestsTest {
   @Test
   void aClusterReturnsAfterAFailover(@TempDir Path directory) throws Exception {

@@ -16,12 +16,12 @@ import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.LabPaths;
 
 /**
- * The last log lines of a lab's nodes before a test failed, and what their daemons were doing;
- * {@code ./check} prints this at its end. Nodes that the failure names come last, where a reader of
- * the output starts.
+ * The last log lines of a lab's nodes before a test failed, and what their daemons were doing.
+ * Nodes that the failure names come last, where a reader of the output starts.
  */
 final class LastWords {
-  private static final Path REPORTS = Path.of("target", "lab-reports");
+  private static final Path REPORTS =
+      Path.of(System.getenv().getOrDefault("QUORATE_TEST_REPORTS", "target/lab-reports"));
   private static final List<String> DAEMONS =
       List.of("quorate-ha", "quorate-api", "quorate-clusterfs");
   private static final Duration LIMIT = Duration.ofSeconds(10);

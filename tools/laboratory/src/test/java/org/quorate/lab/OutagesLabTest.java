@@ -29,8 +29,9 @@ import org.quorate.testing.Suite;
 
 /**
  * A guest loses its memory only if its host fails or it is started elsewhere (S12). Each step
- * passes alone. {@code -Dlab.outages=SECONDS,...} sets the durations of the total outages, and
- * {@code -Dlab.qdevice=true} makes the third node a QDevice.
+ * passes alone. {@code -Dlab.outages=SECONDS,...} sets the durations of the total outages, {@code
+ * -Dlab.fencing=DEVICES} or {@code NONE} selects one kind of fencing, and {@code
+ * -Dlab.qdevice=true} makes the third node a QDevice.
  */
 @Tag(Suite.OUTAGES)
 class OutagesLabTest {
@@ -44,6 +45,11 @@ class OutagesLabTest {
       Stream.of(System.getProperty("lab.outages", "15,100").split(",", -1))
           .map(Long::valueOf)
           .map(Duration::ofSeconds)
+          .toList();
+
+  private static final List<Fencing> FENCING =
+      Stream.of(System.getProperty("lab.fencing", "DEVICES,NONE").split(",", -1))
+          .map(Fencing::valueOf)
           .toList();
 
   /** The guests' host returns this long after the other nodes. */
@@ -61,7 +67,7 @@ class OutagesLabTest {
   List<DynamicTest> guestsKeepTheirMemory() throws IOException {
     cluster = new OutageCluster(LAB, Boolean.getBoolean("lab.qdevice"));
     List<DynamicTest> steps = new ArrayList<>();
-    for (Fencing fencing : List.of(Fencing.DEVICES, Fencing.NONE)) {
+    for (Fencing fencing : FENCING) {
       boolean devices = fencing == Fencing.DEVICES;
       for (Duration length : OUTAGES) {
         steps.add(
@@ -92,8 +98,10 @@ class OutagesLabTest {
               "isolated node returns",
               this::isolatedNodeReturns));
     }
-    steps.add(step(Fencing.NONE, "moved away and back", this::movedAwayAndBack));
-    steps.add(step(Fencing.NONE, "power cut during a hold", this::powerCutDuringAHold));
+    if (FENCING.contains(Fencing.NONE)) {
+      steps.add(step(Fencing.NONE, "moved away and back", this::movedAwayAndBack));
+      steps.add(step(Fencing.NONE, "power cut during a hold", this::powerCutDuringAHold));
+    }
     return steps;
   }
 

@@ -8,6 +8,9 @@ public final class Suite {
   /** The one lab of the gate, which runs alone after all tests without a tag. */
   public static final String GATE = "gate";
 
+  /** A unit test that takes too long for the gate; {@code ./check --merge} runs it. */
+  public static final String SLOW = "slow";
+
   /** Real Corosync, and /etc/pve on FUSE mounts. */
   public static final String CLUSTERFS = "clusterfs";
 

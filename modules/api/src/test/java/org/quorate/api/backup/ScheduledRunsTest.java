@@ -26,6 +26,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -72,6 +73,7 @@ import org.quorate.storage.VolumeId;
 import org.quorate.storage.config.DatastoreKeys;
 import org.quorate.storage.directory.PartialFile;
 import org.quorate.storage.node.Storages;
+import org.quorate.testing.Suite;
 
 /** Backups wait for each other and for locked guests, and follow guests between two nodes. */
 class ScheduledRunsTest {
@@ -502,6 +504,7 @@ class ScheduledRunsTest {
   }
 
   @Test
+  @Tag(Suite.SLOW)
   void lockwaitLimitsTheWaitForAStoppedBackup() {
     hung = true;
     Upid first = one.vzdump(Map.of("vmid", "100"));

@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +36,7 @@ import org.quorate.cluster.pki.ClusterKeys;
 import org.quorate.model.Upid;
 import org.quorate.model.UserId;
 import org.quorate.testing.Seeds;
+import org.quorate.testing.Suite;
 
 /**
  * A user id names the same user after every round trip through text, whatever characters it has.
@@ -104,6 +106,7 @@ class UserIdJourneysTest {
 
   @ParameterizedTest
   @MethodSource("names")
+  @Tag(Suite.SLOW)
   void everyJourneyKeepsTheUser(String name) {
     String user = name + "@pve";
     String path = "/access/users/" + encoded(user);

@@ -18,6 +18,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.api.ApiException;
@@ -29,6 +30,7 @@ import org.quorate.api.Verb;
 import org.quorate.api.console.ConsoleTarget;
 import org.quorate.api.console.ConsoleTicket;
 import org.quorate.model.UserId;
+import org.quorate.testing.Suite;
 
 /** One account cannot use up what all accounts share. */
 class UserLimitsTest {
@@ -170,6 +172,7 @@ class UserLimitsTest {
   }
 
   @Test
+  @Tag(Suite.SLOW)
   void requestsInProgressAreLimitedPerUser() throws InterruptedException {
     RawHttps anna = accounts.session("anna@pve");
     RawHttps token = accounts.withToken("anna@pve!ci", accounts.token("anna@pve", "ci"));

@@ -217,6 +217,7 @@ class EndedCommandsTest {
 
   @ParameterizedTest
   @MethodSource("ofStoppedGuests")
+  @Tag(Suite.SLOW)
   void aStoppedGuestAndItsDisksAreWhole(EndedCommand command, EndedSteps.End end) throws Exception {
     command.leavesNothing(dir.resolve("stopped-" + command), end);
   }

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -22,8 +23,10 @@ import org.quorate.fencing.ledger.FenceAction;
 import org.quorate.ha.fencing.driver.Agents;
 import org.quorate.ha.files.FenceStates;
 import org.quorate.model.NodeName;
+import org.quorate.testing.Suite;
 
 /** Which devices the daemons probe while they fence node2. */
+@Tag(Suite.SLOW)
 class BmcProbesTest {
   private static final String BMC = "device bmc fence_ipmilan ip=bmc2\nconnect bmc node=node2\n";
   private static final String PDU =

@@ -19,6 +19,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +36,7 @@ import org.quorate.ha.lrm.ShutdownRequest.Policy;
 import org.quorate.model.ServiceId;
 import org.quorate.model.kernel.SystemCalls;
 import org.quorate.model.tree.Tree;
+import org.quorate.testing.Suite;
 
 /** Nodes power off while the guest of node2 takes as long to shut down as the test wants. */
 class NodeShutdownTest {
@@ -147,6 +149,7 @@ class NodeShutdownTest {
   @ParameterizedTest
   @Execution(CONCURRENT)
   @EnumSource(Policy.class)
+  @Tag(Suite.SLOW)
   void whenAllPowerOffOneEmptyNodeKeepsItsVoteAndTheGuestRunsAgainAfterwards(Policy policy)
       throws Exception {
     PowerOff one = new PowerOff(1, policy);
@@ -212,6 +215,7 @@ class NodeShutdownTest {
   @ParameterizedTest
   @Execution(CONCURRENT)
   @ValueSource(strings = {"freeze", "ignore"})
+  @Tag(Suite.SLOW)
   void aDisarmedNodeWaitsForItsGuestWithoutQuorum(String mode) throws Exception {
     files.queueCommand("disarm-ha " + mode);
     until("HA is disarmed", () -> files.managerStatus().isDisarmed());
@@ -305,6 +309,7 @@ class NodeShutdownTest {
   @ParameterizedTest
   @Execution(CONCURRENT)
   @EnumSource(Policy.class)
+  @Tag(Suite.SLOW)
   void stoppedGuestsAreSyncedBeforeAnotherNodeMayTakeThem(Policy policy) throws Exception {
     CompletableFuture<Boolean> result = new CompletableFuture<>();
     List<String> begun = replicate(result);

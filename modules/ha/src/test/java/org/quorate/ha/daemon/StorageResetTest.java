@@ -17,6 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.ha.explain.EvacuationOrder;
@@ -27,8 +28,10 @@ import org.quorate.ha.impairment.SensorReading;
 import org.quorate.ha.sensor.Sensor;
 import org.quorate.ha.storage.NodeReset;
 import org.quorate.model.ServiceId;
+import org.quorate.testing.Suite;
 
 /** Real daemons, one of whose nodes holds writes for a storage that it has lost. */
+@Tag(Suite.SLOW)
 class StorageResetTest {
   private static final ServiceId BLOCKED = ServiceId.parse("vm:100");
   private static final ServiceId WORKING = ServiceId.parse("vm:101");

@@ -32,6 +32,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,6 +48,7 @@ import org.quorate.model.hold.HoldRecords;
 import org.quorate.model.local.LocalFrame;
 import org.quorate.model.process.GuestLockFiles;
 import org.quorate.model.tree.Tree;
+import org.quorate.testing.Suite;
 
 /**
  * Uses a fake quorate-api on a real socket to test which calls are made and which answers are
@@ -409,6 +411,7 @@ class ApiGuestsTest {
   }
 
   @Test
+  @Tag(Suite.SLOW)
   void guestsLeaveANodeWhoseApiHangs() throws IOException {
     Path paused = directory.resolve("paused.sock");
     try (ServerSocketChannel neverAccepts = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {

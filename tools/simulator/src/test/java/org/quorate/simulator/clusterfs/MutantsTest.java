@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.quorate.clusterfs.Errno;
 import org.quorate.clusterfs.Group;
@@ -31,6 +32,7 @@ import org.quorate.simulator.clusterfs.invariant.SameTreeAfterHeal;
 import org.quorate.simulator.clusterfs.world.BrokenRules;
 import org.quorate.simulator.clusterfs.world.World;
 import org.quorate.testing.Seeds;
+import org.quorate.testing.Suite;
 
 /** Breaking each rule violates the invariant that it serves: a checker must be able to fail. */
 class MutantsTest {
@@ -138,6 +140,7 @@ class MutantsTest {
   }
 
   @Test
+  @Tag(Suite.SLOW)
   void answeringBeforeAMajorityHasIt() {
     assertNoticedIn(
         cutOffAgainAndAgain(),

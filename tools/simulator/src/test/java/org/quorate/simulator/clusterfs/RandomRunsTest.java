@@ -7,8 +7,10 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.quorate.testing.Seeds;
+import org.quorate.testing.Suite;
 
 /**
  * No seed violates an invariant, and after healing every host has the same tree and can change it.
@@ -81,6 +83,7 @@ class RandomRunsTest {
 
   /** A short run with power cuts, a partition and a paused daemon. */
   @Test
+  @Tag(Suite.SLOW)
   void thirtyTwoHosts() {
     Run.Report report = Run.of(2, OptionalInt.of(32), Run.Terms.usual());
 

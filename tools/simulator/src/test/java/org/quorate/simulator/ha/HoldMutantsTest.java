@@ -8,6 +8,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.quorate.ha.impairment.Disturbances;
 import org.quorate.simulator.ha.fault.LateSensor;
@@ -21,6 +22,7 @@ import org.quorate.simulator.ha.invariant.NoNeedlessBarrier;
 import org.quorate.simulator.ha.invariant.NoStaleRestart;
 import org.quorate.simulator.ha.world.BrokenRules;
 import org.quorate.simulator.ha.world.Facilities;
+import org.quorate.testing.Suite;
 
 /** Held guests and their storage: each story passes, and violates an invariant with a mutant. */
 class HoldMutantsTest {
@@ -104,6 +106,7 @@ class HoldMutantsTest {
   }
 
   @Test
+  @Tag(Suite.SLOW)
   void randomRunsFindAHoldWithoutADeadline() {
     assertFound(NO_DEADLINE, NoEndlessHold::new, StorageAway.class);
   }

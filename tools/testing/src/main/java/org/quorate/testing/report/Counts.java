@@ -22,6 +22,12 @@ public final class Counts {
 
   private static final int REASON_CHARACTERS_MAX = 600;
 
+  public record Tally(long passed, long failed, long skipped) {
+    public boolean isPass() {
+      return failed == 0;
+    }
+  }
+
   private Counts() {}
 
   /** The arguments are the report directories, one for each run. */
@@ -53,25 +59,47 @@ public final class Counts {
       }
     }
     for (Path run : runs) {
-      Path seconds = run.resolve("seconds");
-      String time = Files.exists(seconds) ? Files.readString(seconds).strip() : "?";
-      out.printf(
-          "%-24s %5s s  %s%n", run.getFileName(), time, line(byRun.getOrDefault(run, List.of())));
+      out.printf("%-26s %s%n", run.getFileName(), line(byRun.getOrDefault(run, List.of())));
     }
     out.println(line(all));
     return count(all, Outcome.FAILED) == 0 && count(all, Outcome.PASSED) > 0;
   }
 
+  /** Counts the tests of one report, or of all below a directory. */
+  public static Tally tally(Path reports) throws IOException {
+    List<Result> results = results(reports);
+    return new Tally(
+        count(results, Outcome.PASSED),
+        count(results, Outcome.FAILED),
+        count(results, Outcome.SKIPPED));
+  }
+
+  public static List<Path> reportsIn(Path directory) throws IOException {
+    if (!Files.exists(directory)) {
+      return List.of();
+    }
+    try (Stream<Path> files = Files.walk(directory)) {
+      return files.filter(file -> file.toString().endsWith(".xml")).sorted().toList();
+    }
+  }
+
+  /**
+   * Writes a report with one test, for a program that has left none.
+   *
+   * @param failure empty text if it has passed
+   */
+  public static void writeStage(Path report, String name, String failure) throws IOException {
+    Files.writeString(
+        report,
+        "<testsuite><testcase classname=\"stage\" name=\"%s\">%s</testcase></testsuite>%n"
+            .formatted(
+                name.replaceAll("[<>&\"]", ""),
+                failure.isEmpty() ? "" : "<failure message=\"" + failure + "\"/>"));
+  }
+
   private static List<Result> results(Path run) throws IOException {
     List<Result> results = new ArrayList<>();
-    if (Files.isDirectory(run)) {
-      try (Stream<Path> files = Files.walk(run)) {
-        files
-            .filter(file -> file.toString().endsWith(".xml"))
-            .sorted()
-            .forEach(report -> results.addAll(Result.readAll(report)));
-      }
-    }
+    reportsIn(run).forEach(report -> results.addAll(Result.readAll(report)));
     return results.isEmpty() ? List.of(Result.failure(run.toString(), "no test ran")) : results;
   }
 

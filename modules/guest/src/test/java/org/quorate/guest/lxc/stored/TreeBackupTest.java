@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,6 +49,7 @@ import org.quorate.storage.tracking.BackupTracking;
 import org.quorate.storage.tracking.ChangeTracking;
 import org.quorate.storage.tracking.SuspectBackups;
 import org.quorate.testing.Seeds;
+import org.quorate.testing.Suite;
 
 class TreeBackupTest {
   @TempDir Path directory;
@@ -289,6 +291,7 @@ cp large tail; truncate -s 8M tail; echo end >>tail
   }
 
   @Test
+  @Tag(Suite.SLOW)
   void aLargeCatalogIsSearched() throws Exception {
     sh("mkdir a; (cd a; seq 2500 | split -l 1 -a 4 --numeric-suffixes=1); cp -al a b; touch c");
     try (StoredTree tree = StoredTree.open(backUp())) {

@@ -17,6 +17,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -25,6 +26,7 @@ import org.quorate.model.remote.GuestOwnership;
 import org.quorate.operations.journal.Operation;
 import org.quorate.remote.plan.PlanStatus;
 import org.quorate.remote.plan.RunKind;
+import org.quorate.testing.Suite;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Property;
 
@@ -41,6 +43,7 @@ class RunFaultsTest {
   }
 
   @Property(tries = 10, soakTries = 1000)
+  @Tag(Suite.SLOW)
   void aSwitchoverLeavesEachGuestInOneClusterWithAllItsWrites(@ForAll long seed) throws Exception {
     Sites sites = Sites.in(Files.createTempDirectory(directory, "sites"));
     live(sites, seed, 400, () -> Sites.handOver(sites.east(), RunKind.SWITCHOVER));

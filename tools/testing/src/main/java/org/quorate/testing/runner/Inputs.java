@@ -1,0 +1,153 @@
+package org.quorate.testing.runner;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * The digest of what a unit reads. A file is an input of every unit unless a rule here says
+ * otherwise; docs/internals/testing.md lists the rules.
+ */
+final class Inputs {
+  private static final int DIGITS = 12;
+
+  /** Read only by the units that check the checkout itself. */
+  private static final Pattern NO_PRODUCT =
+      Pattern.compile(
+          "docs/.*|[^/]*\\.md|\\.(ci|github)/.*|check|bench|bin/(in-bare-debian|run-check-tool)"
+              + "|tools/testing/(check/.*|src/main/java/org/quorate/testing/(runner|report)/.*)");
+
+  /** Read only by the tests of the directory in the first group that matches. */
+  private static final Pattern OF_MODULE =
+      Pattern.compile(
+          "(tools/benchmarks)/.*|(modules/web)/test/.*|(?!.*/own-host/)(.*)/src/test/.*");
+
+  /** Unit tests with these names read any file. */
+  private static final Set<String> READ_THE_CHECKOUT = Set.of("Checkout", "Documents");
+
+  private final WorkTree tree;
+  private final TestSources sources;
+  private final Map<String, String> ofFile = new HashMap<>();
+  private final Map<String, String> ofModule = new HashMap<>();
+  private final Map<Unit, String> ofUnit = new HashMap<>();
+  private final String ofProduct;
+  private final String ofEverything;
+
+  Inputs(WorkTree tree) {
+    this.tree = tree;
+    List<String> files = tree.files().stream().filter(file -> !file.equals(Verdicts.FILE)).toList();
+    this.sources = new TestSources(tree, files);
+    List<String> product = new ArrayList<>();
+    Map<String, List<String>> modules = new HashMap<>();
+    for (String file : files) {
+      if (!TestSources.isInputOnlyIfNamed(file) && !NO_PRODUCT.matcher(file).matches()) {
+        moduleOf(file)
+            .map(module -> modules.computeIfAbsent(module, _ -> new ArrayList<>()))
+            .orElse(product)
+            .add(file);
+      }
+    }
+    modules.forEach((module, own) -> ofModule.put(module, ofFiles(own)));
+    this.ofProduct = ofFiles(product);
+    this.ofEverything = ofFiles(files);
+  }
+
+  TestSources sources() {
+    return sources;
+  }
+
+  String of(Unit unit) {
+    return ofUnit.computeIfAbsent(unit, _ -> digest(listing(unit)).substring(0, DIGITS));
+  }
+
+  private String listing(Unit unit) {
+    SortedSet<String> reached = sources.reachedBy(unit);
+    if (readsEverything(unit, reached)) {
+      return ofEverything;
+    }
+    StringBuilder listing = new StringBuilder(unit.step().definition()).append(ofProduct);
+    Set<String> modules = new TreeSet<>();
+    for (String file : reached) {
+      if (TestSources.isPage(file)) {
+        listing.append(unit.suite().kind() == Kind.COMPUTE ? ofFile(file) : commandsOf(file));
+      } else {
+        listing.append(ofFile(file));
+        moduleOf(file).ifPresent(modules::add);
+        if (!file.endsWith(".java")) {
+          modules.addAll(modulesNamedBy(tree.text(file)));
+        }
+      }
+    }
+    modules.addAll(modulesNamedBy(unit.step().definition()));
+    modules.forEach(module -> listing.append(ofModule.getOrDefault(module, "")));
+    return listing.toString();
+  }
+
+  private boolean readsEverything(Unit unit, Set<String> reached) {
+    return unit.step().definition().lines().anyMatch("inputs: everything"::equals)
+        || unit.suite().kind() == Kind.COMPUTE
+            && !unit.isScript()
+            && reached.stream()
+                .filter(file -> file.endsWith(".java"))
+                .anyMatch(
+                    file -> READ_THE_CHECKOUT.stream().anyMatch(sources.wordsOf(file)::contains));
+  }
+
+  /** A lab may type the commands of a page, and reads nothing else of it. */
+  private String commandsOf(String page) {
+    return tree.text(page)
+        .lines()
+        .filter(line -> line.startsWith("    "))
+        .collect(Collectors.joining("\n"));
+  }
+
+  private List<String> modulesNamedBy(String script) {
+    return ofModule.keySet().stream()
+        .filter(
+            module -> script.contains(module.equals("modules/web") ? module : module + "/src/test"))
+        .toList();
+  }
+
+  private static Optional<String> moduleOf(String file) {
+    Matcher match = OF_MODULE.matcher(file);
+    if (match.matches()) {
+      for (int group = 1; group <= match.groupCount(); group++) {
+        if (match.group(group) != null) {
+          return Optional.of(match.group(group));
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  private String ofFiles(List<String> files) {
+    return digest(files.stream().map(this::ofFile).collect(Collectors.joining()));
+  }
+
+  private String ofFile(String file) {
+    return ofFile.computeIfAbsent(
+        file, _ -> digest(file + "\0" + tree.isProgram(file) + tree.text(file)));
+  }
+
+  private static String digest(String text) {
+    try {
+      return HexFormat.of()
+          .formatHex(MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8)));
+    } catch (NoSuchAlgorithmException impossible) {
+      throw new IllegalStateException(impossible);
+    }
+  }
+}

@@ -1,0 +1,38 @@
+package org.quorate.testing.runner;
+
+import java.util.List;
+
+/**
+ * One process: a script, or some classes of one step and module.
+ *
+ * @param seconds its expected wall time
+ * @param load its expected use of processors
+ * @param measured whether those figures come from earlier runs
+ */
+record Job(List<Unit> units, Standing standing, double seconds, double load, boolean measured) {
+  Unit first() {
+    return units.getFirst();
+  }
+
+  Kind kind() {
+    return first().suite().kind();
+  }
+
+  /** Whether the two would use the same names, ports or files. */
+  boolean conflictsWith(Job other) {
+    if (kind() == Kind.ALONE || other.kind() == Kind.ALONE) {
+      return true;
+    }
+    if (units.stream()
+        .flatMap(unit -> unit.source().stream())
+        .anyMatch(
+            source ->
+                other.units.stream().anyMatch(its -> its.source().orElse("").equals(source)))) {
+      return true;
+    }
+    // The labs of classes have namespaces of their own.
+    return kind() == other.kind()
+        && (kind() == Kind.HOST
+            || kind() == Kind.LAB && first().isScript() && other.first().isScript());
+  }
+}
