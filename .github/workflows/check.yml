@@ -1,4 +1,4 @@
-# The gate on both Debian releases, and one job for each suite. bin/check-workflow checks this file.
+# ./check --merge on both Debian releases, and one job for each suite. bin/check-workflow checks this file.
 name: check
 
 on:
@@ -20,9 +20,9 @@ defaults:
 
 jobs:
   gate:
-    name: gate on Debian ${{ matrix.debian }}
+    name: merge tier on Debian ${{ matrix.debian }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 75
     strategy:
       fail-fast: false
       matrix:
@@ -38,10 +38,10 @@ jobs:
         with:
           distribution: temurin
           java-version: "25"
-      - name: Run the gate
+      - name: Run the gate, the slow tests and the smoke scenarios
         env:
           DEBIAN: ${{ matrix.debian }}
-        run: sudo --preserve-env=CI,JAVA_HOME ./check --bare "$DEBIAN"
+        run: sudo --preserve-env=CI,JAVA_HOME ./check --merge --bare "$DEBIAN"
       - name: Make the reports readable
         if: ${{ !cancelled() }}
         run: sudo chown -R "$USER" .

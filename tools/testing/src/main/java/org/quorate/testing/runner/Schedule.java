@@ -8,7 +8,7 @@ import java.util.Optional;
  * processor time unused.
  */
 record Schedule(int processors) {
-  private static final double USABLE = 0.9;
+  private static final double USABLE = 0.95;
 
   /** A job may take this much longer than its last run. */
   private static final double MARGIN = 1.15;
@@ -48,6 +48,6 @@ record Schedule(int processors) {
       return running.size() < processors;
     }
     double load = running.stream().mapToDouble(Busy::load).sum() + job.load();
-    return running.isEmpty() || load <= processors * USABLE + 0.1;
+    return running.isEmpty() || load <= processors * USABLE + 1e-9;
   }
 }

@@ -21,6 +21,9 @@ final class Session {
   /** Of the budget, for ending the jobs that overrun it. */
   private static final int ENDING_SECONDS = 30;
 
+  /** A longer job also gets a line when it begins. */
+  private static final int ANNOUNCED_SECONDS = 300;
+
   private static final int FAILURE_LINES = 30;
   private static final int LINE_WIDTH = 300;
 
@@ -90,6 +93,9 @@ final class Session {
     Optional<Job> next = schedule.next(waiting, busy, secondsLeft());
     if (next.isPresent()) {
       waiting.remove(next.get());
+      if (next.get().seconds() > ANNOUNCED_SECONDS) {
+        System.out.printf("  %-26s  %s%n", "begun", describe(next.get()));
+      }
       running.add(new RunningJob(next.get(), root, directoryOf(next.get()), ++started));
     }
     return !running.isEmpty();
