@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.quorate.cluster.config.AppliedVotes;
 import org.quorate.cluster.config.ClusterFiles;
 import org.quorate.cluster.config.ClusterLock;
 import org.quorate.cluster.config.ClusterState;
@@ -236,6 +237,7 @@ public final class Admission {
         guard.write(qdevice.fit(conf.withoutNode(name), notes)).ifPresent(notes::add);
       }
     }
+    AppliedVotes.OF_THIS_NODE.await(requireCluster()).ifPresent(notes::add);
     notes.addAll(cleanUp(name));
     return notes;
   }

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.quorate.cluster.config.AppliedVotes;
 import org.quorate.cluster.config.ClusterFiles;
 import org.quorate.cluster.config.ClusterLock;
 import org.quorate.cluster.config.ClusterState;
@@ -66,6 +67,7 @@ public record ClusterRebuild(
       try (ClusterLock lock = ClusterLock.take(files.etcPve(), QuorumGuard.LOCK)) {
         new QuorumGuard(files, state).write(without(shared(), lost)).ifPresent(log::warn);
       }
+      AppliedVotes.OF_THIS_NODE.await(shared()).ifPresent(log::warn);
       state.awaitMember("the cluster is quorate", LIMIT, log);
       log.line("the cluster is quorate; these nodes have no vote any more: " + names(lost));
       if (conf.deviceVotes() > 0) {

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import org.quorate.cluster.config.AppliedVotes;
 import org.quorate.cluster.config.ClusterFiles;
 import org.quorate.cluster.config.ClusterLock;
 import org.quorate.cluster.config.ClusterState;
@@ -95,7 +96,9 @@ public final class LocalMembership {
         notes.forEach(log::line);
       }
     }
-    log.line("this node is now a voting member");
+    AppliedVotes.OF_THIS_NODE
+        .await(CorosyncConf.parse(ReadLimit.DEFAULT.readBytes(files.sharedConf())))
+        .ifPresentOrElse(log::warn, () -> log.line("this node is now a voting member"));
     var unused =
         ReloadRetry.run(
             state,

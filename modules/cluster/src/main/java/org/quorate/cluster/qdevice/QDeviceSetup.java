@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.quorate.cluster.config.AppliedVotes;
 import org.quorate.cluster.config.CorosyncConfiguration;
 import org.quorate.cluster.config.ReloadRetry;
 import org.quorate.corosync.conf.CorosyncConf;
@@ -180,6 +181,7 @@ public final class QDeviceSetup {
   public void remove() throws IOException, InterruptedException {
     if (configuration.read().witness().isPresent()) {
       configuration.change(CorosyncConf::withoutWitness);
+      var unused = AppliedVotes.OF_THIS_NODE.await(configuration.read()); // 'quorate doctor' tells
     } else if (resting.address().isEmpty()) {
       throw new Refused(Message.of("qdevice.none", "the cluster has no QDevice"));
     }
