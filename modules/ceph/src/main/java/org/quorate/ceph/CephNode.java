@@ -5,6 +5,7 @@ import java.net.InterfaceAddress;
 import java.net.NetworkInterface;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -13,6 +14,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.config.CephConfig;
+import org.quorate.model.pressure.BusyHost;
 import org.quorate.storage.block.ProgramRunner;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -27,7 +29,7 @@ import tools.jackson.databind.json.JsonMapper;
  */
 public record CephNode(
     NodeName node, Path etcPve, Path root, SharedConfig shared, ProgramRunner programs) {
-  private static final String CONNECT_LIMIT_S = "20";
+  private static final Duration CONNECT_LIMIT = Duration.ofSeconds(20);
 
   /** The admin keyring. */
   Path adminKey() {
@@ -83,7 +85,8 @@ public record CephNode(
     List<String> argv = new java.util.ArrayList<>(List.of("ceph", "--conf"));
     argv.add(configFile().toString());
     argv.addAll(List.of("--name", "client.admin", "--keyring", adminKey().toString()));
-    argv.addAll(List.of("--connect-timeout", CONNECT_LIMIT_S));
+    argv.addAll(
+        List.of("--connect-timeout", Long.toString(BusyHost.limit(CONNECT_LIMIT).toSeconds())));
     argv.addAll(List.of(command));
     return programs.run(argv);
   }

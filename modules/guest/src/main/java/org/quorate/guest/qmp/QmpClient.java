@@ -70,7 +70,7 @@ public final class QmpClient implements AutoCloseable {
   /**
    * As {@link #connect(Path, Duration)}, for an operation that outlasts a hold: it connects and
    * sends only after the hold, and a timeout that a hold interrupts begins again. Events during a
-   * hold are lost.
+   * hold are lost. A timeout is also extended while QEMU works or waits for a processor.
    *
    * @param held whether HA has suspended the process
    */
@@ -91,6 +91,10 @@ public final class QmpClient implements AutoCloseable {
     return now;
   }
 
+  private Duration activeTime() {
+    return held.equals(NEVER_HELD) ? Duration.ZERO : new MonitorThread(socket).activeTime();
+  }
+
   private void awaitHoldEnd() throws InterruptedException {
     while (isHeld()) {
       Thread.sleep(QmpConnection.HOLD_POLL);
@@ -104,7 +108,8 @@ public final class QmpClient implements AutoCloseable {
         OperationGuard.await(); // after a discard, the socket may be that of a new QEMU
       }
       try {
-        QmpConnection made = QmpConnection.negotiate(socket, connectLimit, this::isHeld);
+        QmpConnection made =
+            QmpConnection.negotiate(socket, connectLimit, this::isHeld, this::activeTime);
         if (!isHeld()) {
           return made;
         }

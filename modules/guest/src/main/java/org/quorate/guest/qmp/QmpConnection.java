@@ -24,9 +24,11 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.local.LocalSocket;
+import org.quorate.model.pressure.BusyHost;
 import tools.jackson.databind.JsonNode;
 
 /** One socket connection of a {@link QmpClient}, whose methods describe these. Thread-safe. */
@@ -45,22 +47,33 @@ final class QmpConnection implements AutoCloseable {
 
   static final Duration HOLD_POLL = Duration.ofMillis(100);
 
+  /** A monitor that was active for a quarter of a timeout is slow, and does not hang. */
+  private static final int ACTIVE_PART = 4;
+
   private final SocketChannel channel;
   private final BooleanSupplier held;
+  private final Supplier<Duration> activeTime;
   private final Map<Long, CompletableFuture<JsonNode>> waiting = new ConcurrentHashMap<>();
   private final CompletableFuture<Boolean> greeting = new CompletableFuture<>();
   private final BlockingQueue<QmpEvent> events = new LinkedBlockingQueue<>(MAX_EVENTS);
   private final AtomicLong nextId = new AtomicLong(1);
 
-  private QmpConnection(SocketChannel channel, BooleanSupplier held) {
+  private QmpConnection(
+      SocketChannel channel, BooleanSupplier held, Supplier<Duration> activeTime) {
+    this.activeTime = activeTime;
     this.held = held;
     this.channel = channel;
   }
 
-  /** A timeout begins again while {@code held} is true. */
-  static QmpConnection negotiate(Path socket, Duration limit, BooleanSupplier held)
+  /**
+   * A timeout begins again while {@code held} is true.
+   *
+   * @param activeTime as {@link MonitorThread#activeTime}; a timeout is extended while it grows
+   */
+  static QmpConnection negotiate(
+      Path socket, Duration limit, BooleanSupplier held, Supplier<Duration> activeTime)
       throws IOException, InterruptedException {
-    QmpConnection client = new QmpConnection(open(socket, limit), held);
+    QmpConnection client = new QmpConnection(open(socket, limit), held, activeTime);
     boolean connected = false;
     try {
       Thread.ofVirtual().name("qmp-reader").start(client::read);
@@ -157,14 +170,25 @@ final class QmpConnection implements AutoCloseable {
   private <T> T outlastHold(CompletableFuture<T> future, long limitMs)
       throws InterruptedException, ExecutionException, TimeoutException {
     long leftMs = limitMs;
+    long allowanceMs = BusyHost.ALLOWANCE.toMillis();
+    Duration activeBefore = null; // read only for a command that is slow
     while (true) {
       long stepMs = Math.min(leftMs, HOLD_POLL.toMillis());
       try {
         return future.get(stepMs, TimeUnit.MILLISECONDS);
       } catch (TimeoutException late) {
         leftMs = held.getAsBoolean() ? limitMs : leftMs - stepMs;
+        if (activeBefore == null) {
+          activeBefore = activeTime.get();
+        }
         if (leftMs <= 0) {
-          throw late;
+          Duration active = activeTime.get();
+          if (allowanceMs <= 0 || active.minus(activeBefore).toMillis() * ACTIVE_PART <= limitMs) {
+            throw late;
+          }
+          activeBefore = active;
+          leftMs = Math.min(limitMs, allowanceMs);
+          allowanceMs -= leftMs;
         }
       }
     }

@@ -12,13 +12,17 @@ import java.nio.channels.Channels;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Generator;
 import org.quorate.testing.property.Generators;
@@ -128,6 +132,33 @@ class QmpTest {
     assertThatThrownBy(() -> QmpClient.connect(qemu("", command -> ""), SHORT))
         .isInstanceOf(IOException.class)
         .hasMessage("QEMU did not answer 'greeting' within 300 ms");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void anOperationWaitsLongerOnlyForAQemuThatIsActive(boolean active) throws Exception {
+    Process qemu =
+        new ProcessBuilder("bash", "-c", active ? "while ((SECONDS < 60)); do :; done" : "read")
+            .start();
+    Files.writeString(dir.resolve("qmp.pid"), qemu.pid() + "\n");
+    Path socket =
+        qemu(
+            GREETING,
+            command -> {
+              if (command.path("execute").asString().equals("slow")) {
+                LockSupport.parkNanos(SHORT.multipliedBy(active ? 4 : 200).toNanos());
+              }
+              return "{\"return\": {}, \"id\": ID}\n";
+            });
+    try (QmpClient client = QmpClient.connect(socket, LIMIT, () -> false)) {
+      if (active) {
+        assertThat(client.execute("slow", SHORT).isObject()).isTrue();
+      } else {
+        assertThatThrownBy(() -> client.execute("slow", SHORT)).hasMessageContaining("not answer");
+      }
+    } finally {
+      qemu.destroyForcibly();
+    }
   }
 
   @Test

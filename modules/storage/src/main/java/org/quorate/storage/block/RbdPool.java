@@ -16,6 +16,7 @@ import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ExplainedIOException;
+import org.quorate.model.pressure.BusyHost;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.MountSource;
 import org.quorate.storage.Storage;
@@ -28,6 +29,8 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** The RBD images of a Ceph pool, which QEMU opens directly (rbd(8)). */
 final class RbdPool implements Pool {
+  private static final Duration CONNECT_LIMIT = Duration.ofSeconds(15);
+
   /**
    * A name that cannot be mistaken for an option and contains no separator of QEMU's image names.
    */
@@ -287,7 +290,13 @@ final class RbdPool implements Pool {
   public Storage.Space space() throws IOException {
     List<String> argv = new ArrayList<>(List.of("ceph"));
     argv.addAll(List.of("--conf", client.config().toString(), "--id", client.user()));
-    argv.addAll(List.of("--connect-timeout", "15", "df", "--format", "json"));
+    argv.addAll(
+        List.of(
+            "--connect-timeout",
+            Long.toString(BusyHost.limit(CONNECT_LIMIT).toSeconds()),
+            "df",
+            "--format",
+            "json"));
     String wanted = dataPool.isEmpty() ? pool : dataPool;
     for (JsonNode one : read(programs.run(argv)).path("pools")) {
       if (one.path("name").asString("").equals(wanted)) {
