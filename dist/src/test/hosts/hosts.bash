@@ -51,9 +51,13 @@ keep_journal() { # node; a container's is read from its files, because it may ha
   fi
 }
 
+# Below the cgroup in which ./check measures this test, unless that would take the controllers from systemd.
+measured=${CHECK_CGROUP:-}
+[[ $measured = /sys/fs/cgroup/unified/* ]] && measured=${measured#/sys/fs/cgroup/unified} || measured=''
+
 cgroups_of() { # node: its directory in each hierarchy in which systemd tracks units
   { findmnt -rno TARGET -t cgroup2 || true; findmnt -rno TARGET -t cgroup -O name=systemd || true; } |
-    sed -n "\,^/sys/fs/cgroup,s,\$,/$(space "$1"),p"
+    sed -n "\,^/sys/fs/cgroup,s,\$,$measured/$(space "$1"),p"
 }
 remove_cgroups() { cgroups_of "$1" | xargs -I{} find {} -depth -type d -delete 2>/dev/null || true; }
 
@@ -71,6 +75,7 @@ clean() {
     umount -l "$work/$node/root" 2>/dev/null || true
     ip netns del "$(space "$node")" 2>/dev/null || true
   done
+  [ -z "$measured" ] || rmdir "/sys/fs/cgroup/systemd$measured" 2>/dev/null || true
   ip netns del "$switch" 2>/dev/null || true
   rm -rf "$work"
 }

@@ -23,6 +23,11 @@ final class RunningJob {
   /** Written by the step when the suite's preparation is over, which is not measured. */
   private static final String PREPARED = "prepared";
 
+  /**
+   * Of its assumed load. With it, three jobs that were never measured do not fit on two processors.
+   */
+  private static final double UNMEASURED_PART = 0.7;
+
   record Outcome(Unit unit, Tally tally, Sample used) {}
 
   final Job job;
@@ -47,10 +52,12 @@ final class RunningJob {
     return List.copyOf(outcomes.values());
   }
 
-  /** A measured job may be in a quiet phase, so its usual load still counts. */
+  /**
+   * A job may be in a quiet phase, or get less than it asks for, so its usual load still counts.
+   */
   double load() {
     double recent = process.recentLoad().orElse(job.load());
-    return job.measured() ? Math.max(job.load(), recent) : recent;
+    return Math.max(recent, job.measured() ? job.load() : job.load() * UNMEASURED_PART);
   }
 
   /** Returns the outcomes that are new or have changed. */
