@@ -71,6 +71,23 @@ suite_demo() {
   tagged gate
 }
 
+smoke_tests() { tagged_sources smoke | grep -E "$@"; } # options of grep
+
+suite_smoke_lab() {
+  prepare lab containers monitoring
+  classes '' "$(smoke_tests ^tools/laboratory/)" test_selected -Dsuite=smoke
+  script "a first day in the console" bin/test-console first-day
+}
+
+suite_smoke_host() {
+  prepare lab containers firewall disks ceph
+  classes '' "$(smoke_tests -v '^(tools/laboratory|modules/(ceph|host))/')" on_own_host -Dsuite=smoke
+  classes '' "$(smoke_tests ^modules/host/)" test_selected -Dsuite=smoke
+  classes '' "$(smoke_tests ^modules/ceph/)" test_selected -Dsuite=smoke -Djvm="$PWD/modules/storage/src/test/with-ceph/bin/java"
+  script "updates with this host's apt" apt_verdicts
+}
+apt_verdicts() { bin/test-verdicts "$(sed -n 's/^VERSION_ID="\(.*\)"/\1/p' /etc/os-release)" AptVerdictTest; }
+
 suite_clusterfs() {
   prepare lab
   tagged clusterfs

@@ -141,10 +141,22 @@ class SuitesTest {
   }
 
   @Test
+  void everyModuleHasASmokeScenario() throws IOException {
+    try (Stream<Path> modules = Files.list(ROOT.resolve("modules"))) {
+      assertThat(
+              rows().stream()
+                  .filter(row -> row[0].startsWith("smoke"))
+                  .flatMap(row -> Stream.of(row[5].split(" "))))
+          .containsExactlyInAnyOrderElementsOf(
+              modules.map(module -> ROOT.relativize(module).toString()).toList());
+    }
+  }
+
+  @Test
   void thePathsOfTheTableExistAndCoverTheProduct() throws IOException {
     List<Path> covered =
         rows().stream()
-            .filter(row -> row.length > 5)
+            .filter(row -> row.length > 5 && !row[0].startsWith("smoke"))
             .flatMap(row -> Stream.of(row[5].split(" ")))
             .map(path -> path.replaceFirst("(\\w+):", "modules/$1/src/main/java/org/quorate/$1/"))
             .map(

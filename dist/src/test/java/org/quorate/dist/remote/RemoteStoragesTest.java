@@ -195,6 +195,7 @@ class RemoteStoragesTest {
 
   @ParameterizedTest
   @FieldSource("TYPES")
+  @Tag(Suite.SMOKE)
   void aVmIsReplicatedThereAndBack(String type) throws Exception {
     map(type);
     west.run("quorate remote set east --history-storage local");

@@ -47,6 +47,7 @@ class PoolContentTest {
   }
 
   @Test
+  @Tag(Suite.SMOKE)
   void disksInNamespacesTheTrashAndDataPoolsKeepAPool() throws IOException {
     Files.copy(Path.of(CONFIG), etcPve.resolve("ceph.conf"));
     Files.createFile(

@@ -48,6 +48,7 @@ class VerdictsAgainstQemuTest {
   @TempDir private Path directory;
 
   @Test
+  @Tag(Suite.SMOKE)
   void aVmWorksExactlyIfItStarts() throws Exception {
     Path configs = SharedData.path("vm-configs");
     Host host = HostProbe.of(GuestSettings.of(new NodeName("any")).qemu()).host();

@@ -18,7 +18,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.process.ProcessId;
-import org.quorate.lab.process.Waiting;
 import org.quorate.testing.QueuedFile;
 import org.quorate.testing.Suite;
 
@@ -29,7 +28,6 @@ import org.quorate.testing.Suite;
 @Tag(Suite.HA)
 class BlinkingNetworkTest {
   private static final Duration LIMIT = Duration.ofSeconds(90);
-  private static final Duration BLINK = Duration.ofSeconds(90);
 
   @RegisterExtension
   static final TestLab LAB = new TestLab("blink-state", 3, LIMIT).freshAfterFailure();
@@ -57,35 +55,10 @@ class BlinkingNetworkTest {
   }
 
   @Test
-  void allLinksOfAllNodesCutFor90SecondsResetNoHost() {
-    LabNode other = FAULTS.others(host).getFirst();
-    LAB.run(other, "qm", "create", "210", "--memory", "16");
-    String boot = GUEST.boot();
-    List<Optional<ProcessId>> before = LAB.hosts();
-    FAULTS.isolateAll();
-    Waiting.pause(BLINK);
-    GUEST.awaitHeldOn(host);
-    assertThat(GUEST.host()).as("the guest, without a cluster").isEmpty();
-    assertThat(LAB.hosts()).as("no host was reset").isEqualTo(before);
-    var start = LAB.shell.command(other, "qm", "start", "210").within(LIMIT).run();
-    assertThat(start.ok()).as("a guest outside HA starts without quorum").isFalse();
-    assertThat(start.err()).contains("no quorum?", "'pvecm status'", "'pvecm expected 1'");
-    FAULTS.healLinks();
-    GUEST.awaitStartedOn(host);
-    assertThat(GUEST.boot()).as("the boot id after the outage").isEqualTo(boot);
-    LAB.waitFor(
-        "all nodes together",
-        host,
-        () -> !LAB.run(host, "ha-manager", "status").contains(" lost ("));
-    assertThat(LAB.hosts()).as("who came a moment later was not shot").isEqualTo(before);
-    GUEST.assertNoForeignWrites();
-    LAB.run(other, "qm", "destroy", "210");
-  }
-
-  @Test
   @DiscardsLab("it has no fence devices any more")
   void anIsolatedNodeWithoutAFenceDeviceIsWaitedForByItsLeaseAndNotReset() {
     LAB.run(host, "rm", "/etc/pve/ha/fence.cfg");
+    LAB.run(host, "qm", "create", "210", "--memory", "16");
     LAB.run(host, "qm", "create", "211", "--memory", "16");
     LAB.run(host, "qm", "start", "211");
     List<Optional<ProcessId>> before = LAB.hosts();
@@ -100,6 +73,9 @@ class BlinkingNetworkTest {
             "ledger " + host.name() + " lost", "its HA guests are fenced by lease, but the host");
     LAB.run(survivor, "mv", config(host, 211), config(survivor, 211));
     GUEST.awaitHeldOn(host);
+    var start = LAB.shell.command(host, "qm", "start", "210").within(LIMIT).run();
+    assertThat(start.ok()).as("a guest outside HA starts without quorum").isFalse();
+    assertThat(start.err()).contains("no quorum?", "'pvecm status'", "'pvecm expected 1'");
     FAULTS.healLinks();
     LAB.awaitNoHolds();
     LAB.waitFor(

@@ -34,6 +34,7 @@ class ClusterChangesLabTest {
   private static final HaGuest GUEST = new HaGuest(LAB);
 
   @Test
+  @Tag(Suite.SMOKE)
   void theToolsReadLikeThoseThatAdministratorsKnow() {
     assertThat(LAB.run(NODE1, "pvecm", "status"))
         .containsPattern("Quorate:\\s+Yes")

@@ -47,6 +47,7 @@ class HostFailureLabTest {
   }
 
   @Test
+  @Tag(Suite.SMOKE)
   void aPowerCutIsProvenByBothPdus() {
     FAULTS.unplug(host);
     LabNode survivor = awaitFailover();

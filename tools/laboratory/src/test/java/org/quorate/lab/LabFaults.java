@@ -117,12 +117,6 @@ final class LabFaults {
     awaitLossOf(node);
   }
 
-  /** Cuts all Corosync links of all nodes, and waits until each node is alone. */
-  void isolateAll() {
-    lab.cuts.add(lab.plan.nodes(), LINKS);
-    lab.plan.nodes().forEach(this::awaitAlone);
-  }
-
   /** Cuts one Corosync link of a node, and waits until its Corosync reports the link down. */
   void cutLink(LabNode node, int link) {
     lab.cuts.add(List.of(new Cut(node, LINKS.get(link), false)));

@@ -270,6 +270,7 @@ class LiveMigrationTest {
   }
 
   @Test
+  @Tag(Suite.SMOKE)
   void theDeathOfTheSourcesDaemonInTheMiddleEndsTheMigration() {
     LabNode from = host();
     CompletableFuture<Command.Finished> migration = begun(from, other(from));

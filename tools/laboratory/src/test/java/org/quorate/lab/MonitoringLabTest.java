@@ -129,6 +129,7 @@ class MonitoringLabTest {
 
   /** One scenario, because a fault's messages must not return during the later ones. */
   @Test
+  @Tag(Suite.SMOKE)
   void eachFaultIsReportedOnce() throws IOException {
     step(this::aTestMessageReachesEachTarget);
     step(this::aCutLinkAFailedBackupAndAFillingDiskAreEachReportedOnce);

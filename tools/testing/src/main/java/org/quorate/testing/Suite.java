@@ -11,6 +11,9 @@ public final class Suite {
   /** A unit test that takes too long for the gate; {@code ./check --merge} runs it. */
   public static final String SLOW = "slow";
 
+  /** A second tag on a scenario of another suite, which {@code ./check --merge} runs too. */
+  public static final String SMOKE = "smoke";
+
   /** Real Corosync, and /etc/pve on FUSE mounts. */
   public static final String CLUSTERFS = "clusterfs";
 

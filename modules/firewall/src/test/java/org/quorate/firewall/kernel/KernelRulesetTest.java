@@ -15,6 +15,7 @@ import org.quorate.testing.Suite;
 class KernelRulesetTest {
   @ParameterizedTest
   @EnumSource
+  @Tag(Suite.SMOKE)
   void onTheRealKernel(KernelScenario scenario) throws Exception {
     Program.Result result =
         Program.of(

@@ -244,6 +244,7 @@ class VmRoundTripTest {
   }
 
   @Test
+  @Tag(Suite.SMOKE)
   void aVmWithATpmRunsDuringItsLiveRestore() throws Exception {
     createWithEveryDrive();
     expect("ide0", "sata5", "scsi0", "scsi3", "scsi30", "virtio15", "efidisk0");

@@ -53,6 +53,7 @@ public class LoopDisksTest {
   }
 
   @Test
+  @Tag(Suite.SMOKE)
   void aMountedDiskStaysAndAnEmptiedOneIsEmpty() throws Exception {
     BlockDevice disk = disks.requireEmpty(loop);
     host.run(List.of("mkfs.ext4", "-q", loop));

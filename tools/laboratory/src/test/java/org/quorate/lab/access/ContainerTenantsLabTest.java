@@ -58,6 +58,7 @@ class ContainerTenantsLabTest {
   }
 
   @Test
+  @Tag(Suite.SMOKE)
   void aTokenClonesBacksUpRestoresMigratesAndDestroys() {
     Tenant alice = Tenant.create(root, "alice", 10);
     Client client = alice.token().through(NODE2);

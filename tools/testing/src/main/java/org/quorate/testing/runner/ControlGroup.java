@@ -2,8 +2,10 @@ package org.quorate.testing.runner;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -15,6 +17,11 @@ import java.util.stream.Stream;
  * no parent waits for. It enables no controller, so it changes no priority.
  */
 record ControlGroup(Path directory) {
+  private static final String PREFIX = "check-";
+
+  /** A job has entered its group long before. */
+  private static final Duration ABANDONED_AFTER = Duration.ofHours(1);
+
   /** Below this process's own; empty without root or cgroup v2. */
   static Optional<ControlGroup> create(String name) {
     try {
@@ -31,11 +38,25 @@ record ControlGroup(Path directory) {
       if (mount.isEmpty() || own.isEmpty()) {
         return Optional.empty();
       }
-      return Optional.of(
-          new ControlGroup(
-              Files.createDirectory(Path.of(mount.get(), own.get().substring(3), name))));
+      Path parent = Path.of(mount.get(), own.get().substring(3));
+      removeAbandoned(parent);
+      return Optional.of(new ControlGroup(Files.createDirectory(parent.resolve(PREFIX + name))));
     } catch (IOException notPermitted) {
       return Optional.empty();
+    }
+  }
+
+  /**
+   * A runner that was killed leaves its groups. The kernel refuses to remove one that is in use.
+   */
+  private static void removeAbandoned(Path parent) throws IOException {
+    long before = System.currentTimeMillis() - ABANDONED_AFTER.toMillis();
+    try (DirectoryStream<Path> groups = Files.newDirectoryStream(parent, PREFIX + "*")) {
+      for (Path group : groups) {
+        if (group.toFile().lastModified() < before) {
+          var unused = group.toFile().delete();
+        }
+      }
     }
   }
 

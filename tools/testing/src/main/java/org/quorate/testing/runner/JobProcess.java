@@ -47,7 +47,7 @@ final class JobProcess {
   JobProcess(Job job, Path root, Path reports, int number) throws IOException {
     long runner = ProcessHandle.current().pid();
     // The process ID alone is ambiguous beside a run in another PID namespace.
-    group = ControlGroup.create("check-%d-%d-%x".formatted(runner, number, System.nanoTime()));
+    group = ControlGroup.create("%d-%d-%x".formatted(runner, number, System.nanoTime()));
     Step step = job.first().step();
     // In a session of its own, autogroup scheduling gives each job the same weight.
     List<String> command = new ArrayList<>(List.of("setsid", "--wait", Catalog.STEPS, "run"));

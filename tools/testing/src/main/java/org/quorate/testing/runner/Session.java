@@ -58,6 +58,9 @@ final class Session {
       Thread.sleep(POLL);
     }
     List<Unit> left = new ArrayList<>();
+    if (isInterrupted()) {
+      return left;
+    }
     for (RunningJob job : running) {
       System.out.printf("  ended    at the limit  %s%n", describe(job.job));
       List<Unit> done = job.outcomes().stream().map(Outcome::unit).toList();
@@ -70,6 +73,10 @@ final class Session {
     }
     waiting.forEach(job -> left.addAll(job.units()));
     return left;
+  }
+
+  private synchronized boolean isInterrupted() {
+    return interrupted;
   }
 
   private double secondsLeft() {
