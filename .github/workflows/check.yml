@@ -77,10 +77,13 @@ jobs:
       matrix:
         suite: ${{ fromJSON(needs.list.outputs.suites) }}
         debian: ["13"]
+        exclude:
+          - { suite: verdicts, debian: "13" }
         include: # only a package with a portable JDK can be tested in a cluster of both releases
           - { suite: package.lab, debian: "12" }
           - { suite: update, debian: "12" }
           - { suite: hosts, debian: "12" }
+          - { suite: verdicts, debian: "12" }
           # The releases differ in nftables and in the kernel.
           - { suite: firewall.host, debian: "12" }
           - { suite: firewall.kernel, debian: "12" }

@@ -9,14 +9,18 @@ descendants() { # process ID, another whose subtree is left out
 }
 
 # Ends the calling shell and all its processes when that process has been killed.
-end_with() { # process ID
+end_with() { # process ID, [a cgroup that has them all]
   local run=$BASHPID
   (
     trap '' INT # a program that survives it, or that starts just after it, must still be ended
     self=$BASHPID
     while kill -0 "$1" && kill -0 $run; do sleep 0.5; done
     mapfile -t processes < <(descendants $run "$self")
-    kill -0 "$1" || kill -TERM $run "${processes[@]}"
+    ! kill -0 "$1" || exit 0
+    kill -TERM $run "${processes[@]}" || true
+    [ -n "${2:-}" ] || exit 0
+    sleep 25 # for scripts that remove their hosts and mounts
+    echo 1 >"$2/cgroup.kill"
   ) </dev/null >/dev/null 2>&1 7>&- &
   disown
 }

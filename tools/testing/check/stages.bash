@@ -118,11 +118,11 @@ run_stages() { # fast, gate or merge
 runner() { bin/run-check-tool runner.Runner "$@"; }
 
 # Runs the classes and scripts of suites: see the class Runner. Sets $incomplete if the time was too short for some.
-run_units() { # directory of the reports, seconds, "due" or "every", whether to record verdicts, suites
+run_units() { # directory of the reports, seconds, the suites that run whole, whether to record verdicts, suites
   local name code=0
   for name in "${@:5}"; do rm -rf "${1:?}/$name"; done
   mkdir -p "$1"
-  runner run "$@" 7>&- || code=$?
+  runner run "$@" || code=$?
   case $code in
     0) ;;
     4) incomplete=yes ;;

@@ -120,7 +120,8 @@ suite_fence_devices() {
 suite_verdicts() {
   prepare verdicts installation
   reads "$(tagged_sources verdicts | class_names)"
-  script "guards against the real programs of Debian 12 and 13" bin/test-verdicts # also some tests of other suites
+  script "guards against the programs of Debian 12" bin/test-verdicts 12 # also some tests of other suites
+  script "guards against the programs of Debian 13" bin/test-verdicts 13
 }
 
 suite_firewall_host() {

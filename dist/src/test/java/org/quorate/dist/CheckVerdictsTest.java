@@ -74,18 +74,37 @@ class CheckVerdictsTest {
 
     assertThat(status()).isEqualTo(new Ran(0, "3 current, 0 outdated, 0 failed, 0 missing\n"));
     assertThat(runsOf("--all", 0)).isEmpty();
+    assertThat(runsOf("--all --suite power", 0)).containsExactly("power");
     assertThat(Files.readString(checkout.tree.resolve(VERDICTS)))
         .containsPattern("\nha\ta.FailoverTest\tpassed\t2\t\\p{XDigit}{12}\t\\p{XDigit}{9}\t")
         .contains("\nha\ta.FenceTest\tpassed\t1\t");
   }
 
   @Test
-  void aClassWithoutAReportHasFailed() throws Exception {
-    checkout.write("target/FenceTest", "exit 0");
+  void aClassThatEndsItsJvmHasFailedAndTheOthersRunAlone() throws Exception {
+    checkout.write("target/FailoverTest", "exit 0");
+
+    assertThat(runsOf("--suite ha", 1))
+        .containsExactly("FailoverTest", "FailoverTest", "FenceTest");
+
+    assertThat(status().output()).contains("FAILED ha: a.FailoverTest").contains("1 current");
+  }
+
+  @Test
+  void theFirstReportOfAClassWithNestedOnesIsNotItsVerdict() throws Exception {
+    checkout.write(TESTS + "FenceTest.java", " @" + "Nested", APPEND);
+    checkout.commit();
+    checkout.write(
+        "target/FenceTest",
+        """
+        echo "<testsuite><testcase name='one'/></testsuite>" >"$reports/TEST-a.FenceTest.xml"
+        sleep 1
+        false
+        """);
 
     runsOf("--suite ha", 1);
 
-    assertThat(status().output()).contains("FAILED ha: a.FenceTest").contains("1 current");
+    assertThat(status().output()).contains("FAILED ha: a.FenceTest");
   }
 
   @Test

@@ -27,16 +27,23 @@ final class Inputs {
   /** Read only by the units that check the checkout itself. */
   private static final Pattern NO_PRODUCT =
       Pattern.compile(
-          "docs/.*|[^/]*\\.md|\\.(ci|github)/.*|check|bench|bin/(in-bare-debian|run-check-tool)"
-              + "|tools/testing/(check/.*|src/main/java/org/quorate/testing/(runner|report)/.*)");
+          "docs/.*|[^/]*\\.md|\\.(ci|github)/.*|check|bench|tools/(testing/check|manual)/.*"
+              + "|bin/(in-bare-debian|run-check-tool|count-tests|build-manual)");
 
   /** Read only by the tests of the directory in the first group that matches. */
   private static final Pattern OF_MODULE =
       Pattern.compile(
-          "(tools/benchmarks)/.*|(modules/web)/test/.*|(?!.*/own-host/)(.*)/src/test/.*");
+          "(tools/benchmarks)/.*|(tools/testing)/src/main/java/org/quorate/testing/(?:runner|report)/.*"
+              + "|(modules/web)/test/.*|(?!.*/own-host/)(.*)/src/test/.*");
 
   /** Unit tests with these names read any file. */
   private static final Set<String> READ_THE_CHECKOUT = Set.of("Checkout", "Documents");
+
+  private static final Set<Kind> READ_PAGES = Set.of(Kind.COMPUTE, Kind.HOST);
+
+  /** A command, or a row of the table of releases. */
+  private static final Pattern SCRIPTED =
+      Pattern.compile("    .*|\\| [0-9.]+ \\| `\\p{XDigit}+` \\|");
 
   private final WorkTree tree;
   private final TestSources sources;
@@ -82,9 +89,9 @@ final class Inputs {
     Set<String> modules = new TreeSet<>();
     for (String file : reached) {
       if (TestSources.isPage(file)) {
-        listing.append(unit.suite().kind() == Kind.COMPUTE ? ofFile(file) : commandsOf(file));
+        listing.append(READ_PAGES.contains(unit.suite().kind()) ? ofFile(file) : commandsOf(file));
       } else {
-        listing.append(ofFile(file));
+        listing.append(NO_PRODUCT.matcher(file).matches() ? "" : ofFile(file));
         moduleOf(file).ifPresent(modules::add);
         if (!file.endsWith(".java")) {
           modules.addAll(modulesNamedBy(tree.text(file)));
@@ -100,18 +107,27 @@ final class Inputs {
     return unit.step().definition().lines().anyMatch("inputs: everything"::equals)
         || unit.suite().kind() == Kind.COMPUTE
             && !unit.isScript()
-            && reached.stream()
-                .filter(file -> file.endsWith(".java"))
-                .anyMatch(
-                    file -> READ_THE_CHECKOUT.stream().anyMatch(sources.wordsOf(file)::contains));
+            && (unit.module().equals("dist") || reached.stream().anyMatch(this::readsTheCheckout));
   }
 
-  /** A lab may type the commands of a page, and reads nothing else of it. */
+  private boolean readsTheCheckout(String file) {
+    return file.endsWith(".java")
+        && READ_THE_CHECKOUT.stream().anyMatch(sources.wordsOf(file)::contains);
+  }
+
+  /** A lab may type the commands below a page's headings, and reads none of its text. */
   private String commandsOf(String page) {
-    return tree.text(page)
-        .lines()
-        .filter(line -> line.startsWith("    "))
-        .collect(Collectors.joining("\n"));
+    StringBuilder commands = new StringBuilder();
+    String heading = "";
+    for (String line : tree.text(page).lines().toList()) {
+      Matcher scripted = SCRIPTED.matcher(line);
+      if (line.startsWith("## ")) {
+        heading = line;
+      } else if (scripted.lookingAt()) {
+        commands.append(heading).append(scripted.group()).append('\n');
+      }
+    }
+    return commands.toString();
   }
 
   private List<String> modulesNamedBy(String script) {

@@ -18,6 +18,11 @@ record Job(List<Unit> units, Standing standing, double seconds, double load, boo
     return first().suite().kind();
   }
 
+  /** After this long without a result, it hangs. */
+  double secondsMax() {
+    return measured ? Math.max(4 * seconds, seconds + 900) : Math.max(4 * seconds, 3600);
+  }
+
   /** Whether the two would use the same names, ports or files. */
   boolean conflictsWith(Job other) {
     if (kind() == Kind.ALONE || other.kind() == Kind.ALONE) {

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
@@ -43,6 +44,7 @@ final class JobProcess {
   private final Process process;
   private final Optional<ControlGroup> group;
   private final Deque<Sample> recent = new ArrayDeque<>();
+  private OptionalLong terminatedNs = OptionalLong.empty();
 
   JobProcess(Job job, Path root, Path reports, int number) throws IOException {
     long runner = ProcessHandle.current().pid();
@@ -95,12 +97,16 @@ final class JobProcess {
 
   /** Asks the job's processes to end. */
   void terminate() {
+    terminatedNs = OptionalLong.of(System.nanoTime());
     processes().forEach(ProcessHandle::destroy);
   }
 
   /** Waits for them, and kills what is left. */
-  void close(boolean terminated) {
-    awaitEnd(terminated ? CLEANUP_MAX : LEFTOVERS_MAX);
+  void close() {
+    awaitEnd(
+        terminatedNs.isPresent()
+            ? CLEANUP_MAX.minusNanos(System.nanoTime() - terminatedNs.getAsLong())
+            : LEFTOVERS_MAX);
     for (int attempt = 0; attempt < 3 && !isGone(); attempt++) {
       processes().forEach(ProcessHandle::destroyForcibly);
       awaitEnd(Duration.ofSeconds(1));

@@ -4,12 +4,15 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 
-/** Orders units, and joins the short ones into jobs. */
+/** The units that have not started, in their order. The short ones are joined into jobs. */
 final class Plan {
   /** Until a script has been measured. */
   private static final int SCRIPT_SECONDS = 900;
@@ -20,20 +23,40 @@ final class Plan {
   /** Those that may share a job. */
   private record Group(Step step, String module, Standing standing) {}
 
-  private Plan() {}
+  /** A job for each unit: what has failed, then what has never run, then the oldest. */
+  private final Map<Unit, Job> singles = new LinkedHashMap<>();
 
-  /** What has failed, then what has never run, then the oldest. */
-  static List<Job> of(List<Unit> units, Verdicts verdicts, Function<Unit, Standing> standing) {
-    Comparator<Unit> age =
-        Comparator.comparing(unit -> verdicts.of(unit).map(Verdict::time).orElse(Instant.MIN));
+  private final Set<Unit> started = new HashSet<>();
+
+  /** Their job has ended before they reported, and any of them may be the cause. */
+  private final Set<Unit> suspects = new HashSet<>();
+
+  Plan(List<Unit> units, Verdicts verdicts, Function<Unit, Standing> standing) {
+    units.stream()
+        .map(unit -> alone(unit, standing.apply(unit), verdicts.of(unit)))
+        .sorted(
+            Comparator.comparing(Job::standing)
+                .thenComparing(
+                    job -> verdicts.of(job.first()).map(Verdict::time).orElse(Instant.MIN)))
+        .forEach(job -> singles.put(job.first(), job));
+  }
+
+  List<Unit> waiting() {
+    return singles.keySet().stream().filter(unit -> !started.contains(unit)).toList();
+  }
+
+  /** The waiting units; those that are joined take no longer than that. */
+  List<Job> jobs(double secondsMax) {
     List<Job> jobs = new ArrayList<>();
     Map<Group, Integer> open = new HashMap<>();
-    for (Unit unit :
-        units.stream().sorted(Comparator.comparing(standing).thenComparing(age)).toList()) {
-      Job own = alone(unit, standing.apply(unit), verdicts.of(unit));
+    for (Unit unit : waiting()) {
+      Job own = singles.get(unit);
       Group group = new Group(unit.step(), unit.module(), own.standing());
       Integer index = open.get(group);
-      if (index != null && jobs.get(index).seconds() + own.seconds() <= JOB_SECONDS_MAX) {
+      if (suspects.contains(unit)) {
+        jobs.add(own);
+      } else if (index != null
+          && jobs.get(index).seconds() + own.seconds() <= Math.min(secondsMax, JOB_SECONDS_MAX)) {
         jobs.set(index, joined(jobs.get(index), own));
       } else {
         open.put(group, jobs.size());
@@ -41,6 +64,15 @@ final class Plan {
       }
     }
     return jobs;
+  }
+
+  void begin(Job job) {
+    started.addAll(job.units());
+  }
+
+  void repeatAlone(List<Unit> units) {
+    units.forEach(started::remove);
+    suspects.addAll(units);
   }
 
   private static Job alone(Unit unit, Standing standing, Optional<Verdict> verdict) {

@@ -23,6 +23,8 @@ final class Recorder {
   /** Empty when nothing is recorded. */
   private Optional<String> commit;
 
+  private Optional<String> refusal = Optional.empty();
+
   Recorder(WorkTree tree, Catalog catalog, Inputs inputs, Verdicts before, boolean wanted)
       throws IOException {
     this.tree = tree;
@@ -31,7 +33,7 @@ final class Recorder {
     this.before = before;
     this.commit = wanted ? tree.head() : Optional.empty();
     if (wanted && commit.isEmpty()) {
-      System.out.println("This is no git checkout, so no verdicts are recorded.");
+      refuse("This is no git checkout, so no verdicts are recorded.");
     }
     Files.deleteIfExists(tree.root().resolve(OF_THIS_RUN));
     requireCleanTree();
@@ -43,11 +45,21 @@ final class Recorder {
   private void requireCleanTree() {
     List<String> changed = commit.map(tree::changedSince).orElse(List.of());
     if (!changed.isEmpty()) {
-      System.out.printf(
-          "%s differs from commit %s, so this run records no further verdicts.%n",
-          changed.getFirst(), commit.orElseThrow());
-      commit = Optional.empty();
+      refuse(
+          "%s differs from commit %s, so this run records no further verdicts."
+              .formatted(changed.getFirst(), commit.orElseThrow()));
     }
+  }
+
+  private void refuse(String reason) {
+    System.out.println(reason);
+    refusal = Optional.of(reason);
+    commit = Optional.empty();
+  }
+
+  /** Why verdicts that were wanted are not recorded. */
+  Optional<String> refusal() {
+    return refusal;
   }
 
   void record(List<Outcome> outcomes) throws IOException {

@@ -14,8 +14,8 @@ import java.util.function.Function;
  * list [SUITE...]
  * changed COMMIT                              prints the names of the suites
  * adopt FILE                                  takes over the verdicts of a bare system
- * run REPORTS SECONDS WHICH RECORD SUITE...   SECONDS: 0 for no limit; WHICH: due or every;
- *                                             RECORD: yes or no
+ * run REPORTS SECONDS WHOLE RECORD SUITE...   SECONDS: 0 for no limit; RECORD: yes or no;
+ *                                             WHOLE: the suites whose current units run too
  * </pre>
  */
 public final class Runner {
@@ -67,28 +67,32 @@ public final class Runner {
         .parent()
         .ifPresent(check -> Thread.ofPlatform().daemon().start(() -> exitWith(check)));
     long seconds = Long.parseLong(arguments.get(1));
-    boolean onlyDue = arguments.get(2).equals("due");
+    List<String> whole = List.of(arguments.get(2).split(" "));
     boolean records = arguments.get(3).equals("yes");
     List<Unit> selected = catalog.unitsOf(arguments.subList(4, arguments.size()));
     Inputs inputs = new Inputs(tree);
     Function<Unit, Standing> standing = unit -> verdicts.standing(unit, inputs);
     List<Unit> units =
         selected.stream()
-            .filter(unit -> !onlyDue || standing.apply(unit) != Standing.CURRENT)
+            .filter(
+                unit ->
+                    whole.contains(unit.suite().name()) || standing.apply(unit) != Standing.CURRENT)
             .toList();
     if (units.size() < selected.size()) {
       System.out.printf(
           "%d of %d classes and scripts have passed with the same inputs.%n",
           selected.size() - units.size(), selected.size());
     }
+    Recorder recorder = new Recorder(tree, catalog, inputs, verdicts, records);
     List<Unit> left =
         new Session(
                 tree.root(),
                 tree.root().resolve(arguments.get(0)),
                 new Schedule(Runtime.getRuntime().availableProcessors()),
-                new Recorder(tree, catalog, inputs, verdicts, records),
+                recorder,
                 seconds == 0 ? Double.POSITIVE_INFINITY : seconds)
-            .run(Plan.of(units, verdicts, standing));
+            .run(new Plan(units, verdicts, standing));
+    recorder.refusal().ifPresent(System.out::println);
     if (!left.isEmpty()) {
       System.out.printf(
           "%d classes and scripts did not fit into the budget, the first being %s.%n",

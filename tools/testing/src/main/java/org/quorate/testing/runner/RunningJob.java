@@ -34,12 +34,14 @@ final class RunningJob {
   final Path reports;
   final JobProcess process;
 
+  private final Path root;
   private final Map<Unit, Outcome> outcomes = new LinkedHashMap<>();
   private Optional<Sample> previous = Optional.empty();
   private boolean over;
 
   RunningJob(Job job, Path root, Path reports, int number) throws IOException {
     this.job = job;
+    this.root = root;
     this.reports = reports;
     this.process = new JobProcess(job, root, reports, number);
   }
@@ -60,54 +62,85 @@ final class RunningJob {
     return Math.max(recent, job.measured() ? job.load() : job.load() * UNMEASURED_PART);
   }
 
+  List<Unit> unreported() {
+    return job.units().stream().filter(unit -> !outcomes.containsKey(unit)).toList();
+  }
+
+  /** Of a job that is over: the classes that shared it, and did not report. */
+  List<Unit> suspects() {
+    return previous.isPresent() ? unreported() : List.of();
+  }
+
   /** Returns the outcomes that are new or have changed. */
   List<Outcome> poll() throws IOException {
+    if (previous.isPresent() && process.sample().minus(previous.get()).wall() > job.secondsMax()) {
+      process.terminate();
+      process.close();
+      over = true;
+      return finish("ended after %.0f s without a result".formatted(job.secondsMax()));
+    }
     OptionalInt exitCode = process.exitCode();
     if (previous.isEmpty() && Files.exists(reports.resolve(PREPARED))) {
       previous = Optional.of(process.sample());
     }
     List<Outcome> changed = new ArrayList<>();
-    for (Unit unit : job.units()) {
-      if (!unit.isScript() && !outcomes.containsKey(unit) && hasReported(unit)) {
+    for (Unit unit : unreported()) {
+      if (!unit.isScript()
+          && hasReported(unit)
+          && (exitCode.isPresent() || !reportsInParts(unit))) {
         changed.add(measure(unit, Counts.tally(reportOf(unit))));
       }
     }
     if (exitCode.isPresent()) {
       over = true;
-      finish(exitCode.getAsInt(), changed);
-      process.close(false);
+      changed.addAll(finish(exitCode.getAsInt() == 0 ? "" : "exit code " + exitCode.getAsInt()));
+      process.close();
     }
     return changed;
   }
 
-  private void finish(int exitCode, List<Outcome> changed) throws IOException {
+  /**
+   * @param failure of the job's process; empty text if it has succeeded
+   */
+  private List<Outcome> finish(String failure) throws IOException {
     Unit first = job.first();
-    String ending = exitCode == 0 ? "" : "exit code " + exitCode;
+    Path stage = reports.resolve("stage.xml");
     if (previous.isEmpty()) { // no unit has run, so none gets a verdict
       Counts.writeStage(
-          reports.resolve("stage.xml"),
-          "preparing " + first.suite().name(),
-          "exit code " + exitCode);
-    } else if (first.isScript()) {
-      if (exitCode != 0 || Counts.reportsIn(reports).isEmpty()) {
-        Counts.writeStage(reports.resolve("stage.xml"), first.name(), ending);
-      }
-      changed.add(measure(first, Counts.tally(reports)));
-    } else if (outcomes.size() < job.units().size()) {
-      for (Unit unit : job.units()) {
-        if (!outcomes.containsKey(unit)) {
-          Counts.writeStage(reportOf(unit), unit.name(), "the class did not run to its end");
-          changed.add(measure(unit, Counts.tally(reportOf(unit))));
-        }
-      }
-    } else if (exitCode != 0) { // such as a JVM that crashed after its last report
-      Counts.writeStage(reports.resolve("stage.xml"), first.suite().name(), ending);
-      Outcome last = outcomes().getLast();
-      Outcome failed =
-          new Outcome(last.unit, Counts.tally(reports.resolve("stage.xml")), last.used);
-      outcomes.put(last.unit, failed);
-      changed.add(failed);
+          stage, "preparing " + first.suite().name(), failure.isEmpty() ? "no step" : failure);
+      return List.of();
     }
+    if (first.isScript()) {
+      if (!failure.isEmpty() || Counts.reportsIn(reports).isEmpty()) {
+        Counts.writeStage(stage, first.name(), failure);
+      }
+      return List.of(measure(first, Counts.tally(reports)));
+    }
+    if (unreported().isEmpty()) {
+      if (failure.isEmpty()) {
+        return List.of();
+      }
+      // Such as a JVM that crashed after its last report.
+      Counts.writeStage(stage, first.suite().name(), failure);
+      Outcome last = outcomes().getLast();
+      outcomes.put(last.unit, new Outcome(last.unit, Counts.tally(stage), last.used));
+      return List.of(outcomes().getLast());
+    }
+    String reason = "did not run to its end" + (failure.isEmpty() ? "" : ": " + failure);
+    if (unreported().size() > 1) {
+      Counts.writeStage(
+          stage, first.suite().name(), "a class " + reason + "; the rest is repeated");
+      return List.of();
+    }
+    Unit unit = unreported().getFirst();
+    Counts.writeStage(reportOf(unit), unit.name(), "the class " + reason);
+    return List.of(measure(unit, Counts.tally(reportOf(unit))));
+  }
+
+  /** Surefire writes the report again after each nested class. */
+  private boolean reportsInParts(Unit unit) throws IOException {
+    return Files.readString(root.resolve(unit.source().orElseThrow()), ISO_8859_1)
+        .contains("@Nested");
   }
 
   /** After the job was ended: what its programs reported of that is no failure of a test. */

@@ -11,7 +11,7 @@ record Schedule(int processors) {
   private static final double USABLE = 0.95;
 
   /** A job may take this much longer than its last run. */
-  private static final double MARGIN = 1.15;
+  static final double MARGIN = 1.15;
 
   /**
    * @param load in processors, as far as it is known now

@@ -18,6 +18,8 @@ import org.quorate.testing.runner.RunningJob.Outcome;
 final class Session {
   private static final Duration POLL = Duration.ofMillis(100);
 
+  private static final int POLLS_PER_START = 10;
+
   /** Of the budget, for ending the jobs that overrun it. */
   private static final int ENDING_SECONDS = 30;
 
@@ -35,6 +37,7 @@ final class Session {
   private final double budgetSeconds;
   private final List<RunningJob> running = new CopyOnWriteArrayList<>();
   private int started;
+  private long polls;
 
   /** Set when the JVM is told to end; a job that fails from then on has no verdict. */
   private boolean interrupted;
@@ -50,28 +53,24 @@ final class Session {
     this.budgetSeconds = budgetSeconds;
   }
 
-  /** Returns the units that did not run. */
-  List<Unit> run(List<Job> plan) throws IOException, InterruptedException {
+  /** Returns the units that have no result. */
+  List<Unit> run(Plan plan) throws IOException, InterruptedException {
     Runtime.getRuntime().addShutdownHook(new Thread(this::interrupt));
-    List<Job> waiting = new ArrayList<>(plan);
-    while (advance(waiting) && secondsLeft() > 0) {
+    while (advance(plan) && secondsLeft() > 0) {
       Thread.sleep(POLL);
     }
     List<Unit> left = new ArrayList<>();
     if (isInterrupted()) {
       return left;
     }
-    for (RunningJob job : running) {
-      System.out.printf("  ended    at the limit  %s%n", describe(job.job));
-      List<Unit> done = job.outcomes().stream().map(Outcome::unit).toList();
-      job.job.units().stream().filter(unit -> !done.contains(unit)).forEach(left::add);
-    }
-    List<RunningJob> ended = List.copyOf(running);
+    List<RunningJob> overrun = List.copyOf(running);
     interrupt();
-    for (RunningJob job : ended) {
+    for (RunningJob job : overrun) {
+      System.out.printf("  %-26s  %s%n", "ended by the budget", describe(job.job));
+      left.addAll(job.unreported());
       job.discardUnfinishedReports();
     }
-    waiting.forEach(job -> left.addAll(job.units()));
+    left.addAll(plan.waiting());
     return left;
   }
 
@@ -84,7 +83,7 @@ final class Session {
   }
 
   /** Returns whether any job runs. */
-  private synchronized boolean advance(List<Job> waiting) throws IOException {
+  private synchronized boolean advance(Plan plan) throws IOException {
     if (interrupted) {
       return false;
     }
@@ -92,26 +91,34 @@ final class Session {
       recorder.record(job.poll());
       if (job.isOver()) {
         running.remove(job);
+        plan.repeatAlone(job.suspects());
         print(job);
       }
     }
+    if (running.isEmpty() || ++polls % POLLS_PER_START == 0) {
+      startNext(plan);
+    }
+    return !running.isEmpty();
+  }
+
+  private void startNext(Plan plan) throws IOException {
     List<Schedule.Busy> busy =
         running.stream().map(job -> new Schedule.Busy(job.job, job.load())).toList();
-    Optional<Job> next = schedule.next(waiting, busy, secondsLeft());
+    double left = secondsLeft();
+    Optional<Job> next = schedule.next(plan.jobs(left / Schedule.MARGIN), busy, left);
     if (next.isPresent()) {
-      waiting.remove(next.get());
+      plan.begin(next.get());
       if (next.get().seconds() > ANNOUNCED_SECONDS) {
         System.out.printf("  %-26s  %s%n", "begun", describe(next.get()));
       }
       running.add(new RunningJob(next.get(), root, directoryOf(next.get()), ++started));
     }
-    return !running.isEmpty();
   }
 
   private synchronized void interrupt() {
     interrupted = true;
     running.forEach(job -> job.process.terminate());
-    running.forEach(job -> job.process.close(true));
+    running.forEach(job -> job.process.close());
     running.clear();
   }
 

@@ -19,7 +19,10 @@ final class TestSources {
   private static final Pattern COMMENT = Pattern.compile("\\s*(#|//|/\\*|\\* |\\*/|\\*$).*");
   private static final String JAVA = "/src/test/java/";
 
+  private static final String SERVICES = "/src/test/resources/META-INF/services/";
+
   private final WorkTree tree;
+  private final List<String> services = new ArrayList<>();
   private final Map<String, List<String>> byName = new HashMap<>();
   private final Map<String, Set<String>> wordsOfFile = new HashMap<>();
   private final Map<String, List<String>> namedByFile = new HashMap<>();
@@ -27,7 +30,11 @@ final class TestSources {
   TestSources(WorkTree tree, List<String> files) {
     this.tree = tree;
     for (String file : files) {
-      boolean program = file.contains("/src/test/") && tree.isProgram(file);
+      if (file.contains(SERVICES)) {
+        services.add(file);
+      }
+      boolean program =
+          file.startsWith("bin/") || file.contains("/src/test/") && tree.isProgram(file);
       if (isInputOnlyIfNamed(file) || isPage(file) || program) {
         String name = file.substring(file.lastIndexOf('/') + 1).replace(".java", "");
         byName.computeIfAbsent(name, _ -> new ArrayList<>()).add(file);
@@ -47,6 +54,7 @@ final class TestSources {
     SortedSet<String> reached = new TreeSet<>();
     Deque<String> open = new ArrayDeque<>(namedBy("", words(unit.step().definition())));
     unit.source().ifPresent(open::add);
+    services.stream().filter(file -> file.startsWith(unit.module() + SERVICES)).forEach(open::add);
     while (!open.isEmpty()) {
       String file = open.pop();
       if (reached.add(file) && !isPage(file)) {

@@ -36,7 +36,11 @@ class InputsTest {
     append("modules/ha/src/test/java/b/Pages.java", "");
     append("modules/ha/src/test/java/b/PlainTest.java", "");
     append(DIST + "RulesTest.java", "Check" + "out.ROOT");
-    append("bin/test-hosts", "source $root/dist/src/test/hosts/steps.bash; cd modules/web");
+    append(
+        "bin/test-hosts",
+        "source $root/dist/src/test/hosts/steps.bash; cd modules/web; bin/released-package");
+    append("bin/released-package", "sed docs/upgrading.md");
+    append("docs/upgrading.md", "Releases\n");
     append("dist/src/test/hosts/steps.bash", "");
     append("docs/sites.md", "Type:\n");
   }
@@ -63,6 +67,8 @@ class InputsTest {
     "docs/sites.md, text, architecture",
     "docs/sites.md, '    pvecm status', architecture lab",
     "tools/benchmarks/src/main/java/Bench.java, text, architecture",
+    "tools/manual/mkdocs.yml, text, architecture",
+    "docs/upgrading.md, '| 0.3.0 | `5bea4826` | text |', architecture hosts",
     "bench, text, architecture",
     "tools/testing/check/suites.tsv, text, architecture",
     "tools/laboratory/src/test/java/a/Pages.java, text, architecture lab",

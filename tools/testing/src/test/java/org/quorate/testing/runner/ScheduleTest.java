@@ -84,7 +84,10 @@ class ScheduleTest {
       verdicts.replace(new Verdict("host", units.get(i).name(), 1, "", "", time, 1, 100, cpu, ""));
     }
 
-    assertThat(Plan.of(units, verdicts, _ -> Standing.OUTDATED))
+    Plan plan = new Plan(units, verdicts, _ -> Standing.OUTDATED);
+
+    assertThat(plan.jobs(150)).as("at the end of a budget").hasSize(3);
+    assertThat(plan.jobs(NO_LIMIT))
         .containsExactly(
             new Job(List.of(units.get(2), units.get(1)), Standing.OUTDATED, 200, 1.25, true),
             new Job(List.of(units.get(0)), Standing.OUTDATED, 100, 0.5, true));
