@@ -97,6 +97,13 @@ class SuitesTest {
         .isEmpty();
   }
 
+  /** Any other skip fails the suite, whose next run may be weeks away. */
+  @Test
+  void onlyZfsCasesDividesTestsBetweenTheKernels() {
+    assertThat(testsThat(Pattern.compile("(?m)^\\s*@\\w+IfSystemProperty\\(.*zfs").asPredicate()))
+        .isEmpty();
+  }
+
   @Test
   void everyTestScriptIsAStage() throws IOException {
     try (Stream<Path> scripts = Files.list(ROOT.resolve("bin"))) {

@@ -29,10 +29,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.quorate.testing.Suite;
+import org.quorate.testing.WithoutZfs;
 
 /** Two mounts with separate caches, from the servers that {@code bin/test-storages} starts. */
 @Tag(Suite.KERNEL_STORAGE)
-@EnabledIfSystemProperty(named = "quorate.test.zfs", matches = "false")
+@EnabledIfSystemProperty(named = "quorate.test.host", matches = "true")
+@WithoutZfs
 class NetworkMountsTest {
   private static final String SQUASHED = "/srv/nfs/squashed";
 

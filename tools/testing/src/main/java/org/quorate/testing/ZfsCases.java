@@ -22,6 +22,13 @@ public final class ZfsCases implements ExecutionCondition {
   @Override
   public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
     String hasZfs = context.getConfigurationParameter(PARAMETER).orElse(null);
+    if (Boolean.parseBoolean(hasZfs)
+        && context
+            .getTestClass()
+            .filter(type -> type.isAnnotationPresent(WithoutZfs.class))
+            .isPresent()) {
+      return ConditionEvaluationResult.disabled(Counts.ELSEWHERE);
+    }
     if (hasZfs == null || !isCase(context)) {
       return ConditionEvaluationResult.enabled("");
     }

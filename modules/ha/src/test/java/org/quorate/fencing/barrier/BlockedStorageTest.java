@@ -22,7 +22,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,6 +44,7 @@ import org.quorate.model.writes.PendingWrites;
 import org.quorate.model.writes.StorageResponses;
 import org.quorate.model.writes.WriteRecorder;
 import org.quorate.testing.Suite;
+import org.quorate.testing.WithoutZfs;
 
 /**
  * The barrier and the holds of both guest types, with the kernel's storage clients. Runs in the
@@ -52,7 +52,7 @@ import org.quorate.testing.Suite;
  */
 @Tag(Suite.KERNEL_STORAGE)
 @EnabledIfSystemProperty(named = "quorate.test.host", matches = "true")
-@DisabledIfSystemProperty(named = "quorate.test.zfs", matches = "true")
+@WithoutZfs
 class BlockedStorageTest {
   /** For a request to be queued. */
   private static final Duration OUTAGE = Duration.ofSeconds(2);

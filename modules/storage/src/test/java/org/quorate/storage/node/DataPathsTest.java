@@ -14,7 +14,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,11 +23,12 @@ import org.quorate.model.StorageId;
 import org.quorate.model.process.Program;
 import org.quorate.storage.node.Reachability.State;
 import org.quorate.testing.Suite;
+import org.quorate.testing.WithoutZfs;
 
 /** Outages of the kernel's storage clients. Runs in the machine of {@code bin/test-storages}. */
 @Tag(Suite.KERNEL_STORAGE)
 @EnabledIfSystemProperty(named = "quorate.test.host", matches = "true")
-@DisabledIfSystemProperty(named = "quorate.test.zfs", matches = "true")
+@WithoutZfs
 class DataPathsTest {
   private static final Duration LIMIT = Duration.ofMinutes(3);
   private static final Duration SILENCE = Duration.ofSeconds(3);
