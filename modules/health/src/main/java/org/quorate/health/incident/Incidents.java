@@ -248,7 +248,7 @@ public record Incidents(
             || (!back && nowMs - lostMs >= SUSPECTED_MS);
     // The wait is known only once the epoch is open, and a later one is of another change.
     long detectionMs =
-        certain
+        certain && before.nodes().stream().noneMatch(node -> isJustLost(node, nowMs))
             ? before.detectionMs()
             : Math.max(before.detectionMs(), facts.detectionMs() + facts.voteWaitMs());
     if (!confirmed) {
@@ -288,6 +288,10 @@ public record Incidents(
             before.quorumLoss(),
             before.holds(),
             displaced(before, facts, lostMs)));
+  }
+
+  private static boolean isJustLost(Incident.LostNode node, long nowMs) {
+    return node.provenMs() == 0 && node.returnedMs() == 0 && nowMs - node.lostMs() < SUSPECTED_MS;
   }
 
   /**

@@ -149,6 +149,22 @@ class IncidentsTest implements IncidentFacts {
   }
 
   @Test
+  void soDoesThatOfANodeWhoseLossJoinsAnEarlierIncident() {
+    holds.add(new Incident.Hold(GuestType.VM, 101, "node1", nowMs - 5000, 5000, ""));
+    pass(3);
+    voteWaitMs = 7000;
+    lose("node2", 100);
+    pass(3);
+    fence("node2");
+    pass(2);
+    voteWaitMs = 11_000;
+    recover(100, "node1", "");
+    pass(60);
+
+    assertThat(text().title().text()).contains("within 20.0 s");
+  }
+
+  @Test
   void anIncidentKeepsTheGuestsThatWereShutDownForItsFailover() {
     lose("node2", 100);
     pass(3);
