@@ -393,7 +393,11 @@ class HeldOperationsTest implements Cluster {
   private void suspend() throws IOException, InterruptedException {
     records.begin(SID);
     hold.suspend(VM, Duration.ofSeconds(3));
-    hold.drain(VM);
+    // As in quorate-ha, which asks again while a replica's connection still has data.
+    await()
+        .atMost(LIMIT)
+        .ignoreExceptionsInstanceOf(IOException.class)
+        .untilAsserted(() -> hold.drain(VM));
     held.complete(true);
   }
 
