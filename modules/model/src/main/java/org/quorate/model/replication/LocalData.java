@@ -115,6 +115,17 @@ public record LocalData(
     return disks.stream().filter(disk -> disk.guest().equals(guest)).toList();
   }
 
+  /**
+   * A disk that is missed before it was ever seen is taken to be on the storage that was there
+   * last. Otherwise a storage that was unmounted meanwhile would look like a deletion.
+   */
+  public Disk withLastStorage(Disk disk) {
+    String id = disk.volume().substring(0, Math.max(0, disk.volume().indexOf(':')));
+    return disk.storage().equals(UNKNOWN)
+        ? disk.with(storages.getOrDefault(id, UNKNOWN), disk.state())
+        : disk;
+  }
+
   public List<Gap> gaps(VmId guest) {
     return gaps.stream().filter(gap -> gap.guest().equals(guest)).toList();
   }

@@ -250,7 +250,9 @@ public final class LocalDataSurvey {
     private List<LocalData.Disk> disks(ExpectedVolumes one) {
       return Stream.concat(
               one.disks(before).stream()
-                  .map(disk -> reading.isAwaited(disk.volume()) ? disk : reading.update(disk))
+                  .map(
+                      disk ->
+                          reading.isAwaited(disk.volume()) ? disk : reading.update(disk, before))
                   .filter(
                       disk ->
                           one.isReplicated(disk)

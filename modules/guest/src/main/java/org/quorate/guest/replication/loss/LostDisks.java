@@ -122,7 +122,8 @@ public final class LostDisks {
     List<LocalData.Disk> absent = new ArrayList<>();
     List<LocalData.Disk> needed = new ArrayList<>();
     List<LocalData.Disk> givenUp = new ArrayList<>(expected.lostFormerDisks(published, reading));
-    for (LocalData.Disk disk : replicated.stream().map(reading::update).toList()) {
+    for (LocalData.Disk disk :
+        replicated.stream().map(one -> reading.update(one, published)).toList()) {
       if (disk.isPresent()) {
         continue;
       }

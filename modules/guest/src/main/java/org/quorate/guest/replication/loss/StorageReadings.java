@@ -65,7 +65,8 @@ final class StorageReadings {
           .isPresent();
     }
 
-    LocalData.Disk update(LocalData.Disk disk) {
+    LocalData.Disk update(LocalData.Disk before, LocalData published) {
+      LocalData.Disk disk = has(before.volume()) ? before : published.withLastStorage(before);
       return of(disk.volume())
           .map(there -> disk.seen(there.identity().orElse(LocalData.UNKNOWN), has(disk.volume())))
           .orElseGet(disk::unavailable);

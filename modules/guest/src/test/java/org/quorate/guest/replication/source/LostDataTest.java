@@ -104,6 +104,21 @@ class LostDataTest extends ReplicaScenario {
     assertThat(files(NODE2)).containsExactly(DISK);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"own-node1", "own-node1/images"})
+  void aStorageMayLeaveBeforeASurveyHasSeenItsDiskReplicated(String absent) throws Exception {
+    set(source, "scsi1", "own:0.004,format=qcow2");
+    copy(source, NODE2);
+    Path away = remove(absent);
+    survey();
+    Files.move(away, dir.resolve(absent));
+    survey();
+
+    copy(source, NODE2);
+
+    assertThat(replicaOn(NODE2)).isEqualTo("OK");
+  }
+
   /** Without its directory, a storage is unavailable; an unmounted one looks empty. */
   @ParameterizedTest
   @ValueSource(strings = {"own-node1", "own-node1/images"})
