@@ -32,6 +32,7 @@ class DebianKernelTest {
                     System.getProperty("java.class.path"),
                     FullTableStory.class.getName(),
                     KernelScenario.THE_LOG_IS_LIMITED_AND_SURVIVES_A_FULL_DISK.name(),
+                    KernelScenario.EVERY_HELPER_LOADS.name(),
                     KernelScenario.ONLY_CHANGES_OF_THE_OWN_TABLES_CAUSE_A_RELOAD.name()))
             .mergeErrors()
             .run(Duration.ofMinutes(15));

@@ -14,7 +14,7 @@ import org.quorate.testing.Suite;
 @Tag(Suite.FIREWALL)
 class KernelRulesetTest {
   @ParameterizedTest
-  @EnumSource
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "EVERY_HELPER_LOADS") // see DebianKernelTest
   @Tag(Suite.SMOKE)
   void onTheRealKernel(KernelScenario scenario) throws Exception {
     Program.Result result =

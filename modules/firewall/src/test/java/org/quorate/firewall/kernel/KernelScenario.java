@@ -71,6 +71,18 @@ enum KernelScenario {
       assertThat(shell("nft list ruleset")).isEmpty();
     }
   },
+  /** Debian's kernel has them all, but the host's may not. */
+  EVERY_HELPER_LOADS {
+    @Override
+    void run() throws Exception {
+      String helpers = "nf_conntrack_helpers: amanda,ftp,irc,netbios-ns,pptp,sane,sip,snmp,tftp";
+      load(helpers, "");
+      List<String> loaded = listingAfter("");
+      Ruleset again = KERNEL.compile(SampleRules.of(helpers, ""));
+      assertThat(listingAfter(again.replacing(TableQueries.objects()))).isEqualTo(loaded);
+      assertThat(String.join("\n", loaded)).contains("helper_amanda", "helper_sip");
+    }
+  },
   ONLY_CHANGES_OF_THE_OWN_TABLES_CAUSE_A_RELOAD {
     @Override
     void run() throws Exception {
@@ -389,7 +401,7 @@ enum KernelScenario {
       tcp_flags_log_level: info
       protection_synflood: 1
       log_level_in: info
-      nf_conntrack_helpers: amanda,ftp,irc,netbios-ns,pptp,sane,sip,snmp,tftp
+      nf_conntrack_helpers: ftp,irc,tftp
       [RULES]
       IN Ping(REJECT) -i vmbr+
       FORWARD REJECT -p sctp -dport 5 -source 2001:db8::1-2001:db8::5
