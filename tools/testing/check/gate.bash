@@ -42,21 +42,18 @@ linters_and_unit_tests() { # further sets of packages
   wait_for_others
 }
 
-lab_stage() { stage "lab: write to /etc/pve, migration, failover" gate_lab; }
-
 run_fast() {
   since=$(gate_base)
   linters_and_unit_tests
 }
 
-run_gate() {
-  since=$(gate_base)
-  linters_and_unit_tests demo
-  lab_stage
-}
-
 # The suites "slow" and "smoke" follow.
 run_merge() {
   linters_and_unit_tests demo
-  lab_stage
+  stage "lab: write to /etc/pve, migration, failover" gate_lab
+}
+
+run_gate() {
+  since=$(gate_base)
+  run_merge
 }

@@ -5,7 +5,7 @@ soak_round() { # suite, seed, seconds
   local replay="./check --soak 0 --suite $1 --seed $2" directory=target/check/soak/$2
   echo "$1 with seed $2; to replay: $replay"
   CHECK_SOAK=yes CHECK_SEED=$2 run_units "$directory" "$3" "$1" no "$1"
-  [ -d "$directory/$1" ] && [ -n "$(find "$directory/$1" -name '*.xml' -print -quit)" ] || return 1
+  has_reports "$directory/$1" || return 1
   bin/count-tests "$directory/$1" >/dev/null || replays+=("$replay")
 }
 

@@ -18,6 +18,8 @@ record() { # name, exit code, seconds: as a report with one test
     "$(tr -d '<>&"' <<<"$1")" "$3" "$failure" >"$QUORATE_TEST_REPORTS/stage.xml"
 }
 
+has_reports() { [ -d "$1" ] && [ -n "$(find "$1" -name '*.xml' -print -quit)" ]; } # directory
+
 # On a terminal, a line that the next one overwrites.
 progress() { [ ! -t 1 ] || [ $verbose = yes ] || printf '\r\033[K%s' "${1:0:78}${1:+$'\r'}"; }
 
@@ -45,7 +47,7 @@ stage() { # name, command
   set -e
   ! grep -rqsE --include='*.xml' '^ *<(failure|error)[ />]|><failure ' "$QUORATE_TEST_REPORTS" || verdict=FAILED
   [ $code = 0 ] || verdict=FAILED
-  if [ $code != 0 ] || [ -z "$(find "$QUORATE_TEST_REPORTS" -name '*.xml' -print -quit)" ]; then
+  if [ $code != 0 ] || ! has_reports "$QUORATE_TEST_REPORTS"; then
     record "$name" $code $((SECONDS - began))
   fi
   progress ''
@@ -129,7 +131,7 @@ run_units() { # directory of the reports, seconds, the suites that run whole, wh
     *) exit $code ;;
   esac
   for name in "${@:5}"; do
-    [ ! -d "$1/$name" ] || [ -z "$(find "$1/$name" -name '*.xml' -print -quit)" ] || finished+=("$PWD/$1/$name")
+    ! has_reports "$1/$name" || finished+=("$PWD/$1/$name")
   done
 }
 

@@ -27,6 +27,8 @@ tagged() { tagged_as '' "$@"; } # tag, Maven options
 on_own_host() { QUORATE_OWN_CGROUPS=1 test_selected -Djvm="$PWD/tools/laboratory/src/test/own-host/bin/java" "$@"; }
 tagged_on_own_host() { classes '' "$(tagged_sources "$1")" on_own_host -Dsuite="$1"; } # tag
 
+with_ceph() { test_selected -Djvm="$PWD/modules/storage/src/test/with-ceph/bin/java" "$@"; }
+
 class_names() { sed 's#.*/src/test/java/##; s/\.java$//; s#/#.#g'; }
 
 rebuild_with_linters() {
@@ -44,7 +46,7 @@ suite_linters() {
   script shellcheck bin/check-scripts
 }
 
-# A class alone in its JVM is measured correctly.
+# One JVM at a time, so that each class can be measured.
 unit_classes() { classes '' "$1" in_memory test_selected -Dtest.jvms=1 "${@:2}"; } # sources, Maven options
 document_tests() { untagged_sources '\.md"|\bDocuments\b'; }
 
@@ -83,7 +85,7 @@ suite_smoke_host() {
   prepare lab containers firewall disks ceph
   classes '' "$(smoke_tests -v '^(tools/laboratory|modules/(ceph|host))/')" on_own_host -Dsuite=smoke
   classes '' "$(smoke_tests ^modules/host/)" test_selected -Dsuite=smoke
-  classes '' "$(smoke_tests ^modules/ceph/)" test_selected -Dsuite=smoke -Djvm="$PWD/modules/storage/src/test/with-ceph/bin/java"
+  classes '' "$(smoke_tests ^modules/ceph/)" with_ceph -Dsuite=smoke
   script "updates with this host's apt" apt_verdicts
 }
 apt_verdicts() { bin/test-verdicts "$(sed -n 's/^VERSION_ID="\(.*\)"/\1/p' /etc/os-release)" AptVerdictTest; }
@@ -334,9 +336,8 @@ suite_debian_guests() {
 
 suite_rbd_host() {
   prepare lab ceph
-  classes "on RBD" modules/storage/src/test/java/org/quorate/storage/StorageContractTest.java \
-    test_selected -Djvm="$PWD/modules/storage/src/test/with-ceph/bin/java"
-  tagged rbd -Djvm="$PWD/modules/storage/src/test/with-ceph/bin/java"
+  classes "on RBD" modules/storage/src/test/java/org/quorate/storage/StorageContractTest.java with_ceph
+  classes '' "$(tagged_sources rbd)" with_ceph -Dsuite=rbd
 }
 
 suite_rbd_kernel() {
