@@ -16,7 +16,7 @@ final class NetworkTools {
   private NetworkTools() {}
 
   static String output(List<String> argv, String input) throws IOException, InterruptedException {
-    Program.Result result = Program.of(argv).input(input).endWithDaemon().run(LIMIT);
+    Program.Result result = Program.of(argv).input(input).endWithDaemon().strictLimit().run(LIMIT);
     if (result.exitCode() != 0) {
       throw new IOException(argv.getFirst() + " failed: " + result.errors().strip());
     }

@@ -11,6 +11,7 @@ import org.quorate.guest.config.VirtiofsShare;
 import org.quorate.guest.qemu.SharedDirectory;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ReadLimit;
+import org.quorate.model.pressure.BusyHost;
 
 /** Runs virtiofsd, which shares a host directory with one guest. It exits with its QEMU. */
 public final class VirtiofsDaemon {
@@ -37,7 +38,7 @@ public final class VirtiofsDaemon {
     builder.redirectErrorStream(true).redirectOutput(log.toFile());
     Process process = builder.start();
     Files.writeString(Path.of(directory.socket() + ".pid"), process.pid() + "\n");
-    long end = System.nanoTime() + LIMIT.toNanos();
+    long end = System.nanoTime() + BusyHost.limit(LIMIT).toNanos();
     while (!Files.exists(Path.of(directory.socket()))) {
       if (!process.isAlive() || System.nanoTime() - end > 0) {
         process.destroyForcibly();

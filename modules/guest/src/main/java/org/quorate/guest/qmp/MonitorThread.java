@@ -4,12 +4,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.quorate.model.io.ReadLimit;
+import org.quorate.model.pressure.ProcessorTime;
 
 /**
  * QEMU's main thread, which executes the monitor's commands. It tells a QEMU that is slow on a busy
  * host from one that is stopped or blocked.
- *
- * <p>Source: the kernel's Documentation/scheduler/sched-stats.rst.
  *
  * @param socket the monitor {@code VMID.qmp}, beside which is {@code VMID.pid}
  */
@@ -19,9 +18,8 @@ record MonitorThread(Path socket) {
     try {
       String name = String.valueOf(socket.getFileName()).replaceFirst("\\..*", "") + ".pid";
       long pid = Long.parseLong(ReadLimit.DEFAULT.readString(socket.resolveSibling(name)).strip());
-      String[] fields =
-          ReadLimit.DEFAULT.readString(Path.of("/proc/" + pid + "/schedstat")).split(" ", -1);
-      return Duration.ofNanos(Long.parseLong(fields[0]) + Long.parseLong(fields[1]));
+      ProcessorTime time = ProcessorTime.of(pid);
+      return time.ran().plus(time.waited());
     } catch (IOException | NumberFormatException unknown) {
       return Duration.ZERO;
     }

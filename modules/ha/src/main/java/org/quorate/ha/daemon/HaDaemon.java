@@ -71,7 +71,7 @@ public final class HaDaemon {
     @Override
     public void sync() throws InterruptedException {
       try {
-        var unused = Program.of(List.of("sync")).inheritOomScore().run(SYNC_LIMIT);
+        var unused = Program.of(List.of("sync")).inheritOomScore().strictLimit().run(SYNC_LIMIT);
       } catch (IOException failed) {
         LOG.warn(
             "cannot flush the disks before the watchdog drill: {}", ErrorText.describe(failed));

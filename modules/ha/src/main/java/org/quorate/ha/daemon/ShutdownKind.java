@@ -33,6 +33,7 @@ final class ShutdownKind {
       return Program.of(listJobs)
           .mergeErrors()
           .inheritOomScore()
+          .strictLimit()
           .outputLimit(ReadLimit.DEFAULT)
           .run(ANSWER_LIMIT)
           .output();

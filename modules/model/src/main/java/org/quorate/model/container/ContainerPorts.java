@@ -80,7 +80,7 @@ record ContainerPorts(VmId vmid, Path state) {
     String name = String.valueOf(port.getFileName());
     List<String> argv = new ArrayList<>(List.of(program, "link", "set", "dev", name));
     argv.addAll(List.of(settings));
-    Program.Result result = Program.of(argv).inheritOomScore().run(LIMIT);
+    Program.Result result = Program.of(argv).inheritOomScore().strictLimit().run(LIMIT);
     if (result.exitCode() != 0 && Files.exists(port)) {
       throw new IOException("cannot change interface " + name + ": " + result.errors());
     }

@@ -125,7 +125,8 @@ record DeviceDisconnection(VolumeRecord record, Path saved) {
   }
 
   private static String run(String input, String... argv) throws IOException, InterruptedException {
-    Program.Result result = Program.of(List.of(argv)).input(input).inheritOomScore().run(LIMIT);
+    Program.Result result =
+        Program.of(List.of(argv)).input(input).inheritOomScore().strictLimit().run(LIMIT);
     if (result.exitCode() != 0) {
       throw new IOException("'" + String.join(" ", argv) + "' failed: " + result.errors());
     }

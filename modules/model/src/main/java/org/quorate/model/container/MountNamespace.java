@@ -125,7 +125,7 @@ public final class MountNamespace {
     }
     argv.add(path.toString());
     while (isMounted(path)) {
-      Program.Result result = Program.of(argv).inheritOomScore().run(limit);
+      Program.Result result = Program.of(argv).inheritOomScore().strictLimit().run(limit);
       if (result.exitCode() != 0) {
         throw new IOException(result.errors());
       }

@@ -81,7 +81,7 @@ public final class RbdMappings {
 
   private static void unmap(Path device, List<String> argv, Duration limit)
       throws IOException, InterruptedException {
-    Program.Result result = Program.of(argv).inheritOomScore().run(limit);
+    Program.Result result = Program.of(argv).inheritOomScore().strictLimit().run(limit);
     if (result.exitCode() != 0) {
       throw new IOException("cannot unmap '" + device + "': " + result.errors());
     }

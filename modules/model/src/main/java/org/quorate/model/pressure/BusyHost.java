@@ -2,6 +2,9 @@ package org.quorate.model.pressure;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.function.BinaryOperator;
+import java.util.stream.Stream;
 
 /** A host that is short of processor time makes an operation slow, but must not make it fail. */
 public final class BusyHost {
@@ -16,6 +19,18 @@ public final class BusyHost {
   /** The timeout for a program that starts now. */
   public static Duration limit(Duration usual) {
     return limit(usual, Pressure.ofHost(Path.of("/proc")));
+  }
+
+  /**
+   * What the timeout of a running program is extended by: the longest time that it or one of its
+   * descendants has waited for a processor, up to {@link #ALLOWANCE}.
+   */
+  public static Duration allowanceFor(ProcessHandle program) {
+    Duration waited =
+        Stream.concat(Stream.of(program), program.descendants())
+            .map(process -> ProcessorTime.of(process.pid()).waited())
+            .reduce(Duration.ZERO, BinaryOperator.maxBy(Comparator.naturalOrder()));
+    return waited.compareTo(ALLOWANCE) < 0 ? waited : ALLOWANCE;
   }
 
   static Duration limit(Duration usual, Pressure pressure) {

@@ -15,12 +15,14 @@ import org.quorate.model.Quoted;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.model.kernel.PosixSpawn;
+import org.quorate.model.pressure.BusyHost;
 
 /**
  * Runs a program by argument vector, with a time limit and bounded output. No shell is involved.
  * The program gets {@code LC_ALL=C} and the OOM score 0. It is killed with its descendants when the
  * time limit expires or the waiting thread is interrupted; see {@link Uninterruptible} for work
- * that must not be interrupted.
+ * that must not be interrupted. Time in which it waits for a processor does not count: see {@link
+ * BusyHost#allowanceFor}.
  *
  * <p>The static {@code run} methods cover the usual case. {@link #of} offers more options.
  */
@@ -71,6 +73,7 @@ public final class Program {
   private boolean inheritOomScore;
   private boolean endWithDaemon;
   private boolean spareDescendants;
+  private boolean strictLimit;
   private Optional<Consumer<String>> lines = Optional.empty();
 
   private Program(List<String> argv) {
@@ -118,6 +121,12 @@ public final class Program {
    */
   public Program endWithDaemon() {
     endWithDaemon = true;
+    return this;
+  }
+
+  /** Does not extend the time limit on a busy host, because HA has a deadline of its own. */
+  public Program strictLimit() {
+    strictLimit = true;
     return this;
   }
 
@@ -169,6 +178,7 @@ public final class Program {
       Output errors = new Output(process.getErrorStream(), MAX_ERROR_BYTES);
       long start = System.nanoTime();
       long pause = PAUSE_MIN_MS;
+      long allowanceNanos = 0;
       boolean ended;
       do {
         ended = process.waitFor(pause, TimeUnit.MILLISECONDS);
@@ -178,8 +188,12 @@ public final class Program {
           output.passLines(lines.get(), ended);
         }
         pause = said ? PAUSE_MIN_MS : Math.min(2 * pause, PAUSE_MAX_MS);
-        if (!ended && System.nanoTime() - start > limit.toNanos()) {
-          throw new TimedOut(name, limit);
+        long overdueNanos = System.nanoTime() - start - limit.toNanos();
+        if (!ended && overdueNanos > allowanceNanos) {
+          allowanceNanos = strictLimit ? 0 : allowance(process).toNanos();
+          if (overdueNanos > allowanceNanos && process.isAlive()) {
+            throw new TimedOut(name, limit);
+          }
         }
       } while (!ended);
       if (output.truncated) {
@@ -191,6 +205,10 @@ public final class Program {
     } finally {
       kill(process);
     }
+  }
+
+  private static Duration allowance(Process process) {
+    return ProcessHandle.of(process.pid()).map(BusyHost::allowanceFor).orElse(Duration.ZERO);
   }
 
   /** What a program leaves behind when it exits by itself, such as a daemon, is not affected. */

@@ -67,6 +67,21 @@ class ProgramTest {
   }
 
   @Test
+  void timeSpentWaitingForAProcessorDoesNotCountTowardsTheLimit() {
+    // Four processes share one processor, so each waits for at least three quarters of the time.
+    String script =
+        """
+        cpu=$(taskset -cp $$ | sed 's/.*[ ,-]//')
+        for i in 1 2 3 4; do taskset -c "$cpu" timeout 20 sha256sum /dev/zero & done
+        wait; sleep 600""";
+    Duration limit = Duration.ofMillis(400);
+    long start = System.nanoTime();
+    assertThatThrownBy(() -> Program.run(List.of("sh", "-c", script), limit))
+        .isInstanceOf(Program.TimedOut.class);
+    assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(limit.multipliedBy(2));
+  }
+
+  @Test
   void inputThatNobodyReadsIsNoFailure() throws Exception {
     assertThat(shell("exit 0", "x".repeat(200_000)).exitCode()).isZero();
   }

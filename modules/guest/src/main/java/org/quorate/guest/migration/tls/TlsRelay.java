@@ -14,6 +14,7 @@ import org.quorate.guest.process.PollBackoff;
 import org.quorate.guest.stream.StreamProgram;
 import org.quorate.model.NodeName;
 import org.quorate.model.io.ReadLimit;
+import org.quorate.model.pressure.BusyHost;
 
 /**
  * Encrypts a memory stream for the source's QEMU, which would make two TLS records of each page.
@@ -77,12 +78,13 @@ public final class TlsRelay implements AutoCloseable {
 
   private void awaitListening() throws IOException, InterruptedException {
     long beganNanos = System.nanoTime();
+    Duration limit = BusyHost.limit(HANDSHAKE_LIMIT);
     for (PollBackoff backoff = new PollBackoff(POLL); !isListening(); backoff.pause()) {
       if (!socat.isAlive()) {
         throw exitReason();
       }
-      if (System.nanoTime() - beganNanos > HANDSHAKE_LIMIT.toNanos()) {
-        throw new IOException("no TLS connection within " + HANDSHAKE_LIMIT.toSeconds() + " s");
+      if (System.nanoTime() - beganNanos > limit.toNanos()) {
+        throw new IOException("no TLS connection within " + limit.toSeconds() + " s");
       }
     }
   }

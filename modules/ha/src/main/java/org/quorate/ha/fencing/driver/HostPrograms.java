@@ -29,6 +29,7 @@ public final class HostPrograms {
       Program.Result result =
           Program.of(limited)
               .inheritOomScore()
+              .strictLimit()
               .outputLimit(ReadLimit.DEFAULT)
               .run(LIMIT.multipliedBy(2));
       if (result.exitCode() != 0) {
