@@ -10,7 +10,7 @@
   import { percent, size } from '../../ui/units';
   import { t } from '../../ui/words';
   import type { NodeProperties } from '../node';
-  import { diskLabel, finished, isUnused } from './disks';
+  import { diskLabel, diskUsage, finished, isUnused } from './disks';
   import Smart from './Smart.svelte';
   import Volumes from './Volumes.svelte';
 
@@ -31,7 +31,7 @@
     confirm({
       title: t('Wipe {disk} on {node}', { disk: disk.devpath, node }),
       text: t('All data on it is lost. This is refused while it is in use.'),
-      lines: [[diskLabel(disk), disk.used].filter(Boolean).join(', ')],
+      lines: [`${diskLabel(disk)}, ${diskUsage(disk)}`],
       typed: disk.devpath,
       action: t('Wipe'),
       run: () => finished(call('PUT', `${path}/disks/wipedisk`, { disk: disk.devpath })),
@@ -51,11 +51,7 @@
   const columns: Column<PhysicalDisk>[] = [
     { id: 'devpath', label: t('Device'), text: disk => disk.devpath },
     { id: 'type', label: t('Type'), text: disk => disk.type },
-    {
-      id: 'used',
-      label: t('Usage'),
-      text: disk => (disk.used && disk.used !== 'mounted' ? disk.used : isUnused(disk) ? t('unused') : t('mounted')),
-    },
+    { id: 'used', label: t('Usage'), text: diskUsage },
     { id: 'size', label: t('Size'), right: true, text: disk => size(disk.size), order: disk => disk.size },
     { id: 'model', label: t('Model'), text: disk => disk.model ?? '' },
     { id: 'serial', label: t('Serial number'), optional: true, text: disk => disk.serial ?? '' },

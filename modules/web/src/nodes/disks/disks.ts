@@ -25,6 +25,13 @@ export const kindLabel = (kind: Kind) => ({ directory: t('Directory'), lvm: 'LVM
 
 export const isUnused = (disk: PhysicalDisk) => !disk.used && !disk.mounted;
 
+export function diskUsage(disk: PhysicalDisk): string {
+  const osds = disk['osdid-list'] ?? [];
+  if (osds.length > 0) return `Ceph (${osds.map(id => `osd.${id}`).join(', ')})`;
+  if (isUnused(disk)) return t('unused');
+  return disk.used && disk.used !== 'mounted' ? disk.used : t('mounted');
+}
+
 export const diskLabel = (disk: PhysicalDisk) => [disk.devpath, size(disk.size), disk.model, disk.serial].filter(Boolean).join(', ');
 
 /** Waits for the task that a request starts. */
