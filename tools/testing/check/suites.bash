@@ -200,7 +200,7 @@ suite_impairments() {
 }
 
 suite_recovery() {
-  prepare lab containers
+  prepare lab containers ceph
   tagged recovery
 }
 

@@ -17,6 +17,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.quorate.testing.Suite;
 
 /** Every test is in the gate or in a suite, and the table of suites is true. */
@@ -25,6 +27,8 @@ class SuitesTest {
       Pattern.compile(
           "(?m)^\\s*@(Test|ParameterizedTest|RepeatedTest|TestFactory|TestTemplate|FuzzTest|Property)\\b");
   private static final Pattern TAG = Pattern.compile("(?m)^\\s*@(?:\\w+\\.)*Tags?\\((.*)\\)");
+  private static final Pattern STEP =
+      Pattern.compile("\\btagged(?:_as \"[^\"]*\"|_on_own_host|_sources)? ([a-z-]+)");
 
   /** Java test sources by path. */
   private static final Map<Path, String> TESTS = new TreeMap<>(Documents.SOURCES.files());
@@ -80,15 +84,29 @@ class SuitesTest {
     assertThat(used)
         .containsExactlyInAnyOrderElementsOf(
             Stream.of(Suite.class.getFields()).map(tag -> "Suite." + tag.getName()).toList());
-    Set<String> run =
-        found(
-            Pattern.compile("\\btagged(?:_as \"[^\"]*\"|_on_own_host|_sources)? ([a-z-]+)"),
-            stages());
+    Set<String> run = found(STEP, stages());
     for (Field constant : Suite.class.getFields()) {
       String tag = constant.getName().toLowerCase(Locale.ROOT).replace('_', '-');
       assertThat(constant.get(null)).as("./check finds a tag by its constant").isEqualTo(tag);
       assertThat(run).as("tags that a stage runs").contains(tag);
     }
+  }
+
+  /** On a machine that has run other suites, nothing else shows a missing set of packages. */
+  @ParameterizedTest
+  @CsvSource({"pveceph, ceph", "pct, containers"})
+  void aSuiteInstallsThePackagesOfTheCommandsThatItsLabsRun(String command, String packages)
+      throws IOException {
+    Set<String> tags =
+        testsThat(Pattern.compile("\"" + command + "[ \"]").asPredicate()).stream()
+            .filter(file -> file.startsWith("tools/laboratory"))
+            .flatMap(file -> found(TAG, TESTS.get(file)).stream())
+            .map(tag -> tag.replace("Suite.", "").toLowerCase(Locale.ROOT).replace('_', '-'))
+            .collect(Collectors.toSet());
+    assertThat(script("suites.bash").split("(?m)^}", -1))
+        .filteredOn(function -> found(STEP, function).stream().anyMatch(tags::contains))
+        .isNotEmpty()
+        .allSatisfy(function -> assertThat(function).containsPattern("prepare.*" + packages));
   }
 
   @Test
