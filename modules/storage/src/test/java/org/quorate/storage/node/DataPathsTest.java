@@ -126,7 +126,7 @@ class DataPathsTest {
             + "; rm /srv/devices/probed");
     is("san", State.REACHABLE, LIMIT);
     sh(
-        "lvcreate -L 8M -n disk probed; mkfs.ext4 -q /dev/probed/disk; lvcreate -L 4M -n probed node1");
+        "lvcreate -L 8M -n disk probed; mkfs.ext4 -q /dev/probed/disk; lvcreate --yes -L 4M -n probed node1");
     undo.push("lvremove --yes node1/probed");
     mount("/dev/probed/disk");
     undo.push("dmsetup message lun 0 reinstate_path " + loop);
