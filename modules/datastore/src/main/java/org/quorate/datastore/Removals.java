@@ -56,6 +56,10 @@ final class Removals {
         new Inventory(store).forget(former.stream().toList());
         return;
       }
+      // A CIFS client caches the name of a backup that another has removed.
+      if (!store.list(id.type(), id.id()).contains(id)) {
+        return;
+      }
     }
   }
 

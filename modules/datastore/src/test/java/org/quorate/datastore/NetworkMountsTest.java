@@ -2,6 +2,7 @@ package org.quorate.datastore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 import static org.quorate.datastore.Samples.assertRestores;
 import static org.quorate.datastore.Samples.backUp;
 import static org.quorate.datastore.Samples.collect;
@@ -47,7 +48,8 @@ class NetworkMountsTest {
   enum Share {
     NFS3("nfs", "127.0.0.1:" + SQUASHED, "vers=3,nolock,nosharecache"),
     NFS4("nfs", "127.0.0.1:/squashed", "vers=4.2,nosharecache"),
-    CIFS("cifs", "//127.0.0.1/vms", "username=root,password=secret,nosharesock");
+    /** The default second of caching would hide stale names on a slow machine. */
+    CIFS("cifs", "//127.0.0.1/vms", "username=root,password=secret,nosharesock,actimeo=60");
 
     private final String type;
     private final String source;
@@ -143,8 +145,16 @@ class NetworkMountsTest {
     assertThat(Verification.all(second, _ -> {}).damagedChunks()).isOne();
     backUp(first, 1, 1);
     assertRestores(first, old);
+    if (share == Share.CIFS) {
+      await().until(() -> !hasOpen(second.chunkFile(digest(second, 1))));
+    }
     assertThat(Verification.all(second, _ -> {}).ok()).isTrue();
     assertRestores(second, old);
+  }
+
+  /** A CIFS client defers a close, and meanwhile reads that file even if it has been replaced. */
+  private static boolean hasOpen(Path file) throws IOException {
+    return Files.readString(Path.of("/proc/fs/cifs/open_files")).contains(" " + file.getFileName());
   }
 
   @ParameterizedTest
