@@ -59,14 +59,21 @@ class FiveNodesOnTwoSitesTest {
   }
 
   /**
-   * Checks that after a site failure the guest runs on the forecast node, and never ran on two
-   * nodes at once.
+   * Checks that after a site failure the guest runs at the forecast node's site, and never ran on
+   * two nodes at once. Ceph pauses meanwhile, and the guest goes to the first node that reaches it
+   * again.
    */
   private static void runsAgain(LabNode survivor, String place, String boot) throws IOException {
+    List<LabNode> site = EAST.contains(LAB.node(place)) ? EAST : WEST;
+    assertThat(site).contains(survivor);
     LAB.waitFor(
-        "the guest on " + place,
+        "the guest at the site of " + place,
         survivor,
-        () -> says(survivor, "vm:100 (" + place + ", started)", "ha-manager", "status"));
+        () -> {
+          String status = LAB.shell.command(survivor, "ha-manager", "status").run().out();
+          return site.stream()
+              .anyMatch(node -> status.contains("vm:100 (" + node.name() + ", started)"));
+        });
     LAB.waitFor("its new boot's record", survivor, () -> RECORD.anotherBoot(survivor, boot));
     assertThat(RECORD.read(survivor).violations()).isZero();
   }
