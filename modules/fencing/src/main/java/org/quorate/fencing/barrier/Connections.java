@@ -13,7 +13,6 @@ import java.util.stream.Collectors;
 import org.quorate.fencing.barrier.Traffic.Flow;
 import org.quorate.fencing.barrier.Traffic.Ports;
 import org.quorate.fencing.barrier.Traffic.Sender;
-import org.quorate.model.process.Program;
 
 /** What the host's TCP connections need when the rules change. */
 final class Connections {
@@ -106,8 +105,7 @@ final class Connections {
 
   private static Set<Flow> queued(Set<Traffic> blocked) throws IOException, InterruptedException {
     // Also discards packets of closed sockets. It fails if new entries keep appearing.
-    var unused =
-        Program.run(List.of("ip", "neighbour", "flush", "nud", "incomplete"), NetworkTools.LIMIT);
+    var unused = NetworkTools.run("ip", "neighbour", "flush", "nud", "incomplete");
     return list().stream()
         .filter(one -> one.queued() && one.mayBeIn(blocked))
         .map(Connection::flow)

@@ -15,6 +15,11 @@ final class NetworkTools {
 
   private NetworkTools() {}
 
+  /** For a program that may fail. */
+  static Program.Result run(String... argv) throws IOException, InterruptedException {
+    return Program.of(List.of(argv)).strictLimit().run(LIMIT);
+  }
+
   static String output(List<String> argv, String input) throws IOException, InterruptedException {
     Program.Result result = Program.of(argv).input(input).endWithDaemon().strictLimit().run(LIMIT);
     if (result.exitCode() != 0) {

@@ -12,7 +12,6 @@ import org.quorate.fencing.barrier.Traffic.Flow;
 import org.quorate.fencing.barrier.Traffic.Ports;
 import org.quorate.fencing.barrier.Traffic.Sender;
 import org.quorate.model.io.DurableFile;
-import org.quorate.model.process.Program;
 
 /**
  * The barrier's rules, in two equal tables. The first outlasts the daemon. The second has the flag
@@ -103,7 +102,7 @@ final class NftTables {
 
   /** Empty if the table does not exist. */
   private static String list(String table) throws IOException, InterruptedException {
-    return Program.run(List.of("nft", "list " + table), NetworkTools.LIMIT).output();
+    return NetworkTools.run("nft", "list " + table).output();
   }
 
   private static String chain(Set<Traffic> traffic) {
