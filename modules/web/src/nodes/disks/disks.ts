@@ -27,8 +27,12 @@ export const isUnused = (disk: PhysicalDisk) => !disk.used && !disk.mounted;
 
 export function diskUsage(disk: PhysicalDisk): string {
   const osds = disk['osdid-list'] ?? [];
-  if (osds.length > 0) return `Ceph (${osds.map(id => `osd.${id}`).join(', ')})`;
-  if (isUnused(disk)) return t('unused');
+  if (osds.length > 0) {
+    return `Ceph (${osds.map(id => `osd.${id}`).join(', ')})`;
+  }
+  if (isUnused(disk)) {
+    return t('unused');
+  }
   return disk.used && disk.used !== 'mounted' ? disk.used : t('mounted');
 }
 
