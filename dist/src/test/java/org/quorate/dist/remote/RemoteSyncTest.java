@@ -19,6 +19,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.quorate.blocks.BlockLayer;
 import org.quorate.linux.process.Program;
 import org.quorate.testing.Suite;
@@ -143,6 +145,25 @@ class RemoteSyncTest {
     assertThat(west.etcPve().resolve("firewall/" + copy + ".fw")).content().contains("SSH(ACCEPT)");
     west.run("qm stop " + copy);
     west.run("qm destroy " + copy);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"120, ''", "122, ',shared=1'"})
+  void aWriteOfAnotherGuestThatMadeASyncFailArrivesLater(int vmid, String flag) throws Exception {
+    create(vmid, "--scsi0 local:0.03125,format=raw" + flag);
+    Path disk = disk(vmid, "disk-0.raw");
+    east.run("qm start " + vmid);
+    sync(vmid);
+    Path other = east.etcPve().resolve("nodes/east1/qemu-server/" + (vmid + 1) + ".conf");
+    Files.writeString(other, "scsi0: local:%d/%s,shared=1\n".formatted(vmid, disk.getFileName()));
+    assertThat(east.refusal("quorate remote sync " + vmid + " west")).contains("scsi0 is also");
+    fill(disk, 1);
+    Files.delete(other);
+
+    assertThat(sent(sync(vmid))).isGreaterThanOrEqualTo(MIB);
+
+    awaitReplicaOf(vmid, disk);
+    east.run("qm stop " + vmid);
   }
 
   @Test

@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.quorate.blocks.Distrust;
 import org.quorate.blocks.changes.BackupSeries;
 import org.quorate.container.config.ContainerConfig;
 import org.quorate.container.config.MountPoint;
@@ -16,6 +17,7 @@ import org.quorate.guest.GuestConfig;
 import org.quorate.migration.replication.source.ReplicatedDisks;
 import org.quorate.model.GuestType;
 import org.quorate.model.Message;
+import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.config.DriveKeys;
@@ -57,7 +59,12 @@ record SentGuest(
   static SentGuest read(RemoteSyncSource.Node node, VmId vmid, GuestConfig config, boolean inUse)
       throws IOException {
     requireSupported(vmid, config);
-    requireUnshared(node.storages(), vmid, config);
+    try {
+      requireUnshared(node.storages(), vmid, config);
+    } catch (Refused shared) {
+      endTrackingOfShared(node.storages(), vmid, config);
+      throw shared;
+    }
     LocalDisks all = LocalDisks.of(config.text(), _ -> false);
     List<Disk> disks = new ArrayList<>();
     for (LocalDisks.Disk disk : replicated(config)) {
@@ -135,6 +142,24 @@ record SentGuest(
                   disk.key(),
                   other.message()));
         }
+      }
+    }
+  }
+
+  /** A later sync must find what the other guest writes meanwhile. */
+  private static void endTrackingOfShared(Storages storages, VmId vmid, GuestConfig config)
+      throws IOException {
+    for (LocalDisks.Disk disk : replicated(config)) {
+      if (config.type() == GuestType.VM) {
+        var unused =
+            Distrust.ofDisk(
+                storages::usage,
+                storages.changeTracking(),
+                vmid,
+                disk.key(),
+                config.values().getOrDefault(disk.key(), ""),
+                VolumeId.parse(disk.volume()),
+                Progress.SILENT);
       }
     }
   }
