@@ -45,6 +45,8 @@ final class Inputs {
   private static final Pattern SCRIPTED =
       Pattern.compile("    .*|\\| [0-9.]+ \\| `\\p{XDigit}+` \\|");
 
+  private static final Pattern VERSION = Pattern.compile("(?m)^  <version>([0-9.]+)");
+
   private final WorkTree tree;
   private final TestSources sources;
   private final Map<String, String> ofFile = new HashMap<>();
@@ -52,6 +54,9 @@ final class Inputs {
   private final Map<Unit, String> ofUnit = new HashMap<>();
   private final String ofProduct;
   private final String ofEverything;
+
+  /** This version's row of that table, which is added last. No lab upgrades from it. */
+  private final String ownRelease;
 
   Inputs(WorkTree tree) {
     this.tree = tree;
@@ -70,6 +75,8 @@ final class Inputs {
     modules.forEach((module, own) -> ofModule.put(module, ofFiles(own)));
     this.ofProduct = ofFiles(product);
     this.ofEverything = ofFiles(files);
+    Matcher version = VERSION.matcher(files.contains("pom.xml") ? tree.text("pom.xml") : "");
+    this.ownRelease = "| " + (version.find() ? version.group(1) : "") + " |";
   }
 
   TestSources sources() {
@@ -123,7 +130,7 @@ final class Inputs {
       Matcher scripted = SCRIPTED.matcher(line);
       if (line.startsWith("## ")) {
         heading = line;
-      } else if (scripted.lookingAt()) {
+      } else if (scripted.lookingAt() && !line.startsWith(ownRelease)) {
         commands.append(heading).append(scripted.group()).append('\n');
       }
     }

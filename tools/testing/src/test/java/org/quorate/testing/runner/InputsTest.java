@@ -43,6 +43,7 @@ class InputsTest {
     append("docs/upgrading.md", "Releases\n");
     append("dist/src/test/hosts/steps.bash", "");
     append("docs/sites.md", "Type:\n");
+    append("pom.xml", "  <version>0.4.0</version>\n");
   }
 
   private void append(String file, String text) throws IOException {
@@ -69,6 +70,7 @@ class InputsTest {
     "tools/benchmarks/src/main/java/Bench.java, text, architecture",
     "tools/manual/mkdocs.yml, text, architecture",
     "docs/upgrading.md, '| 0.3.0 | `5bea4826` | text |', architecture hosts",
+    "docs/upgrading.md, '| 0.4.0 | `5bea4826` | text |', architecture",
     "bench, text, architecture",
     "tools/testing/check/suites.tsv, text, architecture",
     "tools/laboratory/src/test/java/a/Pages.java, text, architecture lab",
