@@ -89,6 +89,10 @@ class ReleasedInterfacesTest {
   @BeforeAll
   void start(@TempDir Path directory) throws IOException {
     daemon = Product.start(directory);
+    Recording.saveIfAsked("methods.tsv", () -> InterfaceLists.methods(daemon.methods().stream()));
+    Recording.saveIfAsked(
+        "commands.txt",
+        () -> InterfaceLists.commands(program -> spec(program, InterfaceLists.NUMBERED)));
   }
 
   @AfterAll

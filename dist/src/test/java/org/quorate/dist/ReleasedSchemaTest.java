@@ -119,6 +119,7 @@ class ReleasedSchemaTest {
     try (ApiDaemon daemon = Product.start(directory)) {
       current = JsonMapper.shared().valueToTree(OpenApi.of(daemon.methods(), "any"));
     }
+    Recording.saveIfAsked("openapi.json.gz", current::toString);
   }
 
   @ParameterizedTest

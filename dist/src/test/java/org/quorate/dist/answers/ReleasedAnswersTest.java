@@ -3,9 +3,7 @@ package org.quorate.dist.answers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -21,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 import org.quorate.api.Method;
 import org.quorate.api.Verb;
+import org.quorate.dist.Recording;
 import org.quorate.dist.Releases;
 
 /**
@@ -108,14 +107,7 @@ class ReleasedAnswersTest {
       getMethods =
           node.methods().stream().filter(one -> one.verb() == Verb.GET).map(Method::path).toList();
     }
-    String release = System.getProperty("quorate.record");
-    if (release != null) {
-      Path resources = Path.of("src/test/resources/org/quorate/dist/released", release);
-      Files.writeString(
-          Files.createDirectories(resources).resolve("answers.txt"),
-          Outline.text(shapes),
-          StandardOpenOption.CREATE_NEW);
-    }
+    Recording.saveIfAsked("answers.txt", () -> Outline.text(shapes));
   }
 
   @ParameterizedTest
