@@ -9,7 +9,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.quorate.api.Method;
 import org.quorate.api.Parameters;
-import org.quorate.api.Type;
 import org.quorate.cli.Programs;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -49,7 +48,6 @@ final class InterfaceLists {
   private static String parameters(Parameters parameters) {
     return Stream.concat(
             parameters.declared().stream()
-                .filter(one -> !(one.type() instanceof Type.NotHere))
                 .sorted(Comparator.comparing(Parameters.Declared::name))
                 .map(
                     one ->
