@@ -232,7 +232,8 @@ record Heads(KeptReplica replica, ReplicaHistory history) {
       if (keepReserve) {
         requireRoomToChange(head.id(), disk.bytes());
       }
-      commit(disk, changing);
+      // A volume that may have grown is too large for earlier points, and cannot shrink.
+      commit(disk, grows ? changing.at(0, changing.from(), changing.to()) : changing);
       if (grows) {
         var grown = storages().grow(head.id(), new DiskSize(disk.bytes()), false);
         wanted.set((int) (head.bytes() / ImageBlocks.BLOCK_BYTES), ImageBlocks.count(disk.bytes()));

@@ -2,6 +2,7 @@ package org.quorate.offsite.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.quorate.offsite.store.ReceivingNode.BLOCK;
 import static org.quorate.offsite.store.ReceivingNode.GUEST;
 import static org.quorate.offsite.store.ReceivingNode.ID;
@@ -25,6 +26,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.guest.ConfigLock;
 import org.quorate.guest.NodeParts;
 import org.quorate.linux.process.Program;
@@ -96,6 +99,32 @@ class RemoteReplicaStoreTest {
 
   private Map<String, String> config(VmId guest) throws IOException {
     return node.wiring.runtime.store.require(guest).values();
+  }
+
+  /** The daemon dies at each step of a sync that enlarges the disk. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aPointKeepsItsSizeAfterAnInterruptedGrowth(boolean newest, @TempDir Path dir)
+      throws Exception {
+    boolean crashed = true;
+    for (int step = 1; crashed; step++) {
+      node = new ReceivingNode(Files.createDirectory(dir.resolve("step" + step)));
+      node.disks.put("scsi0", disk);
+      String small = node.sync();
+      SourceDisk large = new SourceDisk("a", 10);
+      large.dirty().set(0, 10);
+      large.fill(9, 42);
+      node.disks.put("scsi0", large);
+      node.now = node.now.plusSeconds(60);
+      node.stepsToCrash = step;
+      crashed = catchThrowable(node::sync) instanceof ReceivingNode.Crash;
+      node.restart();
+      String point = newest ? node.listed().getFirst() : small;
+
+      var guest = node.activate(point, progress);
+
+      assertHas(ID, point);
+    }
   }
 
   @Test

@@ -8,7 +8,8 @@ import org.quorate.storage.VolumeId;
  *
  * @param node that writes it
  * @param borrowed whether it is a disk of the guest's old configuration, which is never freed
- * @param bytes the size that has valid content; 0 until the volume was created and filled
+ * @param bytes the size that has valid content; 0 until the volume was created or enlarged, and
+ *     filled
  */
 public record Head(String volume, String node, boolean borrowed, long bytes, long from, long to) {
   public VolumeId id() {
