@@ -99,7 +99,7 @@ class RunFaultsTest {
     AtomicInteger calls = new AtomicInteger();
     site.faults =
         (_, _, _) -> {
-          if (calls.getAndIncrement() == chances) {
+          if (!isPointCheck() && calls.getAndIncrement() == chances) {
             throw new FakeSite.Crash();
           }
         };
@@ -110,6 +110,11 @@ class RunFaultsTest {
     }
     site.faults = (_, _, _) -> {};
     site.continueOn("node2");
+  }
+
+  /** These checks only read, and run in parallel: a seed could not replay their faults. */
+  private static boolean isPointCheck() {
+    return Thread.currentThread().getName().equals("point-check");
   }
 
   static List<String> phases() {
@@ -233,7 +238,7 @@ class RunFaultsTest {
         site ->
             site.faults =
                 (_, _, _) -> {
-                  switch (faults.getOrDefault(calls.getAndIncrement(), -1)) {
+                  switch (isPointCheck() ? -1 : faults.getOrDefault(calls.getAndIncrement(), -1)) {
                     case 0 -> throw new IOException("injected");
                     case 1 -> throw new FakeSite.Crash();
                     case 2 -> throw new InterruptedException();
