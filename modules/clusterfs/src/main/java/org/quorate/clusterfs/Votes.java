@@ -27,6 +27,13 @@ public record Votes(
     return new Votes(configured, configured / 2 + 1, 0, configured, nodes);
   }
 
+  /** The same count without the effect of {@code pvecm expected}. */
+  public Votes unlowered() {
+    return expected < configured
+        ? new Votes(configured, configured / 2 + 1, witness, configured, nodes)
+        : this;
+  }
+
   /** The votes of these nodes; a node that is not a member has none. */
   public int of(Collection<Integer> nodeids) {
     int votes = 0;

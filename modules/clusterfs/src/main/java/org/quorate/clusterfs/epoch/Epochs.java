@@ -303,8 +303,9 @@ public final class Epochs implements RequestOutcomes {
       return false;
     }
     Round current = progress.round().get();
-    boolean stored = current.safeWith(acks.holders(current, 0), votes.get());
-    return current.waitsNeedlesslyFor(self, votes.get(), stored);
+    Votes told = votesOf(current);
+    boolean stored = current.safeWith(acks.holders(current, 0), told);
+    return current.waitsNeedlesslyFor(self, told, stored);
   }
 
   /** Some members are not Quorate's: changes belong to no epoch. */
@@ -590,10 +591,20 @@ public final class Epochs implements RequestOutcomes {
     progress.leading().ifPresent(leader -> lead(leader, now));
   }
 
+  /**
+   * Lowered votes count only if they were read in this round, with all of its members. An outdated
+   * report would let a node that was alone before take its own disk for a majority.
+   */
+  private Votes votesOf(Round current) {
+    Votes told = votes.orElseThrow();
+    boolean fresh = counted && told.nodes().keySet().containsAll(Round.nodeids(current.members()));
+    return fresh ? told : told.unlowered();
+  }
+
   private void countAcks() {
     if (progress.open() && progress.round().isPresent() && votes.isPresent()) {
       Round current = progress.round().get();
-      Votes counted = votes.get();
+      Votes counted = votesOf(current);
       joining |= !rules.has(Safeguard.REGAIN_NEEDS_REQUEST) && hasRegainedQuorum();
       if (joining && hasTakenPart(current, counted)) {
         joining = false;
@@ -625,9 +636,9 @@ public final class Epochs implements RequestOutcomes {
       leader.close(now);
     } else if (votes.isPresent()) {
       boolean mayHaveLost = lostQuorum || discontinued || !device.isSteady();
-      boolean ofRound =
-          counted && progress.round().orElseThrow().isCountedBy(votes.get(), absentees);
-      leader.proceed(votes.get(), ofRound, acks, progress.entered(), mayHaveLost, now);
+      Round current = progress.round().orElseThrow();
+      boolean ofRound = counted && current.isCountedBy(votes.get(), absentees);
+      leader.proceed(votesOf(current), ofRound, acks, progress.entered(), mayHaveLost, now);
     }
   }
 }

@@ -135,6 +135,12 @@ class EpochModelTest {
     }
   }
 
+  /** In about one run of ten, a node enters the common epoch before it learns the new votes. */
+  @Test
+  void votesThatWereLoweredBeforeARoundDoNotCountInIt() {
+    assertThat(losses("weak-unbroken", BrokenRules.NONE, 60)).isEmpty();
+  }
+
   /** When this fails, the limit is gone: remove it from the documents. */
   @ParameterizedTest
   @FieldSource("LIMITS")
