@@ -31,7 +31,7 @@ record Instance(
   boolean uses(String disk, String location) {
     String opened = files.get(disk);
     if (!location.startsWith("/")) {
-      return opened.contains(location);
+      return opened.contains(location) || opened.contains("-arriving-" + disk + "-");
     }
     try {
       return descriptors.contains(Path.of(location).toRealPath().toString())

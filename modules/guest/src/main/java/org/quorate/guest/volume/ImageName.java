@@ -3,6 +3,7 @@ package org.quorate.guest.volume;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.quorate.model.VmId;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -32,6 +33,21 @@ public final class ImageName {
       return Optional.of("rbd:" + name.split(":", 3)[1]);
     }
     return Optional.of(name).filter(path -> path.startsWith("/"));
+  }
+
+  /** The part of the name of a migration's copy that follows the VMID, until the guest owns it. */
+  public static String arriving(String key, String migration) {
+    return "arriving-" + key + "-" + migration;
+  }
+
+  /**
+   * Whether a node shows the temporary name of a migration's copy of this drive, in the directory
+   * or pool of that address. QEMU keeps showing it after the copy was renamed.
+   */
+  public static boolean arrivedBeside(String address, String file, VmId vmid, String key) {
+    Optional<String> place = of(address).map(name -> name.substring(0, name.lastIndexOf('/') + 1));
+    return place.isPresent()
+        && of(file).orElse("").startsWith(place.get() + "vm-" + vmid + "-" + arriving(key, ""));
   }
 
   private static Optional<String> ofOptions(JsonNode node) {

@@ -12,6 +12,7 @@ import java.util.TreeSet;
 import org.quorate.guest.StartObstacle;
 import org.quorate.guest.moving.Migration;
 import org.quorate.guest.moving.MigrationId;
+import org.quorate.guest.volume.ImageName;
 import org.quorate.migration.arrival.CopyState;
 import org.quorate.migration.arrival.IncomingCopies;
 import org.quorate.migration.arrival.IncomingCopies.Copy;
@@ -129,7 +130,7 @@ public final class VmReceiver extends VolumeReceiver<VmConfig> {
         disks.add(new Copy(key, request, seed, seed));
         continue;
       }
-      String way = "arriving-" + key + "-" + migration.id().value().substring(0, ID_LENGTH);
+      String way = ImageName.arriving(key, migration.id().value().substring(0, ID_LENGTH));
       VolumeId end = to.equals(old.storage()) ? old : free(to, vmid, format, taken);
       requireFreeName(end);
       taken.add(end);

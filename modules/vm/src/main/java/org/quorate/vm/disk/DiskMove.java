@@ -4,10 +4,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.quorate.blocks.BlockGraph;
@@ -40,6 +42,7 @@ import org.quorate.vm.files.VmConfigStore;
 import org.quorate.vm.qemu.BlockNode;
 import org.quorate.vm.runtime.QemuProcesses;
 import org.quorate.vm.volume.ConfiguredDisks;
+import org.quorate.vm.volume.OpenVolumes;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -322,16 +325,28 @@ public final class DiskMove {
   /** The configuration in which the drive is the unused volume that a node of QEMU has open. */
   private VmConfig with(VmConfig config, String node) throws IOException, InterruptedException {
     String file = blocks.file(node);
+    OpenVolumes open = new OpenVolumes(storages, processes);
+    Map<String, VolumeId> candidates = new TreeMap<>();
+    Set<String> addresses = new HashSet<>();
     for (Map.Entry<String, String> option : config.values().entrySet()) {
       Optional<VolumeId> id =
           option.getKey().startsWith("unused")
               ? ConfiguredDisks.volumeOf(option.getValue())
               : Optional.empty();
-      if (id.isPresent() && Image.isShownAs(storages.address(id.get()), file)) {
-        Volume old =
-            storages.find(id.get()).orElseThrow(() -> new IOException(file + " no longer exists"));
-        return Disks.renamed(config.without(option.getKey()), drive.volume().orElseThrow(), old);
+      if (id.isPresent()
+          && (Image.isShownAs(storages.address(id.get()), file)
+              || open.mayBeRenamed(vmid, drive.key(), file, id.get()))) {
+        candidates.put(option.getKey(), id.get());
+        addresses.add(storages.address(id.get()));
       }
+    }
+    if (addresses.size() == 1) {
+      Map.Entry<String, VolumeId> unused = candidates.entrySet().iterator().next();
+      Volume old =
+          storages
+              .find(unused.getValue())
+              .orElseThrow(() -> new IOException(file + " no longer exists"));
+      return Disks.renamed(config.without(unused.getKey()), drive.volume().orElseThrow(), old);
     }
     reason =
         drive.key()

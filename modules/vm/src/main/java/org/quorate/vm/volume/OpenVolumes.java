@@ -17,6 +17,7 @@ import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
+import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.image.Image;
 import org.quorate.storage.node.Storages;
@@ -135,6 +136,8 @@ public record OpenVolumes(Storages storages, QemuProcesses processes) {
           relinked
               || (hasOpen(process.get(), Path.of(address))
                   && (matches || !isSwapped(process.get(), blocks, address, file)));
+    } else {
+      matches |= mayBeRenamed(vmid, drive.key(), file, volume);
     }
     if (matches) {
       return Optional.empty();
@@ -151,6 +154,28 @@ public record OpenVolumes(Storages storages, QemuProcesses processes) {
             volume,
             actual,
             node.get()));
+  }
+
+  /**
+   * Whether a node that was opened for a migration's copy can have this volume open. For an image
+   * on Ceph, only the pool is known.
+   */
+  public boolean mayBeRenamed(VmId vmid, String key, String file, VolumeId volume)
+      throws IOException {
+    String address = storages.address(volume);
+    if (!ImageName.arrivedBeside(address, file, vmid, key)) {
+      return false;
+    }
+    if (address.startsWith("/")) {
+      Optional<QemuProcess> process = processes.find(vmid);
+      return process.isPresent() && hasOpen(process.get(), Path.of(address));
+    }
+    for (Volume other : storages.list(volume.storage())) {
+      if (ImageName.of(file).equals(ImageName.of(storages.address(other.id())))) {
+        return false; // it still has that name
+      }
+    }
+    return true;
   }
 
   /**

@@ -385,8 +385,27 @@ class RunningDisksTest {
     read("scsi0", "-P 6 3M 1M");
   }
 
-  @Test
-  void aMoveWhoseFlushHasAnUnknownResultIsAborted() throws Exception {
+  /** Leaves scsi0 as a live migration does: QEMU has opened it under its temporary name. */
+  private void openAsArriving() throws Exception {
+    node.guests.driver().stop(VM, true, Progress.SILENT);
+    VmConfig config = node.guests.config(VM);
+    String option = config.get("scsi0").orElseThrow();
+    Path disk = node.runtime().storages.path(ConfiguredDisks.volume(config, "scsi0"));
+    String name = disk.getFileName().toString();
+    String temporary = name.replaceFirst("disk-[0-9]+", "arriving-scsi0-01234567");
+    Files.move(disk, disk.resolveSibling(temporary));
+    node.runtime().store.write(VM, config.with("scsi0", option.replace(name, temporary)));
+    node.guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
+    Files.move(disk.resolveSibling(temporary), disk);
+    node.runtime().store.write(VM, node.guests.config(VM).with("scsi0", option));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aMoveWhoseFlushHasAnUnknownResultIsAborted(boolean migrated) throws Exception {
+    if (migrated) {
+      openAsArriving();
+    }
     write("scsi0", "-P 5 1M 1M");
     mirrorAndNameCopy();
     String copy =
