@@ -3,11 +3,14 @@ package org.quorate.api.storagemodel;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -76,6 +79,10 @@ final class Daemon implements NodeForwarder, InstantSource {
   private final Set<Thread> stopped = ConcurrentHashMap.newKeySet();
   private final CompletableFuture<Object> death = new CompletableFuture<>();
   private final DaemonProcess process;
+
+  /** The storage locks that existed when it was killed, with their file keys. */
+  private Map<Path, Object> abandoned = Map.of();
+
   private final NodeApi api;
   private final Scheduler background = new Scheduler(InstantSource.system());
 
@@ -343,8 +350,32 @@ final class Daemon implements NodeForwarder, InstantSource {
       try {
         Files.move(locks, Path.of(locks + "-dead"));
         Files.createFile(locks);
+        abandoned = storageLocks();
       } catch (IOException e) {
         throw new UncheckedIOException(e);
+      }
+    }
+  }
+
+  private Map<Path, Object> storageLocks() throws IOException {
+    Map<Path, Object> held = new HashMap<>();
+    for (Path lock : Host.list(cluster.etcPve().resolve("priv/lock"))) {
+      try {
+        if (lock.getFileName().toString().contains("storage-")) {
+          held.put(lock, Files.readAttributes(lock, BasicFileAttributes.class).fileKey());
+        }
+      } catch (NoSuchFileException released) {
+        continue;
+      }
+    }
+    return held;
+  }
+
+  /** Frees the locks that were held at the kill and still are, as /etc/pve does after 120 s. */
+  synchronized void expireStorageLocks() throws IOException {
+    for (Map.Entry<Path, Object> lock : storageLocks().entrySet()) {
+      if (lock.getValue().equals(abandoned.get(lock.getKey()))) {
+        Files.deleteIfExists(lock.getKey());
       }
     }
   }

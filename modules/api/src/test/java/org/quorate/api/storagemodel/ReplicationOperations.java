@@ -270,6 +270,7 @@ final class ReplicationOperations {
       if (seen.cluster().isLocal(volume.storage())) {
         Content content = seen.content(lost, volume).orElse(Content.UNREADABLE);
         guest.unused.removeIf(disk -> disk.content().equals(content));
+        model.leftBehind.add(new Model.Located(lost, volume));
       }
     }
     if (file.named().stream().anyMatch(volume -> seen.cluster().isLocal(volume.storage()))) {

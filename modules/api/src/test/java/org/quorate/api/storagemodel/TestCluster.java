@@ -379,6 +379,7 @@ final class TestCluster implements AutoCloseable {
   synchronized void restartIfKilled(String node) throws IOException, InterruptedException {
     if (isOn(node) && daemon(node).isDead()) {
       daemon(node).drain(Daemon.DRAIN_LIMIT);
+      daemon(node).expireStorageLocks();
       startDaemon(node);
     }
   }
@@ -392,6 +393,7 @@ final class TestCluster implements AutoCloseable {
     }
     daemon(node).kill();
     daemon(node).drain(Daemon.DRAIN_LIMIT);
+    daemon(node).expireStorageLocks();
     String run = runDirectory(node) + "/";
     for (Path file : Host.list(runDirectory(node).resolve("qemu-server"))) {
       Path pidFile = Files.isDirectory(file) ? file.resolve("pid") : file;
