@@ -362,7 +362,7 @@ public final class Run {
     List<String> unsettled = converge();
 
     List<String> left =
-        unsettled.isEmpty() && world.demands.monitoring().isEnabled()
+        unsettled.isEmpty() && (world.demands.monitoring().isEnabled() || world.hasImpairments())
             ? outlastImpairments()
             : unsettled;
     if (violation.isEmpty()) {

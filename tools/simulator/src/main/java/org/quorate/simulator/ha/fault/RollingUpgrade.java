@@ -12,8 +12,12 @@ import org.quorate.simulator.ha.world.World;
  * @param gapMs between two nodes
  */
 public record RollingUpgrade(List<NodeName> order, long gapMs, Profile to) implements Fault {
+  /** The upgrade of a large cluster must also end before the run does. */
+  private static final long LONGEST_MS = 200_000;
+
   public RollingUpgrade {
     order = List.copyOf(order);
+    gapMs = Math.min(gapMs, LONGEST_MS / order.size());
   }
 
   @Override
