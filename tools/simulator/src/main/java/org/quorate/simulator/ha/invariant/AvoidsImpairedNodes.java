@@ -90,12 +90,7 @@ public final class AvoidsImpairedNodes extends Invariant {
   private boolean hasAlternative(World world, Witnesses.Management round, Move move) {
     ServiceId guest = move.guest();
     CompiledRules rules = Placements.rules(world);
-    // The master may not know yet that a guest which was waiting has just started.
-    long knownMs = world.schedule.nowMs() - Facilities.LAG_MS;
-    boolean couldNotStart =
-        move.kind() == Move.Kind.PLACEMENT
-            && (!move.from().runs(guest)
-                || (world.storage.writers(guest).stream().allMatch(one -> one.fromMs() > knownMs)));
+    boolean couldNotStart = move.kind() == Move.Kind.PLACEMENT && !move.isKnownToRun(world);
     return move.from() != move.to()
         && !couldNotStart
         && rules.positive(guest).isEmpty()

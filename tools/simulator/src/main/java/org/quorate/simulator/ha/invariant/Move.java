@@ -9,6 +9,7 @@ import org.quorate.ha.status.NodeState;
 import org.quorate.ha.status.ServiceRecord;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
+import org.quorate.simulator.ha.world.Facilities;
 import org.quorate.simulator.ha.world.SimNode;
 import org.quorate.simulator.ha.world.Witnesses;
 import org.quorate.simulator.ha.world.World;
@@ -50,11 +51,18 @@ record Move(ServiceId guest, SimNode from, SimNode to, Kind kind) {
     return before == null || !before.command().isEmpty() || !round.orders().isEmpty();
   }
 
+  /** A guest that was waiting for its disks may have started without the master's knowledge. */
+  boolean isKnownToRun(World world) {
+    long knownMs = world.schedule.nowMs() - Facilities.LAG_MS;
+    return from.runs(guest)
+        && world.storage.writers(guest).stream().anyMatch(one -> one.fromMs() <= knownMs);
+  }
+
   /** Whether the guest runs, and nothing forces it off its node. */
   boolean isFailback(World world, ManagerStatus status) {
     CompiledRules rules = Placements.rules(world);
     return kind == Kind.PLACEMENT
-        && from.runs(guest)
+        && isKnownToRun(world)
         && status.services().get(guest) instanceof ServiceRecord record
         && record.failedNodes().isEmpty()
         && status.node(from.name) == NodeState.ONLINE
