@@ -13,7 +13,6 @@ import org.quorate.ha.status.LrmStatus;
 import org.quorate.ha.status.ManagerStatus;
 import org.quorate.ha.status.NodeState;
 import org.quorate.ha.status.RequestedState;
-import org.quorate.ha.status.ServiceState;
 
 /** A node stays a member, but its LRM stops refreshing its lock. */
 class UnresponsiveStoryTest {
@@ -44,11 +43,21 @@ class UnresponsiveStoryTest {
   void itsGuestIsRecoveredOnlyWhenItsLockIsFree() {
     theThirdLrmStops();
     stage.rounds(5);
-    assertThat(stage.state("vm:101")).isEqualTo(ServiceState.FENCE);
+    assertThat(stage.record("vm:101").node()).isEqualTo(node("node3"));
     stage.rounds(10);
     assertThat(stage.runs("vm:101", "node1")).isTrue();
     assertThat(stage.status.unresponsive()).containsExactly(node("node3"));
     assertThat(stage.status.node(node("node3"))).isEqualTo(NodeState.UNKNOWN);
+  }
+
+  @Test
+  void aNodeThatHasItsLockAgainIsNotFencedOnAnOlderObservation() {
+    unresponsive("node3");
+    stage.rounds(1);
+    unresponsive();
+    stage.rounds(30);
+    assertThat(stage.told).noneMatch(line -> line.contains("to=fence"));
+    assertThat(stage.runs("vm:101", "node3")).isTrue();
   }
 
   @Test

@@ -2,6 +2,7 @@ package org.quorate.ha.crm;
 
 import java.util.List;
 import org.quorate.ha.HaEvent;
+import org.quorate.ha.LockName;
 import org.quorate.ha.NodeReading;
 import org.quorate.ha.status.LrmMode;
 import org.quorate.ha.status.LrmStatus;
@@ -127,7 +128,16 @@ final class NodeTable {
   boolean isLost(ServiceId sid) {
     ServiceRecord service = round.record(sid);
     return mayHaveLost(service.node())
-        && (round.coverage.isProven(sid, service) || round.coverage.lockProves(sid, service));
+        && (round.coverage.isProven(sid, service) || round.coverage.lockProves(sid, service))
+        && !mayBeBack(service.node());
+  }
+
+  /**
+   * The observation of an unresponsive member is up to two seconds old, and state fence cannot be
+   * revoked. Only its lock shows that it has not just resumed its guests.
+   */
+  private boolean mayBeBack(NodeName node) {
+    return round.isUnresponsive(node) && round.isMember(node) && !round.take(LockName.agent(node));
   }
 
   /** False if none of the node's services is {@linkplain #isLost lost}. */
