@@ -90,16 +90,23 @@ final class AckGroup implements Participant {
     boolean patient =
         lastAttemptMillis != Long.MIN_VALUE
             && now.monotonicMillis() - lastAttemptMillis < REJOIN_MILLIS;
-    if (!attached && !patient) {
-      attached = true;
-      lastAttemptMillis = now.monotonicMillis();
-      out.accept(new Command.Join(Group.ACK));
+    if (!patient) {
+      attach(now);
     }
     if (!toldAll) {
       toldAll = true;
       epochs.sayAgain();
     }
     beat(now);
+  }
+
+  /** Joins at once, unless this process has joined or is joining. */
+  void attach(Now now) {
+    if (!attached) {
+      attached = true;
+      lastAttemptMillis = now.monotonicMillis();
+      out.accept(new Command.Join(Group.ACK));
+    }
   }
 
   private void beat(Now now) {

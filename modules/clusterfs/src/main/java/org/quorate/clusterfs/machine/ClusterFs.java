@@ -158,6 +158,9 @@ public final class ClusterFs implements Machine {
       tree.epochs().confirmed(outcome);
       return;
     }
+    if (command instanceof Command.Join join && join.group() != Group.ACK) {
+      acks.attach(now); // first: only a member of that group can be excluded if it stalls
+    }
     commands.add(command);
     if (command instanceof Command.Complete complete) {
       reserved.release(complete.id());

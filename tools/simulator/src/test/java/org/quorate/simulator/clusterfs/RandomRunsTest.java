@@ -81,6 +81,12 @@ class RandomRunsTest {
     assertThat(Run.of(1_498_338_458_898L).violation()).isEmpty();
   }
 
+  /** After its Corosync's restart, a daemon rejoins between two ticks, and stalls at once. */
+  @Test
+  void aMemberThatStallsRightAfterItsJoinIsExcluded() {
+    assertThat(Run.of(1_933_055_635_205L).violation()).isEmpty();
+  }
+
   /** A short run with power cuts, a partition and a paused daemon. */
   @Test
   @Tag(Suite.SLOW)
