@@ -251,7 +251,7 @@ final class ServiceTable {
     if (requested == RequestedState.DISABLED) {
       return;
     }
-    if (nodes.isLost(sid) && round.node(node) != NodeState.MAINTENANCE) {
+    if (round.node(node) != NodeState.MAINTENANCE && nodes.isLost(sid)) {
       round.change(sid, ServiceState.FENCE);
     } else if (wanted(sid) == ServiceState.STARTED) {
       round.change(sid, ServiceState.REQUEST_START, node, null, null);

@@ -415,17 +415,17 @@ final class CrmRounds implements Rounds.Round {
       default ->
           path.equals("priv/lock/" + LockName.MANAGER.directory())
                   && memory.state() != CrmState.MASTER
-              || (path.endsWith("/lrm_status") || isLockOfAFencedNode(path))
+              || (path.endsWith("/lrm_status") || isAwaitedLock(path))
                   && memory.state() == CrmState.MASTER;
     };
   }
 
   /** An expired lock is dropped on request and can be acquired shortly afterwards. */
-  private boolean isLockOfAFencedNode(String path) {
+  private boolean isAwaitedLock(String path) {
     return known.nodes().entrySet().stream()
         .anyMatch(
             one ->
-                one.getValue() == NodeState.FENCE
+                (one.getValue() == NodeState.FENCE || known.unresponsive().contains(one.getKey()))
                     && path.equals(ClusterLocks.path(LockName.agent(one.getKey()))));
   }
 }
