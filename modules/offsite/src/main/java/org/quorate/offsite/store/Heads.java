@@ -225,27 +225,24 @@ record Heads(KeptReplica replica, ReplicaHistory history) {
     Head changing =
         head.at(head.bytes(), Math.min(head.from(), target), Math.max(head.to(), target));
     BitSet touched = blocks.touched(versions.between(changing.from(), changing.to()));
-    BitSet wanted = (BitSet) touched.clone();
     boolean zeroed = storages().allocatesZeroed(head.id().storage());
     boolean grows = head.bytes() < disk.bytes();
-    if (!wanted.isEmpty() || grows) {
+    if (!touched.isEmpty() || grows) {
       if (keepReserve) {
         requireRoomToChange(head.id(), disk.bytes());
       }
-      // A volume that may have grown is too large for earlier points, and cannot shrink.
-      commit(disk, grows ? changing.at(0, changing.from(), changing.to()) : changing);
       if (grows) {
-        var grown = storages().grow(head.id(), new DiskSize(disk.bytes()), false);
-        wanted.set((int) (head.bytes() / ImageBlocks.BLOCK_BYTES), ImageBlocks.count(disk.bytes()));
+        grow(disk, changing, versions.between(0, target), touched);
       }
-      progress.line(disk.key() + ": writing " + wanted.cardinality() + " blocks that differ");
+      commit(disk, changing.at(disk.bytes(), changing.from(), changing.to()));
+      progress.line(disk.key() + ": writing " + touched.cardinality() + " blocks that differ");
       write(
           node(),
           head.id(),
           guard(head.id().storage(), keepReserve),
           image -> {
             BitSet zeros =
-                blocks.writeData(versions.between(0, target), disk.bytes(), wanted, image);
+                blocks.writeData(versions.between(0, target), disk.bytes(), touched, image);
             if (zeroed && !zeros.isEmpty()) {
               // Zeros are written as data: a guest's fstrim or resize must not fill a thin volume.
               zeros.and(
@@ -254,12 +251,34 @@ record Heads(KeptReplica replica, ReplicaHistory history) {
                       : touched);
             }
             Blocks.writeZeros(zeros, disk.bytes(), image);
-            if (grows && !zeroed) {
-              clearBeyond(node(), head.id(), disk.bytes(), image);
-            }
           });
     }
     commit(disk, head.at(disk.bytes(), target, target));
+  }
+
+  /**
+   * Enlarges a volume, and writes the added blocks that its update will not. Meanwhile it counts as
+   * invalid: it may be too large for earlier points, and cannot shrink.
+   */
+  private void grow(StoredPoint.Disk disk, Head head, List<Segment> content, BitSet touched)
+      throws IOException, InterruptedException {
+    commit(disk, head.at(0, head.from(), head.to()));
+    var grown = storages().grow(head.id(), new DiskSize(disk.bytes()), false);
+    BitSet added = new BitSet();
+    added.set((int) (head.bytes() / ImageBlocks.BLOCK_BYTES), ImageBlocks.count(disk.bytes()));
+    added.andNot(touched);
+    boolean zeroed = storages().allocatesZeroed(head.id().storage());
+    write(
+        node(),
+        head.id(),
+        history.guard(),
+        image -> {
+          BitSet zeros = history.blocks().writeData(content, disk.bytes(), added, image);
+          if (!zeroed) {
+            Blocks.writeZeros(zeros, disk.bytes(), image);
+            clearBeyond(node(), head.id(), disk.bytes(), image);
+          }
+        });
   }
 
   /** What LVM adds by rounding a size up has its former owner's data, and the guest sees it. */
