@@ -9,7 +9,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.quorate.blocks.Distrust;
 import org.quorate.blocks.changes.BackupSeries;
 import org.quorate.container.config.ContainerConfig;
 import org.quorate.container.config.MountPoint;
@@ -17,7 +16,6 @@ import org.quorate.guest.GuestConfig;
 import org.quorate.migration.replication.source.ReplicatedDisks;
 import org.quorate.model.GuestType;
 import org.quorate.model.Message;
-import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.config.DriveKeys;
@@ -59,12 +57,13 @@ record SentGuest(
   static SentGuest read(RemoteSyncSource.Node node, VmId vmid, GuestConfig config, boolean inUse)
       throws IOException {
     requireSupported(vmid, config);
-    try {
-      requireUnshared(node.storages(), vmid, config);
-    } catch (Refused shared) {
-      endTrackingOfShared(node.storages(), vmid, config);
-      throw shared;
+    SortedMap<String, Message> shared = sharedDisks(node.storages(), vmid, config);
+    for (LocalDisks.Disk disk : replicated(config)) {
+      if (shared.containsKey(disk.key())) { // a later sync must find what the other user writes
+        node.storages().changeTracking().shared(vmid, disk.key(), VolumeId.parse(disk.volume()));
+      }
     }
+    refuseFirst(shared);
     LocalDisks all = LocalDisks.of(config.text(), _ -> false);
     List<Disk> disks = new ArrayList<>();
     for (LocalDisks.Disk disk : replicated(config)) {
@@ -119,9 +118,22 @@ record SentGuest(
 
   /** Each drive becomes a volume of its own there, so no two that are one may be written. */
   static void requireUnshared(Storages storages, VmId vmid, GuestConfig config) throws IOException {
+    refuseFirst(sharedDisks(storages, vmid, config));
+  }
+
+  private static void refuseFirst(SortedMap<String, Message> refusals) {
+    if (!refusals.isEmpty()) {
+      throw new Refused(refusals.firstEntry().getValue());
+    }
+  }
+
+  /** The refusal for each such drive. */
+  private static SortedMap<String, Message> sharedDisks(
+      Storages storages, VmId vmid, GuestConfig config) throws IOException {
+    SortedMap<String, Message> refusals = new TreeMap<>();
     List<LocalDisks.Disk> disks = replicated(config);
     if (disks.isEmpty()) {
-      return;
+      return refusals;
     }
     VolumeUsage usage = storages.usage();
     SortedMap<String, PropertyString> drives = drives(config);
@@ -134,7 +146,8 @@ record SentGuest(
             && !other.isMedium()
             && !DriveKeys.UNUSED.matcher(other.key()).matches()
             && !(other.guest().equals(vmid) && other.key().equals(disk.key()))) {
-          throw new Refused(
+          refusals.putIfAbsent(
+              disk.key(),
               Message.of(
                   "remote.sync.shared-disk",
                   "cannot replicate {guest} to a remote: {key} is also {other}, and each would get a copy of its own there. Set replicate=0 for it",
@@ -144,24 +157,7 @@ record SentGuest(
         }
       }
     }
-  }
-
-  /** A later sync must find what the other guest writes meanwhile. */
-  private static void endTrackingOfShared(Storages storages, VmId vmid, GuestConfig config)
-      throws IOException {
-    for (LocalDisks.Disk disk : replicated(config)) {
-      if (config.type() == GuestType.VM) {
-        var unused =
-            Distrust.ofDisk(
-                storages::usage,
-                storages.changeTracking(),
-                vmid,
-                disk.key(),
-                config.values().getOrDefault(disk.key(), ""),
-                VolumeId.parse(disk.volume()),
-                Progress.SILENT);
-      }
-    }
+    return refusals;
   }
 
   private static SortedMap<String, PropertyString> drives(GuestConfig config) {
