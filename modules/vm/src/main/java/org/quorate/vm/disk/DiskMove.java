@@ -4,12 +4,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.quorate.blocks.BlockGraph;
@@ -17,6 +15,7 @@ import org.quorate.blocks.BlockLayer;
 import org.quorate.blocks.CopyProgress;
 import org.quorate.blocks.DurableWrites;
 import org.quorate.blocks.ZeroFilter;
+import org.quorate.guest.volume.ImageName;
 import org.quorate.guest.volume.RecordedVolumes;
 import org.quorate.guest.volume.VolumeAllocator;
 import org.quorate.linux.process.Uninterruptible;
@@ -42,7 +41,6 @@ import org.quorate.vm.files.VmConfigStore;
 import org.quorate.vm.qemu.BlockNode;
 import org.quorate.vm.runtime.QemuProcesses;
 import org.quorate.vm.volume.ConfiguredDisks;
-import org.quorate.vm.volume.OpenVolumes;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,6 +56,9 @@ public final class DiskMove {
 
   /** Suffix of the file that names a copy's node from the start of its flush until its success. */
   private static final String FLUSHING = "flushing";
+
+  /** The ending of the file that names the node and volume from which a move copies. */
+  private static final String SOURCE = "move-source";
 
   private final VmConfigStore store;
   private final Storages storages;
@@ -111,6 +112,7 @@ public final class DiskMove {
       throws IOException, InterruptedException {
     requireKept(drive, Message.of("drive.action.move", "move it"));
     new VolumeChains(storages).require(VolumeChains.Operation.MOVE_RUNNING, old.id());
+    recordSource(old.id());
     Volume made = allocator.allocate(target, vmid, format, old.size(), allocated, progress);
     storages.activate(made.id());
     progress.line(
@@ -325,28 +327,17 @@ public final class DiskMove {
   /** The configuration in which the drive is the unused volume that a node of QEMU has open. */
   private VmConfig with(VmConfig config, String node) throws IOException, InterruptedException {
     String file = blocks.file(node);
-    OpenVolumes open = new OpenVolumes(storages, processes);
-    Map<String, VolumeId> candidates = new TreeMap<>();
-    Set<String> addresses = new HashSet<>();
     for (Map.Entry<String, String> option : config.values().entrySet()) {
       Optional<VolumeId> id =
           option.getKey().startsWith("unused")
               ? ConfiguredDisks.volumeOf(option.getValue())
               : Optional.empty();
       if (id.isPresent()
-          && (Image.isShownAs(storages.address(id.get()), file)
-              || open.mayBeRenamed(vmid, drive.key(), file, id.get()))) {
-        candidates.put(option.getKey(), id.get());
-        addresses.add(storages.address(id.get()));
+          && (Image.isShownAs(storages.address(id.get()), file) || isSource(node, id.get()))) {
+        Volume old =
+            storages.find(id.get()).orElseThrow(() -> new IOException(file + " no longer exists"));
+        return Disks.renamed(config.without(option.getKey()), drive.volume().orElseThrow(), old);
       }
-    }
-    if (addresses.size() == 1) {
-      Map.Entry<String, VolumeId> unused = candidates.entrySet().iterator().next();
-      Volume old =
-          storages
-              .find(unused.getValue())
-              .orElseThrow(() -> new IOException(file + " no longer exists"));
-      return Disks.renamed(config.without(unused.getKey()), drive.volume().orElseThrow(), old);
     }
     reason =
         drive.key()
@@ -354,6 +345,19 @@ public final class DiskMove {
             + file
             + "', which is listed as an unused disk";
     throw new IOException(reason);
+  }
+
+  /** A node shows the name under which it was opened, which a live migration has changed since. */
+  private void recordSource(VolumeId source) throws IOException, InterruptedException {
+    String node = blocks.own(drive.key());
+    if (ImageName.arrivedBeside(storages.address(source), blocks.file(node), vmid, drive.key())) {
+      DurableFile.writeUnsynced(blocks.beside(SOURCE), node + " " + source);
+    }
+  }
+
+  private boolean isSource(String node, VolumeId volume) throws IOException {
+    Path record = blocks.beside(SOURCE);
+    return Files.exists(record) && ReadLimit.DEFAULT.readString(record).equals(node + " " + volume);
   }
 
   /** Creates instances from the dependencies that they share. */

@@ -141,6 +141,7 @@ public record RunFiles(String directory) {
                 eventMonitor(vmid),
                 file(vmid, "still"),
                 file(vmid, "flushing"),
+                file(vmid, "move-source"),
                 agent(vmid),
                 firmware(vmid),
                 tpm(vmid),

@@ -137,7 +137,7 @@ public record OpenVolumes(Storages storages, QemuProcesses processes) {
               || (hasOpen(process.get(), Path.of(address))
                   && (matches || !isSwapped(process.get(), blocks, address, file)));
     } else {
-      matches |= mayBeRenamed(vmid, drive.key(), file, volume);
+      matches = matches || wasRenamed(vmid, drive.key(), file, volume);
     }
     if (matches) {
       return Optional.empty();
@@ -157,22 +157,16 @@ public record OpenVolumes(Storages storages, QemuProcesses processes) {
   }
 
   /**
-   * Whether a node that was opened for a migration's copy can have this volume open. For an image
-   * on Ceph, only the pool is known.
+   * Whether the image that a node shows was a migration's copy in the volume's pool, and is gone.
    */
-  public boolean mayBeRenamed(VmId vmid, String key, String file, VolumeId volume)
+  private boolean wasRenamed(VmId vmid, String key, String file, VolumeId volume)
       throws IOException {
-    String address = storages.address(volume);
-    if (!ImageName.arrivedBeside(address, file, vmid, key)) {
+    if (!ImageName.arrivedBeside(storages.address(volume), file, vmid, key)) {
       return false;
-    }
-    if (address.startsWith("/")) {
-      Optional<QemuProcess> process = processes.find(vmid);
-      return process.isPresent() && hasOpen(process.get(), Path.of(address));
     }
     for (Volume other : storages.list(volume.storage())) {
       if (ImageName.of(file).equals(ImageName.of(storages.address(other.id())))) {
-        return false; // it still has that name
+        return false;
       }
     }
     return true;
