@@ -14,6 +14,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ha.impairment.ImpairmentReport;
+import org.quorate.ha.impairment.Impairments;
 import org.quorate.ha.rules.RulesFile;
 import org.quorate.ha.status.ManagerStatus;
 import org.quorate.ha.status.RequestedState;
@@ -334,8 +335,19 @@ public final class World {
     return newestTree().hasCommands();
   }
 
-  /** Whether a node knows of an impairment in any stage, or of a quarantine. */
+  /**
+   * Whether a node knows of an impairment that will pass. A quarantine counts only in runs with
+   * monitoring: the others have the default of an hour, which is longer than a run. A node that has
+   * become {@link Profile#COMPATIBLE} never replaces its last report.
+   */
   public boolean hasImpairments() {
-    return nodes().stream().anyMatch(node -> !ImpairmentLoop.known(node).nodes().isEmpty());
+    return nodes().stream().map(ImpairmentLoop::known).anyMatch(this::hasPassingImpairments);
+  }
+
+  private boolean hasPassingImpairments(Impairments known) {
+    return (demands.monitoring().isEnabled() && !known.quarantined().isEmpty())
+        || known.reports().entrySet().stream()
+            .filter(report -> node(report.getKey()).profile() == Profile.FAST)
+            .anyMatch(report -> !report.getValue().impairments().isEmpty());
   }
 }
