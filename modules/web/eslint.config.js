@@ -1,11 +1,12 @@
 import js from '@eslint/js';
+import { defineConfig } from 'eslint/config';
 import svelte from 'eslint-plugin-svelte';
 import globals from 'globals';
 import ts from 'typescript-eslint';
 
 const MARKUP = ['innerHTML', 'outerHTML', 'insertAdjacentHTML'].map(property => ({ property, message: "Users' text stays text." }));
 
-export default ts.config(
+export default defineConfig(
   { ignores: ['target/', 'node_modules/'] },
   js.configs.recommended,
   ...ts.configs.recommended,

@@ -32,12 +32,12 @@ export default defineConfig({
     assetsInlineLimit: 0,
     modulePreload: { polyfill: false },
     reportCompressedSize: false,
-    rollupOptions: {
+    rolldownOptions: {
       output: {
         // quorate-api takes names with one dot only.
         chunkFileNames: ({ name }) => `assets/${name.replaceAll('.', '-')}-[hash].js`,
-        // Small shared modules would each cost a request.
-        experimentalMinChunkSize: 2000,
+        // The modules that the frame shares with pages would each cost a request.
+        codeSplitting: { groups: [{ name: 'frame', tags: ['$initial'] }] },
       },
     },
   },

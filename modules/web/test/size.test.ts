@@ -23,7 +23,7 @@ function withImports(names: string[]): Set<string> {
 /** What Vite fetches along with a dynamically imported chunk: its imports and their style sheets. */
 function preloaded(importer: string, chunk: string): string[] {
   const table = JSON.parse(/m\.f=(\[.*?\])/.exec(importer)?.[1] ?? '[]') as string[];
-  const indexes = /__vite__mapDeps\((\[[\d,]*\])\)/.exec(importer.slice(importer.indexOf(`import("./${basename(chunk)}")`)))?.[1] ?? '[]';
+  const indexes = /__vite__mapDeps\((\[[\d,]*\])\)/.exec(importer.slice(importer.indexOf(`import(\`./${basename(chunk)}\`)`)))?.[1] ?? '[]';
   return (JSON.parse(indexes) as number[]).map(index => table[index]);
 }
 
@@ -31,7 +31,7 @@ test('the first load, up to the overview, is under 130 kB compressed', context =
   const overview = readdirSync(join(BUILT, 'assets')).filter(name => /^Overview-.*\.js$/.test(name)).map(name => `assets/${name}`);
   assert.equal(overview.length, 1, 'run ./build first');
   const frame = withImports(matches(read('index.html'), /"\/console\/(assets\/[^"]+)"/g));
-  const along = preloaded([...frame].map(read).find(text => text.includes(`import("./${basename(overview[0])}")`)) ?? '', overview[0]);
+  const along = preloaded([...frame].map(read).find(text => text.includes(`import(\`./${basename(overview[0])}\`)`)) ?? '', overview[0]);
   assert.ok(along.includes(overview[0]), 'the frame does not load the overview as this test expects');
 
   const files = ['index.html', 'mark.svg', ...withImports([...frame, ...along])];

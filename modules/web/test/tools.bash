@@ -1,8 +1,6 @@
-# For the scripts that check the console; source it in web/. Installs Node.js and the development packages if they are missing.
+# For the scripts that check the console; source it in web/. Installs the development packages if they are missing.
 # shellcheck shell=bash
-if ! command -v node >/dev/null || ! command -v npm >/dev/null; then
-  ../../bin/install-packages console
-fi
+../../bin/require-node || exit
 export NODE_OPTIONS="${NODE_OPTIONS:-} --max-semi-space-size=128" # the linters spend less time collecting garbage
 exec 9<. # the lock of ./build
 flock 9
@@ -21,7 +19,7 @@ run_tests() { # directory with *.test.ts; optionally the one file's name, withou
   [ $# = 1 ] || files=("$1/$2.test.ts")
   mkdir -p "$reports"
   rm -f "$built"/*.test.js
-  node_modules/.bin/esbuild "${files[@]}" --bundle --inject:./test/es2023.ts --platform=node --format=esm --packages=external --outdir="$built" --log-level=warning || return
+  node_modules/.bin/esbuild "${files[@]}" --bundle --platform=node --format=esm --packages=external --outdir="$built" --log-level=warning || return
   node --test --test-reporter=spec --test-reporter-destination=stdout \
     --test-reporter=junit --test-reporter-destination="$report" "$built"/*.test.js || status=$?
   # Playwright colours its errors, and XML allows no control characters.

@@ -50,7 +50,7 @@
       : [];
 </script>
 
-{#snippet ugid(acl: AclRow)}<span class:name={isOwn(acl)}>{acl.ugid}</span>{/snippet}
+{#snippet ugid(acl: AclRow)}<span class={{ name: isOwn(acl) }}>{acl.ugid}</span>{/snippet}
 
 {#if allowed}
   <TableSection

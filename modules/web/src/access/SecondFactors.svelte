@@ -77,16 +77,18 @@
       <ul class="lines">
         {#each factors.data as factor (factor.id)}
           <li class="rule">
-            <span
-              ><b>{typeWord(factor.type)}</b> <span class="dim">{descriptionOf(factor)}</span>
-              {#if !factor.enable}<span class="badge">{t('disabled')}</span>{/if}</span
-            >
+            <span>
+              <b>{typeWord(factor.type)}</b> <span class="dim">{descriptionOf(factor)}</span>
+              {#if !factor.enable}<span class="badge">{t('disabled')}</span>{/if}
+            </span>
             <button
               type="button"
               class="link"
               aria-label="{t('Remove')}: {factorLabel(factor)}"
-              onclick={() => open(RemoveFactor, { userid, factor })}>{t('Remove…')}</button
+              onclick={() => open(RemoveFactor, { userid, factor })}
             >
+              {t('Remove…')}
+            </button>
           </li>
         {/each}
       </ul>

@@ -28,22 +28,23 @@
   <p><b>{t('Copy the secret now: it is shown only once.')}</b></p>
   {#each lines as [label, value], at (label)}
     <div class="line">
-      <label class="field"
-        ><b>{label}</b><input
+      <label class="field">
+        <b>{label}</b><input
           class="input is-mono"
           readonly
           {value}
           bind:this={inputs[at]}
           onfocus={event => event.currentTarget.select()}
-        /></label
-      >
+        />
+      </label>
       <Copy from={() => inputs[at]} />
     </div>
   {/each}
   {#if secret.info?.privsep}<p>
       {t('This token has only the privileges that are granted to it.')}
-      {#if may('Permissions.Modify')}<button type="button" class="link" onclick={() => (granting = true)}>{t('Add a permission')}</button
-        >{/if}
+      {#if may('Permissions.Modify')}<button type="button" class="link" onclick={() => (granting = true)}>
+          {t('Add a permission')}
+        </button>{/if}
     </p>{/if}
 </Dialog>
 {#if granting}<EditPermission holder={{ type: 'token', ugid: secret['full-tokenid'] }} close={() => (granting = false)} />{/if}

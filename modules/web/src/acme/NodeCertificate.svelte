@@ -65,7 +65,7 @@
   {/snippet}
   <Awaited of={status} rows={2} />
   {#if status.data}
-    {@const { state, account, error, 'next-renewal': next } = status.data}
+    {const { state, account, error, 'next-renewal': next } = $derived(status.data)}
     <dl class="props">
       <div>
         <dt>{t('State')}</dt>

@@ -106,5 +106,7 @@
   {actions}
   primary={false}
   buttons={apis.data ? [{ label: t('Add a DNS plugin'), run: () => edit() }] : []}
-  empty={t('No plugins.')}><Awaited of={apis} rows={1} /></TableSection
+  empty={t('No plugins.')}
 >
+  <Awaited of={apis} rows={1} />
+</TableSection>

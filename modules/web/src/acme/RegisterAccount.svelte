@@ -71,7 +71,7 @@
   />
   <Field name="directory" label={t('Directory URL')} bind:value={() => authority || form.url, url => ([chosen, form.url] = ['', url])} />
   {#if meta?.termsOfService}
-    {@const terms = meta.termsOfService}
+    {const terms = $derived(meta.termsOfService)}
     <p class="terms">
       {#if /^https?:\/\//.test(terms)}<a href={terms} target="_blank" rel="noreferrer">{terms}</a>{:else}{terms}{/if}
     </p>

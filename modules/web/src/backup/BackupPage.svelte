@@ -32,9 +32,9 @@
 </script>
 
 <Verdict check="backups" title={t('Backup')}>
-  {#if mayOn('/', 'Sys.Modify') && resources.data}<button class="button is-main" onclick={() => editJob(resources.data ?? [])}
-      >{t('Add a job')}</button
-    >{/if}
+  {#if mayOn('/', 'Sys.Modify') && resources.data}<button class="button is-main" onclick={() => editJob(resources.data ?? [])}>
+      {t('Add a job')}
+    </button>{/if}
 </Verdict>
 <Section title={t('Backup jobs')}>
   <Awaited of={jobs.data && results.data && results.error ? results : jobs} rows={4} />

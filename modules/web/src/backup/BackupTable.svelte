@@ -46,8 +46,9 @@
 {#snippet guest(backup: Stored)}{#if guestOf(backup)}<a href="#/guest/{backup.vmid}/backup">{owner(backup)}</a>{:else}{owner(
       backup,
     )}{/if}{/snippet}
-{#snippet storage(backup: Stored)}<a href="#/storage/{encodeURIComponent(backup.storage)}/backups?node={backup.node}">{where(backup)}</a
-  >{/snippet}
+{#snippet storage(backup: Stored)}<a href="#/storage/{encodeURIComponent(backup.storage)}/backups?node={backup.node}">
+    {where(backup)}
+  </a>{/snippet}
 {#snippet verification(backup: Stored)}{#if inDatastore(backup)}<Result outcome={verificationOf(backup)} />{/if}{/snippet}
 {#snippet boot(backup: Stored)}{#if isBootable(backup)}<Result outcome={bootTestOf(backup)} />{/if}{/snippet}
 {#snippet notes(backup: Stored)}{#if backup.notes}<span class="written">{backup.notes}</span>{/if}{/snippet}

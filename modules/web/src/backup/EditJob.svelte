@@ -191,9 +191,9 @@
         options={offer('pool', named(pools.data?.map(each => each.poolid) ?? []), '')}
         warning={pools.error?.message}
       />{/if}
-    <Folded title={t('Exclusions ({n})', { n: selection.excluded.length })}
-      ><GuestChoice name="exclude" label={t('Excluded guests')} {guests} bind:values={selection.excluded} /></Folded
-    >
+    <Folded title={t('Exclusions ({n})', { n: selection.excluded.length })}>
+      <GuestChoice name="exclude" label={t('Excluded guests')} {guests} bind:values={selection.excluded} />
+    </Folded>
   {/if}
   <div class="pair even">
     <Field name="mode" label={t('Mode')} bind:value={form.mode} options={offer('mode', modes())} hint={form.mode && modeHint(form.mode)} />

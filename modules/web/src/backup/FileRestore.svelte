@@ -69,17 +69,17 @@
   <nav aria-label={t('Path')} tabindex="-1" bind:this={path}>
     {#each trail as step, index (index)}
       {#if index < trail.length - 1}
-        <button type="button" class="link" onclick={() => open(trail.slice(0, index + 1))}><bdi>{step.text}</bdi></button><span class="dim"
-          >/</span
-        >
+        <button type="button" class="link" onclick={() => open(trail.slice(0, index + 1))}><bdi>{step.text}</bdi></button><span class="dim">
+          /
+        </span>
       {:else}<strong aria-current="location"><bdi>{step.text}</bdi></strong>{/if}
     {/each}
   </nav>
   {#if trouble}
     <p class="failure" role="status">
-      <Icon shape="warn" tone="warn" /><span
-        >{trouble} <button type="button" class="link" onclick={() => open([...trail])}>{t('Try again')}</button></span
-      >
+      <Icon shape="warn" tone="warn" /><span>
+        {trouble} <button type="button" class="link" onclick={() => open([...trail])}>{t('Try again')}</button>
+      </span>
     </p>
   {:else if !rows}
     <p role="status">
@@ -100,16 +100,16 @@
     <ul>
       {#each found.slice(0, ROWS_SHOWN) as row (row.filepath)}
         <li>
-          <span class="name"
-            >{#if row.leaf}<bdi>{row.text}</bdi>{:else}<button type="button" class="link" onclick={() => open([...trail, row])}
-                ><bdi>{row.text}</bdi>/</button
-              >{/if}</span
-          >
+          <span class="name">
+            {#if row.leaf}<bdi>{row.text}</bdi>{:else}<button type="button" class="link" onclick={() => open([...trail, row])}>
+                <bdi>{row.text}</bdi>/
+              </button>{/if}
+          </span>
           <span class="dim num">{row.type === 'l' ? t('link') : row.type === 'd' || row.size === undefined ? '' : size(row.size)}</span>
           <span class="dim time">{changed(row)}</span>
-          {#if DOWNLOADABLE.includes(row.type)}<a href={address(row)} download aria-label={t('Download {name}', { name: row.text })}
-              >{t('Download')}</a
-            >{/if}
+          {#if DOWNLOADABLE.includes(row.type)}<a href={address(row)} download aria-label={t('Download {name}', { name: row.text })}>
+              {t('Download')}
+            </a>{/if}
         </li>
       {/each}
     </ul>

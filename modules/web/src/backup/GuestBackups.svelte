@@ -67,17 +67,19 @@
 </script>
 
 {#snippet end()}
-  {#if prunable.length}<button class="button" onclick={() => openLazily(() => import('./Prune.svelte'), { places: prunable, guest })}
-      >{t('Prune…')}</button
-    >{/if}
+  {#if prunable.length}<button class="button" onclick={() => openLazily(() => import('./Prune.svelte'), { places: prunable, guest })}>
+      {t('Prune…')}
+    </button>{/if}
   {#if mayBackUp && guest.status !== 'unknown'}<button
       class="button is-main"
-      onclick={() => openLazily(() => import('./BackUp.svelte'), { guests: [guest] })}>{t('Back up now…')}</button
-    >{/if}
+      onclick={() => openLazily(() => import('./BackUp.svelte'), { guests: [guest] })}
+    >
+      {t('Back up now…')}
+    </button>{/if}
 {/snippet}
 
 {#if audits}
-  <div class:panel={result && own}>
+  <div class={{ panel: result && own }}>
     <Awaited of={results.data ? jobs : results} rows={2} />
     {#if result && own}
       <dl class="props">
@@ -94,9 +96,9 @@
           <dd>
             {#each own as job (job.id)}
               <p>
-                <a class="job" href="#/backup">{nameOf(job)}</a>{#if job['next-run']}&ensp;<span class="dim"
-                    >{t('next: {time}', { time: moment(job['next-run']) })}</span
-                  >{/if}
+                <a class="job" href="#/backup">{nameOf(job)}</a>{#if job['next-run']}&ensp;<span class="dim">
+                    {t('next: {time}', { time: moment(job['next-run']) })}
+                  </span>{/if}
               </p>
             {:else}
               <a href="#/backup">{t('not in any backup job')}</a>

@@ -83,9 +83,9 @@
 
 {#if missing.error}<Awaited of={missing} />{/if}
 <div class="spans notes">
-  {#each views as each, index (index)}<button class="link" aria-pressed={view === index} onclick={() => (view = index)}
-      >{each.label} ({each.rows.length})</button
-    >{/each}
+  {#each views as each, index (index)}<button class="link" aria-pressed={view === index} onclick={() => (view = index)}>
+      {each.label} ({each.rows.length})
+    </button>{/each}
 </div>
 {#if rows.length}
   <Table

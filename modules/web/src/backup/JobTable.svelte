@@ -49,8 +49,9 @@
   ];
 </script>
 
-{#snippet job(row: Job)}<span class="name">{text(row, 'comment') || row.id}</span>{#if row.comment}<br /><span class="dim">{row.id}</span
-    >{/if}{/snippet}
+{#snippet job(row: Job)}<span class="name">{text(row, 'comment') || row.id}</span>{#if row.comment}<br /><span class="dim">
+      {row.id}
+    </span>{/if}{/snippet}
 
 {#snippet result(row: Job)}
   {#if hasResults(row)}

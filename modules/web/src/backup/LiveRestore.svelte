@@ -32,8 +32,8 @@
 {#if !status.data}
   <Awaited of={status} rows={1} />
 {:else if status.data.state !== 'none'}
-  {@const failed = status.data.state === 'failed'}
-  {@const done = percent(status.data.percent / 100)}
+  {const failed = $derived(status.data.state === 'failed')}
+  {const done = $derived(percent(status.data.percent / 100))}
   <div class="notice">
     <Icon shape={failed ? 'warn' : 'busy'} />
     <h2>{failed ? t('The live restore has stopped at {done}', { done }) : t('Live restore: {done}', { done })}</h2>
@@ -49,10 +49,11 @@
     {#if mayOn(`/vms/${guest.vmid}`, 'VM.Allocate') || mayOn(`/vms/${guest.vmid}`, 'VM.Backup')}
       <div class="actions">
         <button
-          class="button"
-          class:is-main={failed}
-          onclick={() => openLazily(() => import('./ResumeRestore.svelte'), { guest, resources })}>{t('Resume…')}</button
+          class={['button', { 'is-main': failed }]}
+          onclick={() => openLazily(() => import('./ResumeRestore.svelte'), { guest, resources })}
         >
+          {t('Resume…')}
+        </button>
         {#if guest.status === 'stopped'}<button class="button" onclick={abort}>{t('Abort…')}</button>{/if}
       </div>
     {/if}

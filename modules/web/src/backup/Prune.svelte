@@ -74,8 +74,9 @@
     <ul class="lines">
       {#each preview.data.toSorted((a, b) => (a.vmid ?? 0) - (b.vmid ?? 0) || b.ctime - a.ctime) as { volid, ctime, vmid, mark } (volid)}
         <li class="rule">
-          <span>{guest ? '' : `${vmid ?? volid}, `}{moment(ctime)}</span><span class={mark === 'remove' ? 'bad' : 'dim'}>{MARKS[mark]}</span
-          >
+          <span>{guest ? '' : `${vmid ?? volid}, `}{moment(ctime)}</span><span class={mark === 'remove' ? 'bad' : 'dim'}>
+            {MARKS[mark]}
+          </span>
         </li>
       {/each}
     </ul>

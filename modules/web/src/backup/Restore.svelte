@@ -108,7 +108,7 @@
   {#if backup.suspect}<p class="failure">
       <Icon shape="warn" tone="warn" /><span>{t('This backup is suspect: {why}', { why: say(backup, 'suspect') })}</span>
     </p>{/if}
-  <div class:pair={!over}>
+  <div class={{ pair: !over }}>
     {#if offers(container ? 'VM.Config.Network' : 'VM.Config.Options')}
       <Field
         name="name"
@@ -171,7 +171,7 @@
     {@render fields()}
   </Confirm>
 {:else}
-  <Dialog title={t('Restore the backup {name}', { name: described })} action={t('Restore')} lasting run={restore} {close}
-    >{@render fields()}</Dialog
-  >
+  <Dialog title={t('Restore the backup {name}', { name: described })} action={t('Restore')} lasting run={restore} {close}>
+    {@render fields()}
+  </Dialog>
 {/if}

@@ -9,10 +9,10 @@
   const text = $derived(node ? t('{what}: {why}', { what: node, why: outcome.word }) : outcome.word);
 </script>
 
-<span class="result"
-  ><Icon shape={outcome.shape} tone={outcome.tone} />
-  {#if outcome.upid}<a href="#/task/{outcome.upid}">{text}</a>{:else}{text}{/if}</span
->
+<span class="result">
+  <Icon shape={outcome.shape} tone={outcome.tone} />
+  {#if outcome.upid}<a href="#/task/{outcome.upid}">{text}</a>{:else}{text}{/if}
+</span>
 
 <style>
   .result {

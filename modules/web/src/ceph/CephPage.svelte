@@ -63,7 +63,7 @@
   {#if troubles?.length}
     <div class="notices">
       {#each troubles as trouble (trouble.check)}
-        <section class="notice" class:is-bad={trouble.severity === 'error'}>
+        <section class={['notice', { 'is-bad': trouble.severity === 'error' }]}>
           <Icon shape="warn" word={t('needs attention')} />
           <h2>{trouble.summary}</h2>
           <p class="text">{say(trouble, 'remedy')}</p>

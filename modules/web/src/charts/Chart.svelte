@@ -59,10 +59,9 @@
     <span class="name">{title}</span>
     <span class="about">{pointed !== undefined && pointed < lines.times.length ? moment(lines.times[pointed]) : about}</span>
     {#if names.length > 1}
-      <span class="keys"
-        >{#each names as name, index (name)}<span class="series" class:second={index === 1}><b>{figure(index)}</b> {name}</span
-          >{/each}</span
-      >
+      <span class="keys">
+        {#each names as name, index (name)}<span class={['series', { second: index === 1 }]}><b>{figure(index)}</b> {name}</span>{/each}
+      </span>
     {:else}
       <b class="single">{figure(0)}</b>
     {/if}

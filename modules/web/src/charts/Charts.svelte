@@ -91,7 +91,7 @@
 </script>
 
 {#snippet traffic(title: string, keys: (keyof Row)[], names: string[])}
-  {@const data = series(...keys)}
+  {const data = $derived(series(...keys))}
   <Chart bind:zoom {title} {...data} {names} text={rate} top={roundTop(data.lines, LEAST_RATE, 1024)} />
 {/snippet}
 
@@ -121,7 +121,7 @@
           {#if isGuest}
             {@render traffic(t('Disk'), ['diskread', 'diskwrite'], [t('read'), t('write')])}
           {:else if !keepsNone}
-            {@const data = series('loadavg')}
+            {const data = $derived(series('loadavg'))}
             <Chart bind:zoom title={t('Load')} {...data} text={load} top={roundTop(data.lines, 1, 1000)} />
           {/if}
           {#if isGuest || !keepsNone || has('netin')}{@render traffic(t('Network'), ['netin', 'netout'], [t('in'), t('out')])}{/if}
@@ -134,8 +134,10 @@
         {#each spans as each (each.value)}<button
             class="link"
             aria-pressed={span === each}
-            onclick={() => vary({ time: each === first ? '' : each.value })}>{each.name}</button
-          >{/each}
+            onclick={() => vary({ time: each === first ? '' : each.value })}
+          >
+            {each.name}
+          </button>{/each}
       </div>
     {/if}
   </div>

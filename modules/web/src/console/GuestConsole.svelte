@@ -39,13 +39,13 @@
 
 {#snippet choices()}
   {#if title}<Power {guest} />{:else}<button class="button" onclick={detach}>{t('New window')}</button>{/if}
-  {#if has.screen && has.serial}<button class="button" onclick={() => vary({ serial: serial ? '' : '1' })}
-      >{serial ? t('Screen') : t('Serial console')}</button
-    >{/if}
+  {#if has.screen && has.serial}<button class="button" onclick={() => vary({ serial: serial ? '' : '1' })}>
+      {serial ? t('Screen') : t('Serial console')}
+    </button>{/if}
 {/snippet}
 
 {#snippet off()}
-  {@const [start] = power(guest)}
+  {const [start] = $derived(power(guest))}
   <p class="empty">
     {#if offline}
       {t('Status unknown: {node} is offline', { node: guest.node })}

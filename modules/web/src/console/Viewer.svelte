@@ -137,14 +137,14 @@
     {@render off()}
   {:else if how === 'ended'}
     <p class="empty">
-      <span
-        ><Icon shape="warn" tone="warn" />
-        {moving ? t('The console reconnects after the migration.') : trouble || t('The console was closed.')}</span
-      ><button class="button" onclick={() => path && connect(path, serial)}>{t('Reconnect')}</button>
+      <span>
+        <Icon shape="warn" tone="warn" />
+        {moving ? t('The console reconnects after the migration.') : trouble || t('The console was closed.')}
+      </span><button class="button" onclick={() => path && connect(path, serial)}>{t('Reconnect')}</button>
     </p>
   {/if}
   {#if opened && runs && how !== 'ended'}
-    {@const { component: Shown } = opened}
+    {const { component: Shown } = $derived(opened)}
     {#key opened}<Shown bind:this={shown} path={opened.path} proxy={opened.proxy} connected={() => (how = 'connected')} {ended} />{/key}
   {/if}
 </div>

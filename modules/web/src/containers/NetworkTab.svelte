@@ -68,8 +68,9 @@
     {#if mayChange(guest, kind) && countIn(config) < INTERFACES_MAX}<button
         class="button is-main"
         onclick={() => edit(kind, { guest, config, key: free(config, 'net'), label: t('Network device') })}
-        >{t('Add a network device')}</button
-      >{/if}
+      >
+        {t('Add a network device')}
+      </button>{/if}
   {/snippet}
   {#snippet children(config)}
     {#if countIn(config) === 0}<p class="empty">{t('This container has no network device.')}</p>{/if}

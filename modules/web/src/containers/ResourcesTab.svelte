@@ -11,7 +11,7 @@
 
 <SettingList {guest} title={t('Resources')} kinds={RESOURCES}>
   {#snippet end(config)}
-    {@const choices = additions(guest, config)}
+    {const choices = $derived(additions(guest, config))}
     {#if choices.length}<Menu main label={t('Add')} about={t('Resources')} {choices} />{/if}
   {/snippet}
 </SettingList>

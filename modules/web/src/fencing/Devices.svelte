@@ -58,9 +58,9 @@
 </script>
 
 {#snippet end()}
-  {#if isRoot()}<button class="button is-main" disabled={!nodes.length} onclick={() => open(DeviceDialog, { nodes, node: bare })}
-      >{t('Add a fence device')}</button
-    >{:else}{t('Only root@pam can change fence devices.')}{/if}
+  {#if isRoot()}<button class="button is-main" disabled={!nodes.length} onclick={() => open(DeviceDialog, { nodes, node: bare })}>
+      {t('Add a fence device')}
+    </button>{:else}{t('Only root@pam can change fence devices.')}{/if}
 {/snippet}
 {#snippet name(device: FenceDevice)}{device.device}<Problem text={say(device, 'problem')} />{/snippet}
 

@@ -69,9 +69,9 @@
   ];
 </script>
 
-{#snippet end()}{#if isRoot() && common}<button class="link" onclick={() => open(OptionsDialog, { options: common })}
-      >{t('Fencing options…')}</button
-    >{/if}{/snippet}
+{#snippet end()}{#if isRoot() && common}<button class="link" onclick={() => open(OptionsDialog, { options: common })}>
+      {t('Fencing options…')}
+    </button>{/if}{/snippet}
 {#snippet node([row]: Connection[])}
   <a class="name nowrap" href="#/node/{row.node}">{row.node}</a>
   {#if nodes.length && !isOnline(row.node)}<span class="badge is-bad">{t('offline')}</span>{/if}
@@ -85,9 +85,9 @@
     </p>
     <Problem text={warningText(row)} />
     {#if row.warning && mayChange() && row.state !== 'disabled'}<p>
-        <button class="link" onclick={() => open(TestDevice, { device: row.switch.split('/')[0] })}
-          >{t('Test {device}', { device: row.switch })}</button
-        >
+        <button class="link" onclick={() => open(TestDevice, { device: row.switch.split('/')[0] })}>
+          {t('Test {device}', { device: row.switch })}
+        </button>
       </p>{/if}
   {/each}
   {#if !own.some(row => row.usable)}<p class="dim">

@@ -37,7 +37,7 @@
       {#if !rows.length}<Problem text={t('The device has no usable connection to a node.')} />{/if}
       <ul class="lines">
         {#each rows as row, index (index)}
-          {@const { cipher } = row}
+          {const { cipher } = $derived(row)}
           <li>
             <p>
               <Icon shape={row.passed ? 'ok' : 'warn'} tone={row.passed ? 'ok' : 'bad'} />

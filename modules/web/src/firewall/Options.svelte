@@ -42,14 +42,16 @@
           {#if scope.modifies}<button
               class="link"
               aria-label={t('Edit: {what}', { what: group.title })}
-              onclick={() => edit(scope, group, stored)}>{t('Edit')}</button
-            >{/if}
+              onclick={() => edit(scope, group, stored)}
+            >
+              {t('Edit')}
+            </button>{/if}
         {/snippet}
         <dl class="props">
           {#each group.fields as field (field.name)}
             <div>
               <dt>{field.label}</dt>
-              <dd class:dim={!(field.name in stored)}>{text(field)}</dd>
+              <dd class={{ dim: !(field.name in stored) }}>{text(field)}</dd>
             </div>
           {/each}
         </dl>

@@ -124,9 +124,9 @@
           bind:value={typed.via}
         />{/if}
       <p>
-        <button class="button is-main" aria-busy={busy}
-          >{#if busy}<Icon shape="busy" />{/if}{t('Simulate')}</button
-        >
+        <button class="button is-main" aria-busy={busy}>
+          {#if busy}<Icon shape="busy" />{/if}{t('Simulate')}
+        </button>
       </p>
     </form>
   </Section>

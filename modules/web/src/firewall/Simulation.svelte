@@ -26,7 +26,7 @@
     <li>
       <p>
         <b>{step.endpoint}</b>
-        {step.direction.toUpperCase()} <span class="badge" class:is-bad={step.action !== 'ACCEPT'}>{step.action}</span>
+        {step.direction.toUpperCase()} <span class={['badge', { 'is-bad': step.action !== 'ACCEPT' }]}>{step.action}</span>
       </p>
       <p>{capital(say(step, 'reason'))}</p>
       {#if step.file}<p class="dim">{placeOf(step)}</p>{/if}

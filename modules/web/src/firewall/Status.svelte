@@ -42,7 +42,7 @@
 <div>
   <Awaited {of} rows={1} />
   {#if effect}
-    <div class="notice" class:is-calm={effect.tone !== 'warn'} role="status">
+    <div class={['notice', { 'is-calm': effect.tone !== 'warn' }]} role="status">
       <span class={effect.tone}><Icon shape={SHAPES[effect.tone]} /></span>
       <h2>{effect.title}</h2>
       <div class="text">

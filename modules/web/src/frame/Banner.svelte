@@ -88,20 +88,21 @@
     <div>
       {#if maintenance.length}
         <p class="links">
-          <b>{n(maintenance.length, '{names} is in maintenance mode.', '{names} are in maintenance mode.', { names: list(maintenance) })}</b
-          >
+          <b>
+            {n(maintenance.length, '{names} is in maintenance mode.', '{names} are in maintenance mode.', { names: list(maintenance) })}
+          </b>
           {#each maintenance as name (name)}<a href="#/node/{name}">{t('Open {name}', { name })}</a>{/each}
         </p>
       {/if}
       {#each stuck.slice(0, STUCK_SHOWN) as finding (finding.id)}
-        {@const { vmid } = finding}
-        {@const guest = guestsIn(resources.data).find(each => String(each.vmid) === vmid)}
-        {@const action = remedies(finding, guest).find(each => each.run)}
+        {const { vmid } = $derived(finding)}
+        {const guest = $derived(guestsIn(resources.data).find(each => String(each.vmid) === vmid))}
+        {const action = $derived(remedies(finding, guest).find(each => each.run))}
         <p class="links">
-          <span
-            ><b>{t('Maintenance is stuck.')}</b>
-            {named(sentence(say(finding, 'title')), guestsIn(resources.data))}. {say(finding, 'remedy')}</span
-          >
+          <span>
+            <b>{t('Maintenance is stuck.')}</b>
+            {named(sentence(say(finding, 'title')), guestsIn(resources.data))}. {say(finding, 'remedy')}
+          </span>
           {#if vmid}<a href="#/guest/{vmid}">{t('Open {name}', { name: guest?.name ?? vmid })}</a>{/if}
           {#if action}<button class="link" onclick={action.run}>{action.label}</button>{/if}
         </p>

@@ -11,14 +11,14 @@
 {#if failures.length}
   <div class="failures">
     {#each failures as { id, title, text, href, remedy, warning } (id)}
-      <div class="message" class:is-warning={warning} role={warning ? 'status' : 'alert'}>
+      <div class={['message', { 'is-warning': warning }]} role={warning ? 'status' : 'alert'}>
         <Icon shape="warn" tone={warning ? 'warn' : 'bad'} />
         <p>
           <b>{title}</b>
           <span>{text}</span>
-          {#if cluster().quorate === false}<span
-              >{t('Without quorum, guests cannot be started and the configuration cannot be changed.')}</span
-            >{/if}
+          {#if cluster().quorate === false}<span>
+              {t('Without quorum, guests cannot be started and the configuration cannot be changed.')}
+            </span>{/if}
           {#if href}<a {href} onclick={() => close(id)}>{t('View task log')}</a>{/if}
           {#if remedy}<button class="button" onclick={() => (remedy.run?.(), close(id))}>{remedy.label}</button>{/if}
         </p>

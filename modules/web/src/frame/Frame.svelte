@@ -67,14 +67,14 @@
 <svelte:window onkeydown={event => press(event, () => open(Keys, {}))} onhashchange={() => (browsing = false)} />
 <svelte:head><title>{subject} - {session.cluster || 'Quorate'}</title></svelte:head>
 
-<div class="shell" class:is-browsing={browsing} class:is-outdated={resources.stale} style:--tree="{treeWidth()}px">
+<div class={['shell', { 'is-browsing': browsing, 'is-outdated': resources.stale }]} style:--tree="{treeWidth()}px">
   <Header {session} {resources} bind:browsing />
   <Tree {resources} name={session.cluster} bind:browsing />
   <Banner {resources} />
   {#if !page || page.label || page.under}<Navigation current={tab} />{/if}
   <Failures failures={messages()} />
   {#key `${route.page}/${route.id}`}
-    <main class="page" class:is-stale={resources.stale || cached.some(each => each.stale)}>
+    <main class={['page', { 'is-stale': resources.stale || cached.some(each => each.stale) }]}>
       {#if Number.isFinite(oldest)}
         <p class="stale-note is-general">
           <Icon shape="warn" tone="warn" />
@@ -101,7 +101,7 @@
     </p>{/if}
   <Drawer {resources} />
   {#if dialog()}
-    {@const { component: Shown, properties } = dialog()!}
+    {const { component: Shown, properties } = $derived(dialog()!)}
     <Shown {...properties} {close} />
   {/if}
 </div>

@@ -38,15 +38,15 @@
 </script>
 
 <header class="top">
-  <button class="button is-bare browse" aria-label={t('Resource tree')} aria-expanded={browsing} onclick={() => (browsing = !browsing)}
-    ><Icon shape={browsing ? 'close' : 'menu'} /></button
-  >
+  <button class="button is-bare browse" aria-label={t('Resource tree')} aria-expanded={browsing} onclick={() => (browsing = !browsing)}>
+    <Icon shape={browsing ? 'close' : 'menu'} />
+  </button>
   <a class="brand not-phone" href="#/"><img src="/console/mark.svg" width="24" height="24" alt="" /> Quorate</a>
   <span class="name-of-cluster cut" title={session.cluster}>{session.cluster}</span>
   {#if count}
-    <a class="attention {checks.report?.status === 'critical' ? 'bad' : 'warn'}" href="#/health" aria-label={attention}
-      ><Icon shape="warn" /> <span class="not-phone">{attention}</span><span class="brief">{count}</span></a
-    >
+    <a class="attention {checks.report?.status === 'critical' ? 'bad' : 'warn'}" href="#/health" aria-label={attention}>
+      <Icon shape="warn" /> <span class="not-phone">{attention}</span><span class="brief">{count}</span>
+    </a>
   {/if}
   <span class="room"></span>
   {#if may('VM.Allocate')}
@@ -55,19 +55,21 @@
       aria-label={t('Create VM')}
       disabled={!resources.data}
       onclick={() => openLazily(() => import('../guests/CreateGuest.svelte'), { resources })}
-      ><Icon shape="add" /><span class="not-phone">{t('Create VM')}</span><span class="brief">VM</span></button
     >
+      <Icon shape="add" /><span class="not-phone">{t('Create VM')}</span><span class="brief">VM</span>
+    </button>
     <button
       class="button"
       aria-label={t('Create CT')}
       disabled={!resources.data}
       onclick={() => openLazily(() => import('../containers/CreateContainer.svelte'), { resources })}
-      ><Icon shape="add" /><span class="not-phone">{t('Create CT')}</span><span class="brief">CT</span></button
     >
+      <Icon shape="add" /><span class="not-phone">{t('Create CT')}</span><span class="brief">CT</span>
+    </button>
   {/if}
-  <a class="button is-bare not-phone" href={manual} target="_blank" rel="noreferrer" aria-label={t('Manual')} title={t('Manual')}
-    ><Icon shape="book" /></a
-  >
+  <a class="button is-bare not-phone" href={manual} target="_blank" rel="noreferrer" aria-label={t('Manual')} title={t('Manual')}>
+    <Icon shape="book" />
+  </a>
   <span class="user"><Menu label={userid} icon="user" {choices} /></span>
 </header>
 

@@ -27,8 +27,9 @@
         <dd>{what}</dd>
       </div>{/each}
   </dl>
-  <label class="check"
-    ><input type="checkbox" bind:checked={() => letters, on => setLetters((letters = on))} /> {t('Enable single-letter shortcuts')}</label
-  >
+  <label class="check">
+    <input type="checkbox" bind:checked={() => letters, on => setLetters((letters = on))} />
+    {t('Enable single-letter shortcuts')}
+  </label>
   <p class="dim">{t('Shortcuts are off while a terminal or a guest’s screen is shown.')}</p>
 </Dialog>

@@ -91,7 +91,7 @@
 <form onsubmit={submit}>
   {@render children()}
   {#if challenge && factors.webauthn}
-    <button type="button" class="button" class:is-main={!factors.codes} onclick={withKey}>{t('Use the security key')}</button>
+    <button type="button" class={['button', { 'is-main': !factors.codes }]} onclick={withKey}>{t('Use the security key')}</button>
   {/if}
   {#if challenge && factors.codes}
     <div class="field">

@@ -110,8 +110,7 @@
 
 <!-- svelte-ignore a11y_no_noninteractive_element_interactions -->
 <nav
-  class="tree"
-  class:is-browsing={browsing}
+  class={['tree', { 'is-browsing': browsing }]}
   aria-label={t('Nodes and guests')}
   onkeydown={event => (event.key === 'Escape' ? (browsing = false) : walk(event))}
   onfocusin={event => (focused = rows[indexOf(event)]?.key ?? focused)}
@@ -131,7 +130,7 @@
     />
     <Menu label={t('View')} quiet choices={views} />
   </div>
-  <div class="rows" class:is-stale={resources.stale} bind:this={box} bind:clientHeight={height} onscroll={() => (top = box.scrollTop)}>
+  <div class={['rows', { 'is-stale': resources.stale }]} bind:this={box} bind:clientHeight={height} onscroll={() => (top = box.scrollTop)}>
     <div class="all" style:--rows={rows.length} style:--first={first}>
       {#each drawn as row, offset (row.key)}
         <TreeRow

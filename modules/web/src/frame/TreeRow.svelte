@@ -38,11 +38,11 @@
   {/if}
   <span class="cut label" title={guest?.tags ? `${row.name} (${tagsOf(guest).join(', ')})` : row.name}>{row.name}</span>
   {#if guest}
-    {@const ha = haWord(guest)}
-    {@const tags = tagsOf(guest).slice(0, TAGS_SHOWN)}
-    <span class="tags"
-      >{#each tags as name, at (at)}<Tag {name} />{/each}</span
-    >
+    {const ha = $derived(haWord(guest))}
+    {const tags = $derived(tagsOf(guest).slice(0, TAGS_SHOWN))}
+    <span class="tags">
+      {#each tags as name, at (at)}<Tag {name} />{/each}
+    </span>
     {#if guest.held !== undefined}<span class="end" aria-hidden="true">{duration(guest.held)}</span>{/if}
     {#if ha}<Icon shape={ha.tone ? 'warn' : 'shield'} tone={ha.tone.replace('is-', '') || 'off'} word={ha.text} />{/if}
   {:else if node && cluster().maintenance.includes(node.node)}
@@ -56,17 +56,18 @@
 <div class="line" style:--depth={row.depth}>
   {#if row.expanded !== undefined}
     <button
-      class="twist"
-      class:is-folded={!row.expanded}
+      class={['twist', { 'is-folded': !row.expanded }]}
       tabindex="-1"
       aria-label={row.expanded ? t('Collapse {name}', { name: row.name }) : t('Expand {name}', { name: row.name })}
-      onclick={toggle}><Icon shape="down" /></button
+      onclick={toggle}
     >
+      <Icon shape="down" />
+    </button>
   {/if}
   {#if row.href}
-    <a class="row" class:is-off={off} href={row.href} aria-current={current ? 'page' : undefined} oncontextmenu={menu} {...common}
-      >{@render content()}</a
-    >
+    <a class={['row', { 'is-off': off }]} href={row.href} aria-current={current ? 'page' : undefined} oncontextmenu={menu} {...common}>
+      {@render content()}
+    </a>
   {:else}
     <button class="row" onclick={toggle} {...common}>{@render content()}</button>
   {/if}

@@ -58,9 +58,9 @@
     />{/if}
   <ul class="lines">
     {#each guests as guest (guest.id)}
-      {@const why = obstacle(guest)}
-      {@const result = results.get(guest.id)}
-      <li class:dim={why}>
+      {const why = $derived(obstacle(guest))}
+      {const result = $derived(results.get(guest.id))}
+      <li class={{ dim: why }}>
         {#if result === 'running'}<Icon shape="busy" tone="busy" word={t('running')} />{:else if result === 'done'}<Icon
             shape="ok"
             tone="ok"
@@ -76,10 +76,10 @@
 {#if kind.danger}
   <Confirm {title} text={kind.tells()} {action} lasting {run} {close}>{@render body()}</Confirm>
 {:else}
-  <Dialog {title} {action} lasting ownProgress {run} {close}
-    ><p>{kind.tells()}</p>
-    {@render body()}</Dialog
-  >
+  <Dialog {title} {action} lasting ownProgress {run} {close}>
+    <p>{kind.tells()}</p>
+    {@render body()}
+  </Dialog>
 {/if}
 
 <style>

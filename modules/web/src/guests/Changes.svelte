@@ -59,10 +59,10 @@
 
 {#snippet back(row: Row)}
   {#if config.data && mayConfigure(guest)}
-    {@const wanted = inverse(row.changes, config.data)}
-    {#if wanted}<button class="link" onclick={() => undo(row, wanted)}>{t('Undo')}</button>{:else}<span class="dim"
-        >{t('cannot be undone')}</span
-      >{/if}
+    {const wanted = $derived(inverse(row.changes, config.data))}
+    {#if wanted}<button class="link" onclick={() => undo(row, wanted)}>{t('Undo')}</button>{:else}<span class="dim">
+        {t('cannot be undone')}
+      </span>{/if}
   {/if}
 {/snippet}
 
@@ -85,11 +85,13 @@
     <table class="table" aria-label={t('Last changes')}>
       <tbody>
         {#each rows.slice(0, LAST) as row (row.number)}
-          <tr
-            ><td>{@render change(row)}</td><td class="dim">{author(row)}</td><td class="dim num nowrap">{moment(row.time)}</td><td
-              class="right">{@render back(row)}</td
-            ></tr
-          >
+          <tr>
+            <td>{@render change(row)}</td><td class="dim">{author(row)}</td><td class="dim num nowrap">{moment(row.time)}</td><td
+              class="right"
+            >
+              {@render back(row)}
+            </td>
+          </tr>
         {/each}
       </tbody>
     </table>

@@ -124,8 +124,10 @@
   {#if doing}<span class="dim" role="status">{doing}…</span>{:else if !expanded}<button
       type="button"
       class="button is-quiet"
-      onclick={() => reveal('node')}>{t('All options…')}</button
-    >{/if}
+      onclick={() => reveal('node')}
+    >
+      {t('All options…')}
+    </button>{/if}
 {/snippet}
 
 <Dialog
@@ -156,7 +158,7 @@
     </div>
     <div class="stack" bind:this={details}>
       {#if expanded}<AllOptions {plan} />{:else}<Defaults {plan} {reveal} />{/if}
-      {#if plan.node && plan.offer && !plan.storage}{@const { node } = plan.node}<EnableContent
+      {#if plan.node && plan.offer && !plan.storage}{const { node } = $derived(plan.node)}<EnableContent
           {node}
           content="images"
           enabled={() => plan.inventory.updateContent(node)}

@@ -7,11 +7,9 @@
   const { guest }: { guest: Guest } = $props();
 </script>
 
-<span class="object"
-  ><Icon {...sign(guest)} />{#if guest.type === 'lxc'}<Icon shape="container" word={t('container')} />{:else}<Icon
-      shape="screen"
-    />{/if}</span
->
+<span class="object">
+  <Icon {...sign(guest)} />{#if guest.type === 'lxc'}<Icon shape="container" word={t('container')} />{:else}<Icon shape="screen" />{/if}
+</span>
 
 <style>
   .object {

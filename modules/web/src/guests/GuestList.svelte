@@ -50,9 +50,9 @@
   {#if guest.lock}<span class="badge is-warn">{t('locked: {why}', { why: lockName(guest.lock) })}</span>{/if}
 {/snippet}
 {#snippet ha(guest: Guest)}{#if guest.hastate}<span class="badge {haWord(guest)?.tone}">{haState(guest)}</span>{/if}{/snippet}
-{#snippet tags(guest: Guest)}{#if guest.tags}<span class="badges"
-      >{#each tagsOf(guest) as tag, index (index)}<Tag name={tag} />{/each}</span
-    >{/if}{/snippet}
+{#snippet tags(guest: Guest)}{#if guest.tags}<span class="badges">
+      {#each tagsOf(guest) as tag, index (index)}<Tag name={tag} />{/each}
+    </span>{/if}{/snippet}
 {#snippet cpu(guest: Guest)}{#if runs(guest)}<Meter share={guest.cpu} text={percent(guest.cpu)} />{/if}{/snippet}
 {#snippet memory(guest: Guest)}{#if runs(guest)}<Meter
       share={guest.mem / guest.maxmem}
@@ -78,9 +78,9 @@
 {#if resources.data && all.length === 0}
   <p class="empty">
     {t('There are no guests that you have permission to view.')}
-    {#if may('VM.Allocate')}<button class="button is-main" onclick={() => openLazily(() => import('./CreateGuest.svelte'), { resources })}
-        >{t('Create VM')}</button
-      >{/if}
+    {#if may('VM.Allocate')}<button class="button is-main" onclick={() => openLazily(() => import('./CreateGuest.svelte'), { resources })}>
+        {t('Create VM')}
+      </button>{/if}
   </p>
 {:else if all.length > 0 && found.length === 0}
   <p class="empty">{t('No guest matches "{wanted}".', { wanted })}</p>

@@ -26,8 +26,9 @@
   const os = $derived(system.data?.result['pretty-name'] ?? (config.ostype ? optionText('ostype', String(config.ostype)) : ''));
 </script>
 
-{#snippet end()}<a href="#/guest/{guest.vmid}/{isVm ? 'hardware' : 'resources'}">{mayConfigure(guest) ? t('Edit') : t('Details')}</a
-  >{/snippet}
+{#snippet end()}<a href="#/guest/{guest.vmid}/{isVm ? 'hardware' : 'resources'}">
+    {mayConfigure(guest) ? t('Edit') : t('Details')}
+  </a>{/snippet}
 
 <Section title={isVm ? t('Hardware') : t('Resources')} {end}>
   <Awaited of={answer} rows={6} />

@@ -39,12 +39,12 @@
   <Badges {guest} />
   <div class="actions">
     {#if primary}<button class="button is-main" aria-haspopup="dialog" onclick={primary.run}>{primary.label}</button>{/if}
-    {#if !guest.template && !offline && mayUse(guest, 'VM.Console')}<a class="button" data-key="c" href="#/guest/{guest.vmid}/console"
-        ><Icon shape="screen" />{t('Console')}</a
-      >{/if}
-    {#if move}<button class="button" data-key="m" title={move.hint} aria-haspopup="dialog" onclick={move.run}
-        ><Icon shape="move" />{t('Migrate')}</button
-      >{/if}
+    {#if !guest.template && !offline && mayUse(guest, 'VM.Console')}<a class="button" data-key="c" href="#/guest/{guest.vmid}/console">
+        <Icon shape="screen" />{t('Console')}
+      </a>{/if}
+    {#if move}<button class="button" data-key="m" title={move.hint} aria-haspopup="dialog" onclick={move.run}>
+        <Icon shape="move" />{t('Migrate')}
+      </button>{/if}
     <Power {guest} />
     {#if more.length}<Menu label={t('More')} about={guest.name} choices={more} />{/if}
   </div>

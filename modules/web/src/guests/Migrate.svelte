@@ -124,17 +124,17 @@
     <fieldset class="cards">
       <legend class="unseen">{t('Target')}</legend>
       {#each places as { node, free, going, able } (node)}
-        <label class="card" class:dim={asked && !able.length}>
-          <span class="check"
-            ><input
+        <label class={['card', { dim: asked && !able.length }]}>
+          <span class="check">
+            <input
               type="radio"
               name="target"
               value={node}
               checked={place?.node === node}
               onchange={() => (wish = node)}
               disabled={!asked || !able.length}
-            /><b>{t('to {node}', { node })}</b></span
-          >
+            /><b>{t('to {node}', { node })}</b>
+          </span>
           <span class="dim">
             {Number.isNaN(free)
               ? t('free memory unknown')
@@ -152,9 +152,9 @@
   {/if}
   <ul class="lines moves" aria-label={t('Guests')}>
     {#each moving as guest (guest.id)}
-      {@const stage = stages.get(guest.id)}
-      {@const its = place && wayTo(place.node, guest)}
-      {@const predicted = predictions.get(guest.id)}
+      {const stage = $derived(stages.get(guest.id))}
+      {const its = $derived(place && wayTo(place.node, guest))}
+      {const predicted = $derived(predictions.get(guest.id))}
       <li>
         {#if stage && stage !== 'done' && 'task' in stage}
           {#key stage.task}<Running task={parse(stage.task)} name={guest.name} />{/key}
@@ -200,8 +200,9 @@
             {:else if predicted}
               <p class="dim">
                 {t('Live migration transfers {size} of memory:', { size: size(predicted.memory) })}
-                {#each predicted.times as time, index (time.speed)}{@const speed = say(time, 'speed')}{index ? ', ' : ' '}{time.seconds ===
-                  undefined
+                {#each predicted.times as time, index (time.speed)}{const speed = $derived(say(time, 'speed'))}{index
+                    ? ', '
+                    : ' '}{time.seconds === undefined
                     ? t('does not converge at {speed}', { speed })
                     : t('about {time} at {speed}', { time: duration(Math.max(1, time.seconds)), speed })}{/each}.
               </p>
@@ -227,8 +228,10 @@
     wide
     lasting
     {run}
-    {close}>{@render body()}</Confirm
+    {close}
   >
+    {@render body()}
+  </Confirm>
 {:else}
   <Dialog {title} {action} wide lasting ownProgress {run} {close}>{@render body()}</Dialog>
 {/if}

@@ -14,8 +14,9 @@
   const edit = () => openLazily(() => import('./EditNotes.svelte'), { guest, notes });
 </script>
 
-{#snippet end()}{#if mayUse(guest, 'VM.Config.Options')}<button class="link" onclick={edit}>{notes ? t('Edit') : t('Add notes')}</button
-    >{/if}{/snippet}
+{#snippet end()}{#if mayUse(guest, 'VM.Config.Options')}<button class="link" onclick={edit}>
+      {notes ? t('Edit') : t('Add notes')}
+    </button>{/if}{/snippet}
 
 <Section title={t('Notes')} {end}>
   {#if notes}<div class="notes"><Markdown text={notes} /></div>{:else}<p class="empty dim">{t('No notes for this guest.')}</p>{/if}

@@ -53,7 +53,7 @@
       {@render part(t('Reason'), sayEach(why.data, 'because'))}
       {@render part(t('Rules'), sayEach(why.data, 'rules'))}
       {#each why.data.nodes as candidate (candidate.node)}
-        {@const { node, current } = candidate}
+        {const { node, current } = $derived(candidate)}
         <div>
           <dt>
             {#if current}<Icon shape="node" word={t('current node')} />{:else}<Icon
@@ -84,7 +84,7 @@
           <dt>{t('History')}</dt>
           <dd>
             {#each why.data.past.slice(-PAST_SHOWN).toReversed() as event, index (index)}
-              {@const node = failedNode(event)}
+              {const node = $derived(failedNode(event))}
               <p>
                 <span class="dim num">{moment(event.time)}</span>
                 {say(event, 'text')}{#if node}&ensp;<a class="told" href={incident(node, event.time)}>{t('View incident')}</a>{/if}

@@ -13,9 +13,9 @@
 
 {#if first}
   <span class="split">
-    <button class="button" data-key="s" class:is-main={guest.status === 'stopped'} title={first.hint} onclick={first.run}
-      ><Icon shape="power" />{first.label}</button
-    >
+    <button class={['button', { 'is-main': guest.status === 'stopped' }]} data-key="s" title={first.hint} onclick={first.run}>
+      <Icon shape="power" />{first.label}
+    </button>
     {#if others.length}<Menu label={t('Power actions')} bare choices={others} />{/if}
   </span>
 {/if}

@@ -56,9 +56,9 @@
   }
 </script>
 
-{#snippet end()}{#if mayUse(guest, 'VM.Snapshot')}<button class={detailed ? 'button is-main' : 'link'} onclick={() => takeSnapshot(guest)}
-      >{t('Take snapshot')}</button
-    >{/if}{/snippet}
+{#snippet end()}{#if mayUse(guest, 'VM.Snapshot')}<button class={detailed ? 'button is-main' : 'link'} onclick={() => takeSnapshot(guest)}>
+      {t('Take snapshot')}
+    </button>{/if}{/snippet}
 
 <Section title={t('Snapshots')} {end}>
   <Awaited of={snapshots} />
@@ -67,14 +67,15 @@
   {:else if rows.length > 1}
     <ul>
       {#each rows as { snapshot, depth } (snapshot.name)}
-        <li style:--depth={Math.min(depth, DEPTH_MAX)} class:nested={depth > 0}>
+        <li style:--depth={Math.min(depth, DEPTH_MAX)} class={{ nested: depth > 0 }}>
           {#if snapshot.name === 'current'}
             <b class="what">{t('now')}</b>
           {:else}
-            {@const menu = detailed ? choices(snapshot) : []}
+            {const menu = $derived(detailed ? choices(snapshot) : [])}
             <div class="what">
-              {#if detailed}{snapshot.name}{:else}<a href="#/guest/{guest.vmid}/snapshots" title={snapshot.description}>{snapshot.name}</a
-                >{/if}
+              {#if detailed}{snapshot.name}{:else}<a href="#/guest/{guest.vmid}/snapshots" title={snapshot.description}>
+                  {snapshot.name}
+                </a>{/if}
               {#if snapshot.vmstate}<span class="badge">{t('RAM')}</span>{/if}
               {#if detailed && snapshot.description}<p class="dim written">{snapshot.description.trim()}</p>{/if}
             </div>

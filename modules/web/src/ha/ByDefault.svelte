@@ -60,9 +60,9 @@
       : [state === 'excluded' ? { label: t('Include…'), run: () => include(sid) } : { label: t('Exclude…'), run: () => exclude(sid) }];
 </script>
 
-{#snippet end()}{#if mayChange() && listing.data}<button class="link" onclick={() => open(DefaultDialog, { scopes })}
-      >{t('Change the setting')}</button
-    >{/if}{/snippet}
+{#snippet end()}{#if mayChange() && listing.data}<button class="link" onclick={() => open(DefaultDialog, { scopes })}>
+      {t('Change the setting')}
+    </button>{/if}{/snippet}
 
 <Section title={t('HA by default')} {end}>
   <Awaited of={listing} />

@@ -15,7 +15,7 @@
 {#await configured then all}
   <ResourceDialog {guest} resource={all.find(each => each.sid === sidOf(guest))} {close} />
 {:catch error}
-  <Dialog title={t('HA settings of {name}', { name: label(guest) })} {close}
-    ><p class="failure" role="status">{capital(error.message)}</p></Dialog
-  >
+  <Dialog title={t('HA settings of {name}', { name: label(guest) })} {close}>
+    <p class="failure" role="status">{capital(error.message)}</p>
+  </Dialog>
 {/await}

@@ -49,9 +49,9 @@
 
 <div class="head">
   <h1>{t('High availability')}</h1>
-  {#if disarmed}<span class="badge is-warn"
-      >{fencing?.['armed-again'] ? t('disarmed until {time}', { time: moment(fencing['armed-again']) }) : t('disarmed')}</span
-    >{/if}
+  {#if disarmed}<span class="badge is-warn">
+      {fencing?.['armed-again'] ? t('disarmed until {time}', { time: moment(fencing['armed-again']) }) : t('disarmed')}
+    </span>{/if}
   {#if mayChange() && fencing}
     <div class="actions">
       {#if disarmed}

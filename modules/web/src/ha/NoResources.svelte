@@ -11,7 +11,7 @@
 
 <p>
   {t('Rules apply to HA resources. Add guests to HA first.')}
-  <button type="button" class="link" onclick={() => open(AddResources, { guests: guestsIn(resources.data), choose: true })}
-    >{t('Add resources')}</button
-  >
+  <button type="button" class="link" onclick={() => open(AddResources, { guests: guestsIn(resources.data), choose: true })}>
+    {t('Add resources')}
+  </button>
 </p>

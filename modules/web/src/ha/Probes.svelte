@@ -54,11 +54,12 @@
       : [];
 </script>
 
-{#snippet end()}{#if mayChange() && probes.data}<button class="button is-main" onclick={add}>{t('Add a health check')}</button
-    >{/if}{/snippet}
+{#snippet end()}{#if mayChange() && probes.data}<button class="button is-main" onclick={add}>
+      {t('Add a health check')}
+    </button>{/if}{/snippet}
 {#snippet guest(probe: Probe)}<GuestLink sid={probe.sid} name={guests.get(probe.sid)?.name} />{/snippet}
 {#snippet current(probe: Probe)}
-  {@const result = rowOf(status, 'probe', probe.sid)}
+  {const result = $derived(rowOf(status, 'probe', probe.sid))}
   {stateText(probe)}
   <Problem text={say(probe, 'problem')} />
   {#if result && result.state !== 'healthy'}<Problem text={result.failure} /><Problem text={say(result, 'reason')} />{/if}

@@ -89,14 +89,14 @@
 {/snippet}
 
 {#snippet current(row: HaResource)}
-  {@const reason = say(statuses.get(`down:${row.sid}`) ?? {}, 'reason')}
+  {const reason = $derived(say(statuses.get(`down:${row.sid}`) ?? {}, 'reason'))}
   {#if (unsure && stateOf(row) !== 'held') || !stateOf(row)}
     <span class="dim"><Icon shape="unknown" /> {stateText(row)}</span>
   {:else}
-    <span class:bad={stateOf(row) === 'error'}
-      >{#if stateOf(row) === 'error' || reason || lackOf(row)}<Icon shape="warn" tone={reason ? 'warn' : 'bad'} />{/if}
-      {stateText(row)}</span
-    >
+    <span class={{ bad: stateOf(row) === 'error' }}>
+      {#if stateOf(row) === 'error' || reason || lackOf(row)}<Icon shape="warn" tone={reason ? 'warn' : 'bad'} />{/if}
+      {stateText(row)}
+    </span>
     {#if reason}<p class="dim reason">{capital(reason)}</p>{/if}
   {/if}
 {/snippet}
@@ -106,9 +106,9 @@
     <span class="tools">
       {#if chosen.length}
         {n(chosen.length, '{n} selected', '{n} selected')}
-        <button class="link" onclick={() => open(AddResources, { guests: chosen.flatMap(sid => guests.get(sid) ?? []), editing: true })}
-          >{t('Edit…')}</button
-        >
+        <button class="link" onclick={() => open(AddResources, { guests: chosen.flatMap(sid => guests.get(sid) ?? []), editing: true })}>
+          {t('Edit…')}
+        </button>
         <button class="link" onclick={() => remove(chosen)}>{t('Remove from HA…')}</button>
       {/if}
       <button class="button is-main" onclick={() => open(AddResources, { guests: outside, choose: true })}>{t('Add resources')}</button>

@@ -48,8 +48,9 @@
   ];
 </script>
 
-{#snippet end()}{#if mayChange() && sites.data}<button class="button is-main" onclick={() => edit()}>{t('Add a site')}</button
-    >{/if}{/snippet}
+{#snippet end()}{#if mayChange() && sites.data}<button class="button is-main" onclick={() => edit()}>
+      {t('Add a site')}
+    </button>{/if}{/snippet}
 
 <Section title={t('Sites')} {end}>
   <Awaited of={sites} />

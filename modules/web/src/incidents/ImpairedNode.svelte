@@ -30,16 +30,16 @@
 </script>
 
 {#snippet guest(row: Move)}<a class="name" href="#/guest/{row.vmid}">{row.vmid}</a>{/snippet}
-{#snippet end()}<button class="link" onclick={() => download(`incident-${incident.number}.txt`, 'text/plain', incident.text)}
-    >{t('Save as report')}</button
-  >{/snippet}
+{#snippet end()}<button class="link" onclick={() => download(`incident-${incident.number}.txt`, 'text/plain', incident.text)}>
+    {t('Save as report')}
+  </button>{/snippet}
 
 <Section title={impairment.kind === 'quarantine' ? t('Quarantine') : t('Evacuation')} {end}>
   {#if impairment.detail}<p>{capital(say(impairment, 'detail'))}.</p>{/if}
   <p>
-    {#if impairment.ended}{t('Ended: {time}', { time: moment(impairment.ended) })}{:else}<a href="#/ha/impairments"
-        >{t('Current impairments')}</a
-      >{/if}
+    {#if impairment.ended}{t('Ended: {time}', { time: moment(impairment.ended) })}{:else}<a href="#/ha/impairments">
+        {t('Current impairments')}
+      </a>{/if}
   </p>
   {#if impairment.moves.length}<Table
       name="incident-moves"

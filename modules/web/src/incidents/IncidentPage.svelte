@@ -70,7 +70,7 @@
   <Awaited of={incidents} rows={8} />
   {#if incidents.data}<p class="empty">{t('No such incident is recorded.')} <a href="#/incidents">{t('All incidents')}</a></p>{/if}
 {:else}
-  {@const { number, text, counts, guests, open } = incident}
+  {const { number, text, counts, guests, open } = $derived(incident)}
   <div class="verdict">
     <Icon
       shape={open || counts.down || counts.unknown ? 'warn' : 'ok'}
@@ -100,18 +100,20 @@
                 <span class="when" title={moment(event.time)}>{span(event.time - beginning(incident))}</span>
                 <span class="dot"><Icon shape={event.shape} tone={event.tone} /></span>
                 <div class="what">
-                  <span class:major={event.tone === 'ok' || event.tone === 'bad'}>{event.what}</span>{#if event.detail}<br /><span
-                      class="dim">{event.detail}</span
-                    >{/if}
+                  <span class={{ major: event.tone === 'ok' || event.tone === 'bad' }}>{event.what}</span>{#if event.detail}<br /><span
+                      class="dim"
+                    >
+                      {event.detail}
+                    </span>{/if}
                 </div>
               </li>
             {/each}
           </ol>
         </Section>
         <Section title={t('Guests')}>
-          {#snippet end()}<button class="link" onclick={() => download(`incident-${number}.txt`, 'text/plain', text)}
-              >{t('Save as report')}</button
-            >{/snippet}
+          {#snippet end()}<button class="link" onclick={() => download(`incident-${number}.txt`, 'text/plain', text)}>
+              {t('Save as report')}
+            </button>{/snippet}
           {#if !counts.guests && !incident.holds}<p class="empty">{t('No guest was affected.')}</p>{/if}
           {#if guests.length}
             <Table

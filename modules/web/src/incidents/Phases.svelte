@@ -14,9 +14,9 @@
 <Section title={t('Failover time by phase')} {end}>
   <ol class="phases" style:--all={all}>
     {#each incident.phases as phase (phase.name)}
-      {@const { label, detail } = phaseWords(phase, incident)}
+      {const { label, detail } = $derived(phaseWords(phase, incident))}
       <li style:--seconds={phase.seconds}>
-        <div class="bar" class:estimated={phase.estimated}></div>
+        <div class={['bar', { estimated: phase.estimated }]}></div>
         <p><b class="num">{phase.estimated ? t('about {time}', { time: span(phase.seconds) }) : span(phase.seconds)}</b></p>
         <p>{label}</p>
         <p class="dim">{detail}</p>

@@ -28,8 +28,8 @@
 
 <ul class="lines">
   {#each left as each (each.sid)}
-    {@const vmid = vmidOf(each)}
-    {@const guest = guests.find(known => known.vmid === vmid)}
+    {const vmid = $derived(vmidOf(each))}
+    {const guest = $derived(guests.find(known => known.vmid === vmid))}
     <li>
       <span>
         <a class="name" href="#/guest/{vmid}" onclick={close}>{guest?.name ? `${guest.name} (${vmid})` : vmid}</a>
@@ -37,13 +37,13 @@
         {#if failures[each.sid]}<span class="bad" role="alert">{failures[each.sid]}</span>{/if}
       </span>
       {#if guest && localCds(each).length}
-        {#if mayOn(`/vms/${vmid}`, 'VM.Config.CDROM')}<button class="button" type="button" onclick={() => eject(guest, each)}
-            >{t('Eject the CD')}</button
-          >{/if}
+        {#if mayOn(`/vms/${vmid}`, 'VM.Config.CDROM')}<button class="button" type="button" onclick={() => eject(guest, each)}>
+            {t('Eject the CD')}
+          </button>{/if}
       {:else if guest && mayOn(`/vms/${vmid}`, 'VM.Migrate')}
-        <button class="button" type="button" onclick={() => openLazily(() => import('../guests/Migrate.svelte'), { guests: [guest] })}
-          >{t('Migrate…')}</button
-        >
+        <button class="button" type="button" onclick={() => openLazily(() => import('../guests/Migrate.svelte'), { guests: [guest] })}>
+          {t('Migrate…')}
+        </button>
       {/if}
     </li>
   {/each}

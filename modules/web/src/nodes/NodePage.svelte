@@ -68,9 +68,9 @@
     <span class="dim">{state.shape === 'ok' && row.uptime ? t('online for {time}', { time: duration(row.uptime) }) : state.word}</span>
     {#if inMaintenance}<span class="badge is-warn">{t('maintenance mode')}</span>{/if}
     <div class="actions">
-      {#each actions.filter(action => action.main) as action (action.label)}<button class="button" onclick={action.run}
-          >{action.label}</button
-        >{/each}
+      {#each actions.filter(action => action.main) as action (action.label)}<button class="button" onclick={action.run}>
+          {action.label}
+        </button>{/each}
       {#if more.length}<Menu label={t('More')} about={id} choices={more} />{/if}
     </div>
   </div>

@@ -43,9 +43,9 @@
 </script>
 
 {#snippet all()}{#if guests.length}<a href="#/node/{node}/guests">{n(guests.length, '{n} guest', '{n} guests')}</a>{/if}{/snippet}
-{#snippet edit()}{#if config.data && mayOn('/', 'Sys.Modify')}<button class="link" onclick={() => config.data && editNotes(config.data)}
-      >{t('Edit')}</button
-    >{/if}{/snippet}
+{#snippet edit()}{#if config.data && mayOn('/', 'Sys.Modify')}<button class="link" onclick={() => config.data && editNotes(config.data)}>
+      {t('Edit')}
+    </button>{/if}{/snippet}
 
 <Findings {node} except={finding => finding.id.startsWith('ha/maintenance')} />
 {#if !online}
@@ -62,7 +62,7 @@
     <Section title={t('Host')}>
       <Awaited of={status} rows={7} />
       {#if status.data}
-        {@const host = status.data}
+        {const host = $derived(status.data)}
         <dl class="props">
           <div>
             <dt>{t('Processors')}</dt>

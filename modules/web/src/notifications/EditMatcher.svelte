@@ -61,7 +61,7 @@
 </script>
 
 {#snippet field(rule: FieldRule)}
-  {@const offered = knownOf(rule.field)}
+  {const offered = $derived(knownOf(rule.field))}
   <div class="pair even">
     <Field
       name="field"

@@ -125,13 +125,15 @@
   {enabled(target)}
 {/snippet}
 {#snippet tester(target: Target)}
-  {@const result = tests.get(target.name)}
+  {const result = $derived(tests.get(target.name))}
   <button
     class="button"
     aria-label={t('Test {name}', { name: target.name })}
     aria-busy={result === 'sending'}
-    onclick={() => result !== 'sending' && test(target)}>{t('Test')}</button
+    onclick={() => result !== 'sending' && test(target)}
   >
+    {t('Test')}
+  </button>
   <span class="result" role="status">
     {#if result instanceof Error}<Icon shape="warn" tone="bad" /> {result.message}
     {:else if result === 'accepted'}<Icon shape="ok" tone="ok" /> {t('The target accepted the test message.')}

@@ -45,16 +45,18 @@
 
 <Awaited of={options} rows={8} />
 {#if options.data}
-  {@const known = options.data}
-  {@const unused = WITHOUT_EFFECT.filter(name => name in known)}
+  {const known = $derived(options.data)}
+  {const unused = $derived(WITHOUT_EFFECT.filter(name => name in known))}
   <div class="columns c-2">
     {#each groups() as group (group.title)}
       <Section title={group.title}>
         {#snippet end()}{#if modifies}<button
               class="link"
               aria-label={t('Edit: {what}', { what: group.title })}
-              onclick={() => edit(group, known)}>{t('Edit')}</button
-            >{/if}{/snippet}
+              onclick={() => edit(group, known)}
+            >
+              {t('Edit')}
+            </button>{/if}{/snippet}
         {#if group.fields[0].type === 'area'}
           <div class="about">
             {#if known.description}<Markdown text={String(known.description)} />{:else}<p class="dim">
@@ -64,10 +66,10 @@
         {:else}
           <dl class="props">
             {#each group.fields as field (field.name)}
-              {@const value = valueOf(known, field.name)}
+              {const value = $derived(valueOf(known, field.name))}
               <div>
                 <dt>{field.label}</dt>
-                <dd class:dim={!value}>{text(field, value)}</dd>
+                <dd class={{ dim: !value }}>{text(field, value)}</dd>
               </div>
             {/each}
           </dl>
@@ -83,9 +85,9 @@
               <dt>{name}</dt>
               <dd>
                 {textOf(known, name)}
-                {#if modifies}<button class="link" aria-label={t('Remove {name}', { name })} onclick={() => clear(name, known)}
-                    >{t('Remove…')}</button
-                  >{/if}
+                {#if modifies}<button class="link" aria-label={t('Remove {name}', { name })} onclick={() => clear(name, known)}>
+                    {t('Remove…')}
+                  </button>{/if}
               </dd>
             </div>
           {/each}

@@ -28,8 +28,10 @@
     {#if check && isRoot()}
       {#if check.unused}<button class="button is-main" onclick={add}>{t('Add a QDevice…')}</button>{:else}<button
           class="link"
-          onclick={remove}>{t('Remove the QDevice')}</button
-        >{/if}
+          onclick={remove}
+        >
+          {t('Remove the QDevice')}
+        </button>{/if}
     {/if}
   {/snippet}
   <Awaited of={checked.answer} rows={1} />

@@ -18,9 +18,9 @@
   <p class="text">
     {t('{label}:', { label: say(finding, 'guests-title') })}
     {#each shown as guest, index (guest.vmid)}{index ? ', ' : ''}<a href="#/guest/{guest.vmid}">{label(guest)}</a>{/each}
-    {#if guests.length > shown.length}<button class="link" onclick={() => (all = true)}
-        >{t('and {n} more', { n: guests.length - shown.length })}</button
-      >{/if}
+    {#if guests.length > shown.length}<button class="link" onclick={() => (all = true)}>
+        {t('and {n} more', { n: guests.length - shown.length })}
+      </button>{/if}
   </p>
 {/if}
 

@@ -28,8 +28,8 @@
 {#if findings.length}
   <div class="notices">
     {#each shown as finding (finding.id)}<Notice {finding} {guests} stated={finding.id === stated} />{/each}
-    {#if findings.length > shown.length}<button class="button is-quiet more" onclick={() => (all = true)}
-        >{t('and {n} more', { n: findings.length - shown.length })}</button
-      >{/if}
+    {#if findings.length > shown.length}<button class="button is-quiet more" onclick={() => (all = true)}>
+        {t('and {n} more', { n: findings.length - shown.length })}
+      </button>{/if}
   </div>
 {/if}

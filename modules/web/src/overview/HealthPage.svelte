@@ -45,7 +45,7 @@
 {#snippet name(check: Check)}<span class="nowrap">{titleOf(check.name)}</span>{/snippet}
 
 {#snippet status(check: Check)}
-  {@const { shape, tone, word } = signOf(check)}
+  {const { shape, tone, word } = $derived(signOf(check))}
   <span class="nowrap"><Icon {shape} {tone} /> {word}</span>
 {/snippet}
 

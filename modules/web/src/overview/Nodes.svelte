@@ -39,13 +39,13 @@
 </script>
 
 <table class="table" aria-label={t('Nodes')}>
-  <thead
-    ><tr><th>{t('Node')}</th><th>{t('Running')}</th><th>{t('CPU')}</th><th>{t('Memory')}</th><th>{t('Impact of a failure')}</th></tr></thead
-  >
+  <thead>
+    <tr><th>{t('Node')}</th><th>{t('Running')}</th><th>{t('CPU')}</th><th>{t('Memory')}</th><th>{t('Impact of a failure')}</th></tr>
+  </thead>
   <tbody>
     {#each shown as node (node.id)}
-      {@const online = node.status === 'online' && !node.unresponsive}
-      {@const impact = impactOf(node)}
+      {const online = $derived(node.status === 'online' && !node.unresponsive)}
+      {const impact = $derived(impactOf(node))}
       <tr>
         <td>
           <span class="nowrap">
@@ -56,26 +56,26 @@
           </span>
           {#if inMaintenance(node)}<span class="badge is-warn">{t('maintenance')}</span>{/if}
         </td>
-        <td class="num" data-label={online ? t('Running') : undefined}
-          >{online ? running.filter(guest => guest.node === node.node).length : ''}</td
-        >
-        <td class="num" data-label={online ? t('CPU') : undefined}
-          >{#if online && node.maxcpu && node.cpu !== undefined}<Meter share={node.cpu} text={percent(node.cpu)} />{/if}</td
-        >
-        <td class="num" data-label={online ? t('Memory') : undefined}
-          >{#if online && node.maxmem && node.mem !== undefined}<Meter
+        <td class="num" data-label={online ? t('Running') : undefined}>
+          {online ? running.filter(guest => guest.node === node.node).length : ''}
+        </td>
+        <td class="num" data-label={online ? t('CPU') : undefined}>
+          {#if online && node.maxcpu && node.cpu !== undefined}<Meter share={node.cpu} text={percent(node.cpu)} />{/if}
+        </td>
+        <td class="num" data-label={online ? t('Memory') : undefined}>
+          {#if online && node.maxmem && node.mem !== undefined}<Meter
               share={node.mem / node.maxmem}
               text={sizeOf(node.mem, node.maxmem)}
-            />{/if}</td
-        >
+            />{/if}
+        </td>
         <td class="wide" data-label={online && impact ? t('Impact of a failure:') : undefined}>
           {#if !online}
             {node.unresponsive ? t('not responding') : t('currently offline')}
           {:else if impact}
-            <a href="#/what-if?lose={node.node}"
-              >{#if impact.wrong}<Icon shape="warn" tone="warn" />{/if}
-              {impact.text}</a
-            >
+            <a href="#/what-if?lose={node.node}">
+              {#if impact.wrong}<Icon shape="warn" tone="warn" />{/if}
+              {impact.text}
+            </a>
           {:else if forecasts.error}
             <span class="dim" title={forecasts.error.message}>{t('no forecast')}</span>
           {/if}

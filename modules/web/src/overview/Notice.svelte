@@ -38,9 +38,9 @@
   }
 </script>
 
-<section class="notice" class:is-bad={finding.status === 'critical'}>
+<section class={['notice', { 'is-bad': finding.status === 'critical' }]}>
   <Icon {shape} {word} />
-  <h2 class:unseen={stated}>{named(sentence(say(finding, 'title')), guests)}</h2>
+  <h2 class={{ unseen: stated }}>{named(sentence(say(finding, 'title')), guests)}</h2>
   <Affected {finding} />
   {#if effects.length}
     <div class="text">
@@ -48,9 +48,9 @@
       <ul>
         {#each effects as effect, index (index)}<li>{effect}</li>{/each}
       </ul>
-      {#if finding.effects.length > effects.length}<button class="link" onclick={() => (all = true)}
-          >{t('and {n} more', { n: finding.effects.length - effects.length })}</button
-        >{/if}
+      {#if finding.effects.length > effects.length}<button class="link" onclick={() => (all = true)}>
+          {t('and {n} more', { n: finding.effects.length - effects.length })}
+        </button>{/if}
     </div>
   {/if}
   <p class="text">{hint ?? say(finding, 'remedy')}</p>

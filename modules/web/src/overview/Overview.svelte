@@ -60,8 +60,9 @@
         '{n}\u00a0running guests are not managed by HA and would not fail over.',
       )
     : ''}
-  >{#each failovers.stale || halted ? [] : failovers.data as incident (incident.number)}<Failover {incident} />{/each}</Verdict
 >
+  {#each failovers.stale || halted ? [] : failovers.data as incident (incident.number)}<Failover {incident} />{/each}
+</Verdict>
 <div class="stack">
   <Hidden count={checked.report?.hidden} />
   {#if resources.data}<div class="trends">

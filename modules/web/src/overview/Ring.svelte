@@ -28,7 +28,7 @@
   role="img"
   aria-label={label ?? t('{there} of {all} votes', { there, all: online.length })}
 >
-  {#each online as is, index (index)}<path class={is ? 'vote' : 'gone'} d={arc(index)} />{/each}<text x="16" y="19"
-    >{there}/{online.length}</text
-  >
+  {#each online as is, index (index)}<path class={is ? 'vote' : 'gone'} d={arc(index)} />{/each}<text x="16" y="19">
+    {there}/{online.length}
+  </text>
 </svg>

@@ -42,21 +42,21 @@
         <thead><tr><th>{t('Storage')}</th><th>{t('Type')}</th><th>{t('Nodes')}</th><th>{t('Used')}</th></tr></thead>
         <tbody>
           {#each storages as one (one.storage)}
-            {@const { fullest, inactive } = one}
+            {const { fullest, inactive } = $derived(one)}
             <tr>
-              <td
-                ><a class="name" href="#/storage/{encodeURIComponent(one.storage)}?node={inactive[0] ?? fullest?.node ?? one.nodes[0]}"
-                  >{one.storage}</a
-                ></td
-              >
+              <td>
+                <a class="name" href="#/storage/{encodeURIComponent(one.storage)}?node={inactive[0] ?? fullest?.node ?? one.nodes[0]}">
+                  {one.storage}
+                </a>
+              </td>
               <td class="dim">{one.type === 'dir' ? t('Directory') : (TYPES[one.type] ?? one.type)}</td>
               <td class="dim not-phone">{where(one)}</td>
               <td class="num wide">
                 {#if fullest}
                   <Meter share={fullest.disk / fullest.maxdisk} text={sizeOf(fullest.disk, fullest.maxdisk)} />
-                  {#if !one.shared && one.nodes.length > 1}<span class="dim nowrap"
-                      >{t('on {node}, the fullest', { node: fullest.node })}</span
-                    >{/if}
+                  {#if !one.shared && one.nodes.length > 1}<span class="dim nowrap">
+                      {t('on {node}, the fullest', { node: fullest.node })}
+                    </span>{/if}
                 {/if}
                 {#if inactive.length}
                   <span><Icon shape="warn" tone="bad" /> {t('inactive on {nodes}', { nodes: list(inactive) })}</span>

@@ -17,9 +17,9 @@
 </script>
 
 {#snippet end()}
-  {#if mayAdd && own}<button class="button is-main" onclick={() => addJob(resources.data ?? [], [guest], own)}
-      >{t('Add a replication job')}</button
-    >{/if}
+  {#if mayAdd && own}<button class="button is-main" onclick={() => addJob(resources.data ?? [], [guest], own)}>
+      {t('Add a replication job')}
+    </button>{/if}
 {/snippet}
 
 <Section title={t('Replication jobs')} {end}>

@@ -16,9 +16,9 @@
 </script>
 
 <Verdict check="replication" title={t('Replication')}>
-  {#if guests.length && jobs.data}<button class="button is-main" onclick={() => addJob(resources.data ?? [], guests, jobs.data ?? [])}
-      >{t('Add a replication job')}</button
-    >{/if}
+  {#if guests.length && jobs.data}<button class="button is-main" onclick={() => addJob(resources.data ?? [], guests, jobs.data ?? [])}>
+      {t('Add a replication job')}
+    </button>{/if}
 </Verdict>
 <div>
   <Awaited of={resources.data ? jobs : resources} rows={4} />

@@ -69,13 +69,13 @@
 <div class="bar">
   {#if mayAdd && volumes}
     {#if kind === 'vztmpl'}<button class="button is-main" onclick={templates}>{t('Download a template…')}</button>{/if}
-    <button class="button" class:is-main={kind !== 'vztmpl'} onclick={upload}>{t('Upload…')}</button>
+    <button class={['button', { 'is-main': kind !== 'vztmpl' }]} onclick={upload}>{t('Upload…')}</button>
     {#if mayFetch}<button class="button" onclick={fetch}>{t('Download from URL…')}</button>{/if}
   {/if}
   {#if kind === 'backup' && mayOn('/', 'Sys.Audit')}<a class="button is-main" href="#/backup">{t('Backup jobs')}</a>{/if}
-  {#if kind === 'backup' && volumes?.length && !readOnly && mayHere('Datastore.Allocate')}<button class="button" onclick={prune}
-      >{t('Prune…')}</button
-    >{/if}
+  {#if kind === 'backup' && volumes?.length && !readOnly && mayHere('Datastore.Allocate')}<button class="button" onclick={prune}>
+      {t('Prune…')}
+    </button>{/if}
   {#if volumes?.length}<input class="input" type="search" aria-label={t('Filter')} placeholder={t('Filter')} bind:value={wanted} />{/if}
 </div>
 <div class="panel">

@@ -140,9 +140,9 @@
   />
   <Check name="disable" label={t('Enabled')} bind:checked={enabled} />
   {#if holdsBackups}
-    <Folded title={t('Backup retention: {rule}', { rule: retentionText(retention || 'keep-all=1') })}
-      ><RetentionFields bind:value={retention} empty={t('Without a rule, all backups are kept.')} /></Folded
-    >
+    <Folded title={t('Backup retention: {rule}', { rule: retentionText(retention || 'keep-all=1') })}>
+      <RetentionFields bind:value={retention} empty={t('Without a rule, all backups are kept.')} />
+    </Folded>
   {/if}
   <Folded title={t('Advanced')}>
     {@render fields(kind.properties.filter(property => property.advanced))}

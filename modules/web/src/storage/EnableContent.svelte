@@ -40,9 +40,9 @@
 {/if}
 {#each capable as { storage } (storage)}
   <p>
-    <button type="button" class="button" disabled={busy} onclick={() => enable(storage)}
-      >{t('Enable {content} on {storage}', { content: contentName(content), storage })}</button
-    >
+    <button type="button" class="button" disabled={busy} onclick={() => enable(storage)}>
+      {t('Enable {content} on {storage}', { content: contentName(content), storage })}
+    </button>
   </p>
 {/each}
 {#if trouble}<p class="bad" role="alert">{trouble}</p>{/if}

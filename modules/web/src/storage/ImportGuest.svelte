@@ -77,7 +77,7 @@
 >
   <Awaited of={metadata} />
   {#if metadata.data}
-    {@const { 'create-args': given, disks, net } = metadata.data}
+    {const { 'create-args': given, disks, net } = $derived(metadata.data)}
     <dl class="props">
       <div>
         <dt>{t('Cores')}</dt>

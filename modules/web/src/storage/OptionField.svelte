@@ -83,13 +83,13 @@
     />
     {#if scan && node}
       <div class="found" role="status">
-        <button type="button" class="link" aria-busy={busy} onclick={() => search(scan)}
-          >{#if busy}<Icon shape="busy" />
-          {/if}{t('Scan from {node}', { node })}</button
-        >
-        {#each found ?? [] as each (each)}<button type="button" class="button" aria-pressed={value === each} onclick={() => (value = each)}
-            >{each}</button
-          >{/each}
+        <button type="button" class="link" aria-busy={busy} onclick={() => search(scan)}>
+          {#if busy}<Icon shape="busy" />
+          {/if}{t('Scan from {node}', { node })}
+        </button>
+        {#each found ?? [] as each (each)}<button type="button" class="button" aria-pressed={value === each} onclick={() => (value = each)}>
+            {each}
+          </button>{/each}
         {#if found?.length === 0}<span class="dim">{t('Nothing was found.')}</span>{/if}
         {#if trouble}<span><Icon shape="warn" tone="warn" /> {trouble}</span>{/if}
       </div>

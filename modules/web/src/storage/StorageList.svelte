@@ -33,27 +33,27 @@
 </script>
 
 {#snippet name(entry: Entry)}
-  {@const { shape, tone, word } = worstOf(entry)}
-  <span class="nowrap"
-    ><Icon {shape} {tone} {word} /> <a class="name" href="#/storage/{encodeURIComponent(entry.name)}">{entry.name}</a></span
-  >
+  {const { shape, tone, word } = $derived(worstOf(entry))}
+  <span class="nowrap">
+    <Icon {shape} {tone} {word} /> <a class="name" href="#/storage/{encodeURIComponent(entry.name)}">{entry.name}</a>
+  </span>
 {/snippet}
 
 {#snippet used(entry: Entry)}
   {#if entry.place && usage(entry)}
     <Meter share={share(entry.place.fullest)} text={usage(entry)} />
-    {#if !entry.place.shared && entry.place.rows.length > 1}<span class="dim nowrap"
-        >{t('highest usage, on {node}', { node: entry.place.fullest.node })}</span
-      >{/if}
+    {#if !entry.place.shared && entry.place.rows.length > 1}<span class="dim nowrap">
+        {t('highest usage, on {node}', { node: entry.place.fullest.node })}
+      </span>{/if}
   {/if}
 {/snippet}
 
 <div class="head">
   <h1>{t('Storage')}</h1>
   <div class="actions">
-    {#if mayDefine() && resources.data}<button class="button is-main" onclick={() => editStorage(resources.data ?? [])}
-        >{t('Add a storage')}</button
-      >{/if}
+    {#if mayDefine() && resources.data}<button class="button is-main" onclick={() => editStorage(resources.data ?? [])}>
+        {t('Add a storage')}
+      </button>{/if}
   </div>
 </div>
 <Findings check={['storages', 'space']} except={finding => !finding.storage} />

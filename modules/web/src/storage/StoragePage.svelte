@@ -64,12 +64,12 @@
   <h1>{name}</h1>
   <span class="dim">{kindOf(definition.type).label}</span>
   {#if !shared && states.length > 1}
-    <label class="node"
-      >{t('Node')}
-      <select class="input" value={on.node} onchange={event => vary({ node: event.currentTarget.value })}
-        >{#each states as { node } (node)}<option>{node}</option>{/each}</select
-      ></label
-    >
+    <label class="node">
+      {t('Node')}
+      <select class="input" value={on.node} onchange={event => vary({ node: event.currentTarget.value })}>
+        {#each states as { node } (node)}<option>{node}</option>{/each}
+      </select>
+    </label>
   {/if}
   {#if on?.row?.maxdisk}<span class="num"><Meter share={share(on.row)} text={sizeOf(on.row.disk, on.row.maxdisk)} /></span>{/if}
   {#if edit}

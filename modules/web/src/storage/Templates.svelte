@@ -99,8 +99,9 @@
       class="button is-quiet"
       disabled={updating}
       onclick={update}
-      >{#if updating}<Icon shape="busy" />{/if}{t('Update the list')}</button
-    >{/if}
+    >
+      {#if updating}<Icon shape="busy" />{/if}{t('Update the list')}
+    </button>{/if}
 {/snippet}
 
 <Dialog title={t('Get a container template')} action={selected === DEBIAN ? t('Build') : t('Download')} wide lasting {run} {close} {aside}>
@@ -117,7 +118,7 @@
   {#if found.length}
     <div class="templates" role="radiogroup" aria-label={t('CT templates')}>
       {#each found as each, index (index)}
-        {@const there = present.includes(volid(each.template))}
+        {const there = $derived(present.includes(volid(each.template)))}
         <label class="check">
           <input
             type="radio"
@@ -127,8 +128,9 @@
             checked={each === selected}
             onchange={() => (chosen = each.template)}
           />
-          <span>{each.template}<br /><span class="dim">{there ? t('already on this storage') : (each.headline ?? each.section)}</span></span
-          >
+          <span>
+            {each.template}<br /><span class="dim">{there ? t('already on this storage') : (each.headline ?? each.section)}</span>
+          </span>
         </label>
       {/each}
     </div>

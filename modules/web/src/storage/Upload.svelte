@@ -84,8 +84,10 @@
     text={t('A file of this name exists, and is overwritten.')}
     action={t('Replace')}
     run={send}
-    {close}>{@render progress()}</Confirm
+    {close}
   >
+    {@render progress()}
+  </Confirm>
 {:else}
   <Dialog
     title={place.shared

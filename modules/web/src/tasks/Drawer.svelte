@@ -48,28 +48,31 @@
   <header>
     <button class="link tab" aria-pressed={!showsLog} onclick={() => choose(false)}>{t('Tasks')}</button>
     <button class="link tab" aria-pressed={showsLog} onclick={() => choose(true)}>{t('Cluster log')}</button>
-    {#if subject && !showsLog && !folded.value}<label class="check dim not-phone"
-        ><input type="checkbox" bind:checked={narrowed} />{t('Only {name}', { name: subject })}</label
-      >{/if}
+    {#if subject && !showsLog && !folded.value}<label class="check dim not-phone">
+        <input type="checkbox" bind:checked={narrowed} />{t('Only {name}', { name: subject })}
+      </label>{/if}
     <span class="counts dim cut">
       {#if tasks.data && !tasks.stale}
-        {#if running || !consoles}<span class:not-phone={failed > 0}>{n(running, '{n} task running', '{n} tasks running')}</span>{/if}
-        {#if consoles}<span class:not-phone={failed + running > 0}>{n(consoles, '{n} console open', '{n} consoles open')}</span>{/if}
+        {#if running || !consoles}<span class={{ 'not-phone': failed > 0 }}>
+            {n(running, '{n} task running', '{n} tasks running')}
+          </span>{/if}
+        {#if consoles}<span class={{ 'not-phone': failed + running > 0 }}>{n(consoles, '{n} console open', '{n} consoles open')}</span>{/if}
         {#if failed}<a class="bad" href="#/tasks?status=failed">{n(failed, '{n} task failed today', '{n} tasks failed today')}</a>{/if}
       {/if}
     </span>
     <a class="not-phone" href={showsLog ? '#/tasks/log' : '#/tasks'} data-key="t">{t('Show all')}</a>
     <button
-      class="button is-bare"
-      class:is-folded={folded.value}
+      class={['button is-bare', { 'is-folded': folded.value }]}
       aria-expanded={!folded.value}
       aria-label={folded.value ? t('Expand the drawer') : t('Collapse the drawer')}
-      onclick={() => (folded.value = !folded.value)}><Icon shape="down" /></button
+      onclick={() => (folded.value = !folded.value)}
     >
+      <Icon shape="down" />
+    </button>
   </header>
   <Failures failures={lateMessages()} />
   {#if !folded.value}
-    <div class="rows" class:is-stale={resources.stale}>
+    <div class={['rows', { 'is-stale': resources.stale }]}>
       {#if showsLog}
         <DrawerLog />
       {:else}

@@ -12,7 +12,7 @@
 
 <Awaited of={log} rows={1} />
 {#each (log.data ?? []).slice(0, SHOWN) as entry (keyOf(entry))}
-  {@const tone = toneOf(entry)}
+  {const tone = $derived(toneOf(entry))}
   <a href="#/tasks/log">
     <Icon shape={tone ? 'warn' : 'dot'} tone={tone || 'off'} />
     <span class="cut {tone}" title={entry.msg}>{entry.msg}</span>

@@ -23,9 +23,9 @@
   <Icon {...mark} />
   <span class="cut" title={title(task, guest)}>{title(task, guest)}</span>
   <span class="result {mark.tone === 'bad' ? 'bad' : 'dim'}">
-    {#if share !== undefined}<span class="progress" style:--v="{Math.round(share * 100)}%"></span><span class="num nowrap"
-        >{percent(share)}</span
-      >{/if}
+    {#if share !== undefined}<span class="progress" style:--v="{Math.round(share * 100)}%"></span><span class="num nowrap">
+        {percent(share)}
+      </span>{/if}
     <span class="cut" title={text}>{text}</span>
   </span>
   <span class="minor cut">{task.node}</span>

@@ -42,7 +42,7 @@
   const end = $derived(outcome(latest?.status === 'stopped' ? { endtime: 1, status: latest.exitstatus } : {}));
 
   async function read() {
-    let again = true;
+    let again: boolean;
     try {
       // The status is read first, so that the log of a finished task is complete.
       const now = await call<TaskState>('GET', `${pathOf(upid)}/status`);
@@ -79,14 +79,14 @@
 <div class="head">
   {#if latest && !trouble}<Icon shape={end.shape} tone={end.tone} word={end.word} />{/if}
   <h1>{title(task, guest)}</h1>
-  <span class="dim"
-    >{latest && !trouble ? end.word : ''}
-    {t('on {node}, started {time} by {user}', { node: task.node, time: moment(task.starttime), user: task.user })}</span
-  >
+  <span class="dim">
+    {latest && !trouble ? end.word : ''}
+    {t('on {node}, started {time} by {user}', { node: task.node, time: moment(task.starttime), user: task.user })}
+  </span>
   <div class="actions">
-    {#if latest?.status === 'running' && mayStop(task)}<button class="button" onclick={() => askToStop(task, guest)}
-        >{t('Stop task…')}</button
-      >{/if}
+    {#if latest?.status === 'running' && mayStop(task)}<button class="button" onclick={() => askToStop(task, guest)}>
+        {t('Stop task…')}
+      </button>{/if}
   </div>
 </div>
 {#if trouble}<p class="failure" role="alert"><Icon shape="warn" tone="warn" /> {trouble}</p>{/if}

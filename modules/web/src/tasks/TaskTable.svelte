@@ -46,11 +46,11 @@
 </script>
 
 {#snippet name(task: Task)}
-  <span class="task"
-    >{#if isUnknown(task)}<Icon shape="unknown" tone="off" />{:else}<Icon {...outcome(task)} />{/if}<a href="#/task/{task.upid}"
-      >{titleOf(task)}</a
-    ></span
-  >
+  <span class="task">
+    {#if isUnknown(task)}<Icon shape="unknown" tone="off" />{:else}<Icon {...outcome(task)} />{/if}<a href="#/task/{task.upid}">
+      {titleOf(task)}
+    </a>
+  </span>
 {/snippet}
 {#snippet status(task: Task)}<span class="written {outcome(task).tone === 'bad' ? 'bad' : 'dim'}">{resultOf(task)}</span>{/snippet}
 {#snippet start(task: Task)}<span class="num dim nowrap">{moment(task.starttime)}</span>{/snippet}

@@ -20,8 +20,8 @@
 </script>
 
 <div class="field">
-  <label class="check"
-    ><input
+  <label class="check">
+    <input
       type="checkbox"
       {name}
       {disabled}
@@ -29,8 +29,8 @@
       aria-invalid={refused ? 'true' : undefined}
       aria-describedby={refused || hint ? id : undefined}
       onchange={() => form.forget(name)}
-    />{label}</label
-  >
+    />{label}
+  </label>
   {#if refused}
     <p class="error" {id}><Icon shape="warn" /><span>{refused}</span></p>
   {:else if hint}

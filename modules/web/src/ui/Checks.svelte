@@ -32,15 +32,15 @@
   <legend>{label}</legend>
   <div class="several">
     {#each shown as option (option.value)}
-      <label class="check"
-        ><input
+      <label class="check">
+        <input
           type="checkbox"
           {name}
           value={option.value}
           checked={values.includes(option.value)}
           onchange={event => toggle(option.value, event.currentTarget.checked)}
-        />{option.label}</label
-      >
+        />{option.label}
+      </label>
     {/each}
   </div>
   {#if form.errors[name]}

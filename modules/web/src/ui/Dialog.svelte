@@ -94,7 +94,7 @@
   }
 </script>
 
-<dialog class="dialog" class:is-wide={wide} bind:this={element} aria-labelledby={id} onclose={close}>
+<dialog class={['dialog', { 'is-wide': wide }]} bind:this={element} aria-labelledby={id} onclose={close}>
   <form onsubmit={submit} oninput={() => (override = undefined)} novalidate>
     <header>
       <h2 {id}>{title}</h2>
@@ -112,11 +112,12 @@
     <footer>
       {@render aside?.()}
       <span class="room"></span>
-      <button class="button" type="button" onclick={() => element.close()}>{action && !(busy && lasting) ? t('Cancel') : t('Close')}</button
-      >
-      {#if action}<button class="button is-main" class:is-danger={danger} aria-busy={busy}
-          >{#if busy}<Icon shape="busy" />{/if}{action}</button
-        >{/if}
+      <button class="button" type="button" onclick={() => element.close()}>
+        {action && !(busy && lasting) ? t('Cancel') : t('Close')}
+      </button>
+      {#if action}<button class={['button is-main', { 'is-danger': danger }]} aria-busy={busy}>
+          {#if busy}<Icon shape="busy" />{/if}{action}
+        </button>{/if}
     </footer>
   </form>
 </dialog>

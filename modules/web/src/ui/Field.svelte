@@ -100,11 +100,10 @@
       {#each options as option (option.value)}<option value={option.value}>{option.label}</option>{/each}
     </select>
   {:else if type === 'area'}
-    <textarea class="input" class:is-mono={mono} rows="6" {placeholder} bind:value {...common}></textarea>
+    <textarea class={['input', { 'is-mono': mono }]} rows="6" {placeholder} bind:value {...common}></textarea>
   {:else}
     <input
-      class="input"
-      class:is-mono={mono}
+      class={['input', { 'is-mono': mono }]}
       type={type === 'number' ? 'text' : type}
       inputmode={type === 'number' ? 'numeric' : undefined}
       data-min={min}
@@ -116,18 +115,18 @@
       bind:value
       {...common}
     />
-    {#if known}<datalist id="{id}-known"
-        >{#each known as each (each)}<option value={each}></option>{/each}</datalist
-      >{/if}
+    {#if known}<datalist id="{id}-known">
+        {#each known as each (each)}<option value={each}></option>{/each}
+      </datalist>{/if}
   {/if}
   {#if flaw}
     <p class="error" id="{id}-note">
-      <Icon shape="warn" /><span
-        >{flaw.text}
-        {#if flaw.instead}<button type="button" class="link" onclick={() => mend(flaw.instead ?? '')}
-            >{t('Use {value}', { value: flaw.instead })}</button
-          >{/if}</span
-      >
+      <Icon shape="warn" /><span>
+        {flaw.text}
+        {#if flaw.instead}<button type="button" class="link" onclick={() => mend(flaw.instead ?? '')}>
+            {t('Use {value}', { value: flaw.instead })}
+          </button>{/if}
+      </span>
     </p>
   {:else if news}
     <p class="hint" id="{id}-note"><Icon shape="warn" tone="warn" /> {warning}</p>

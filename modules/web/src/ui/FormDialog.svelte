@@ -87,7 +87,7 @@
 
 {#snippet body()}
   {#each shown as field (field.name)}
-    {@const { name, label, hint, type, also, placeholder, known, mono } = field}
+    {const { name, label, hint, type, also, placeholder, known, mono } = $derived(field)}
     {#if type === 'check'}
       <Check {name} {label} {hint} bind:checked={() => values[name] === '1', on => (values[name] = flag(on))} />
     {:else if type === 'checks'}

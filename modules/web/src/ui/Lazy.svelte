@@ -21,9 +21,9 @@
 {:catch}
   <p class="failure" role="status">
     <Icon shape="warn" tone="warn" />
-    <span
-      >{t('This page could not be loaded: the node is not responding, or it has been updated.')}
-      {#if cluster().connected}<button class="link" onclick={() => location.reload()}>{t('Try again')}</button>{/if}</span
-    >
+    <span>
+      {t('This page could not be loaded: the node is not responding, or it has been updated.')}
+      {#if cluster().connected}<button class="link" onclick={() => location.reload()}>{t('Try again')}</button>{/if}
+    </span>
   </p>
 {/await}

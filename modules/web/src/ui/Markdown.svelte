@@ -27,9 +27,9 @@
 {#snippet all(these: Token[])}{#each these as token, index (index)}{@render one(token)}{/each}{/snippet}
 
 {#snippet row(cells: Tokens.TableCell[], tag: string)}
-  <tr
-    >{#each cells as cell, index (index)}<svelte:element this={tag}>{@render all(cell.tokens)}</svelte:element>{/each}</tr
-  >
+  <tr>
+    {#each cells as cell, index (index)}<svelte:element this={tag}>{@render all(cell.tokens)}</svelte:element>{/each}
+  </tr>
 {/snippet}
 
 {#snippet one(token: Token)}
@@ -41,19 +41,21 @@
   {:else if token.type === 'codespan'}<code>{token.text}</code>
   {:else if token.type === 'code'}<pre>{token.text}</pre>
   {:else if token.type === 'blockquote'}<blockquote>{@render all(below(token))}</blockquote>
-  {:else if token.type === 'list'}<svelte:element this={token.ordered ? 'ol' : 'ul'}
-      >{#each token.items as item, index (index)}<li>{@render all(item.tokens)}</li>{/each}</svelte:element
-    >
+  {:else if token.type === 'list'}<svelte:element this={token.ordered ? 'ol' : 'ul'}>
+      {#each token.items as item, index (index)}<li>{@render all(item.tokens)}</li>{/each}
+    </svelte:element>
   {:else if token.type === 'table'}<table class="table">
-      <thead>{@render row(token.header, 'th')}</thead><tbody
-        >{#each token.rows as cells, index (index)}{@render row(cells, 'td')}{/each}</tbody
-      >
+      <thead>{@render row(token.header, 'th')}</thead><tbody>
+        {#each token.rows as cells, index (index)}{@render row(cells, 'td')}{/each}
+      </tbody>
     </table>
   {:else if token.type === 'link' && SAFE.test(token.href)}<a
       href={token.href}
       target={token.href.startsWith('#') ? undefined : '_blank'}
-      rel="noreferrer">{@render all(below(token))}</a
+      rel="noreferrer"
     >
+      {@render all(below(token))}
+    </a>
   {:else if token.type === 'checkbox'}{token.checked ? '☑ ' : '☐ '}
   {:else if token.type === 'br'}<br />
   {:else if token.type === 'hr'}<hr />

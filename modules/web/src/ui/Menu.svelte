@@ -28,15 +28,14 @@
 </script>
 
 <button
-  class={quiet ? 'link' : 'button'}
-  class:is-main={main}
+  class={[quiet ? 'link' : 'button', { 'is-main': main }]}
   bind:this={button}
   popovertarget={id}
   aria-haspopup="menu"
   aria-expanded={open}
   aria-label={about ? `${label}: ${about}` : icon && label}
-  >{#if bare}<span class="unseen">{label}</span>{:else if icon}<Icon shape={icon} /><span class="not-phone">{label}</span
-    >{:else}{label}{/if}
-  <Icon shape="down" /></button
 >
+  {#if bare}<span class="unseen">{label}</span>{:else if icon}<Icon shape={icon} /><span class="not-phone">{label}</span>{:else}{label}{/if}
+  <Icon shape="down" />
+</button>
 <Popup {id} {choices} bind:open place={() => button.getBoundingClientRect()} />

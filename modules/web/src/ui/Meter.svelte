@@ -5,11 +5,9 @@
   const { share, text }: { share: number; text: string } = $props();
 </script>
 
-<span class="nowrap"
-  ><span
-    class="meter"
-    class:is-warn={share >= WARNING_SHARE}
-    class:is-bad={share >= CRITICAL_SHARE}
+<span class="nowrap">
+  <span
+    class={['meter', { 'is-warn': share >= WARNING_SHARE, 'is-bad': share >= CRITICAL_SHARE }]}
     style:--v="{Math.round(Math.min(1, share) * 100)}%"
-  ></span>{text}</span
->
+  ></span>{text}
+</span>

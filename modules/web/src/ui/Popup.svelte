@@ -59,7 +59,7 @@
       <button
         role={choice.checked === undefined ? 'menuitem' : 'menuitemcheckbox'}
         aria-checked={choice.checked}
-        class:is-danger={choice.danger}
+        class={{ 'is-danger': choice.danger }}
         aria-disabled={choice.disabled ? 'true' : undefined}
         onclick={() => choose(choice)}
       >

@@ -170,12 +170,12 @@
 
 {#snippet gap(px: number)}{#if long && px > 0}<tr class="gap" aria-hidden="true" style:block-size="{px}px"></tr>{/if}{/snippet}
 
-<table class="table" class:selectable={selected} aria-label={label} aria-rowcount={long ? rows.length + 1 : undefined}>
+<table class={['table', { selectable: selected }]} aria-label={label} aria-rowcount={long ? rows.length + 1 : undefined}>
   <thead bind:this={head}>
     <tr aria-rowindex={long ? 1 : undefined}>
       {#each shown as column, index (column.id)}
         <th
-          class:right={column.right}
+          class={{ right: column.right }}
           aria-sort={view.value.by === column.id ? (view.value.descending ? 'descending' : 'ascending') : undefined}
         >
           {#if selected && index === 0}
@@ -187,53 +187,52 @@
               onchange={event => select(rows, event.currentTarget.checked)}
             />
           {/if}
-          {#if column.partial || fixedOrder}{column.label}{:else}<button class="sort" onclick={() => sortBy(column.id)}
-              >{column.label}</button
-            >{/if}
+          {#if column.partial || fixedOrder}{column.label}{:else}<button class="sort" onclick={() => sortBy(column.id)}>
+              {column.label}
+            </button>{/if}
         </th>
       {/each}
-      <th class="right"
-        >{#if phone.current && !fixedOrder}<Menu quiet label={t('Sort')} about={label} choices={orders} />&emsp;{/if}<Menu
+      <th class="right">
+        {#if phone.current && !fixedOrder}<Menu quiet label={t('Sort')} about={label} choices={orders} />&emsp;{/if}<Menu
           quiet
           label={t('Columns')}
           about={label}
           {choices}
-        /></th
-      >
+        />
+      </th>
     </tr>
   </thead>
   <tbody bind:this={body}>
     {@render gap(offsets[first])}
     {#each drawn as row, position (key(row))}
-      {@const menu = actions?.(row) ?? []}
-      {@const edit = menu.find(choice => choice.label === t('Edit…') && !choice.disabled)}
+      {const menu = $derived(actions?.(row) ?? [])}
+      {const edit = $derived(menu.find(choice => choice.label === t('Edit…') && !choice.disabled))}
       <tr
         data-row={key(row)}
-        class:editable={edit}
+        class={{ editable: edit }}
         onclick={event => isPlainClick(event) && edit?.run?.()}
         aria-rowindex={long ? first + position + 2 : undefined}
         {...dropped && dragging(row)}
         {@attach tracked && measure}
       >
         {#each shown as column, index (column.id)}
-          {@const cell = cells[column.id]}
-          {@const text = column.text(row)}
+          {const cell = $derived(cells[column.id])}
+          {const text = $derived(column.text(row))}
           <td
-            class:right={column.right}
-            class:breaks={column.breaks && LONG_WORD.test(text)}
-            class:nowrap={isDate(text)}
+            class={{ right: column.right, breaks: column.breaks && LONG_WORD.test(text), nowrap: isDate(text) }}
             data-label={index > 0 && text ? column.label : undefined}
-            >{#if selected && index === 0}<input
+          >
+            {#if selected && index === 0}<input
                 type="checkbox"
                 aria-label={t('Select {name}', { name: text })}
                 checked={selected.has(key(row))}
                 onchange={event => select([row], event.currentTarget.checked)}
-              />{/if}{#if cell}{@render cell(row)}{:else}{text}{/if}</td
-          >
+              />{/if}{#if cell}{@render cell(row)}{:else}{text}{/if}
+          </td>
         {/each}
-        <td class="right act"
-          >{#if menu.length}<Menu quiet label={t('Actions')} about={columns[0].text(row)} choices={menu} />{/if}</td
-        >
+        <td class="right act">
+          {#if menu.length}<Menu quiet label={t('Actions')} about={columns[0].text(row)} choices={menu} />{/if}
+        </td>
       </tr>
     {/each}
     {@render gap(offsets[offsets.length - 1] - offsets[end])}

@@ -50,11 +50,11 @@
 </script>
 
 {#snippet end()}
-  <span class="buttons"
-    >{#each buttons as button, index (button.label)}<button class="button" class:is-main={primary && index === 0} onclick={button.run}
-        >{button.label}</button
-      >{/each}</span
-  >
+  <span class="buttons">
+    {#each buttons as button, index (button.label)}<button class={['button', { 'is-main': primary && index === 0 }]} onclick={button.run}>
+        {button.label}
+      </button>{/each}
+  </span>
 {/snippet}
 
 <Section {title} {end}>

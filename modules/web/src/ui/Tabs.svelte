@@ -28,7 +28,7 @@
 </script>
 
 <nav class="tabs" aria-label={label} {@attach reveal}>
-  {#each tabs as tab (tab.id)}<a href={href(tab.id)} data-key={tab.key} aria-current={tab.id === current ? 'page' : undefined}
-      >{#if tab.icon}<Icon shape={tab.icon} />{/if}{tab.label}</a
-    >{/each}
+  {#each tabs as tab (tab.id)}<a href={href(tab.id)} data-key={tab.key} aria-current={tab.id === current ? 'page' : undefined}>
+      {#if tab.icon}<Icon shape={tab.icon} />{/if}{tab.label}
+    </a>{/each}
 </nav>

@@ -78,9 +78,9 @@
     <h2>{t('The run cannot start now')}</h2>
     {#each obstacles as obstacle, index (index)}<p class="text">{obstacle}</p>{/each}
     {#if refuses}<p class="text">
-        <button class="link" onclick={() => (options = { ...options, unmovable: 'stop' })}
-          >{t('Plan to shut down the guests that cannot migrate')}</button
-        >
+        <button class="link" onclick={() => (options = { ...options, unmovable: 'stop' })}>
+          {t('Plan to shut down the guests that cannot migrate')}
+        </button>
       </p>{/if}
   </section>
 {/if}
@@ -102,14 +102,15 @@
         {t('The plan uses the nodes’ present package lists. The run refreshes them first, and may find more packages.')}
       </p>{/if}
     <p>
-      <button class="button is-main" onclick={() => start(options, options.nodes?.split(',') ?? nodes)}
-        >{installs ? t('Start the rolling update…') : t('Start the rolling reboot…')}</button
-      >
+      <button class="button is-main" onclick={() => start(options, options.nodes?.split(',') ?? nodes)}>
+        {installs ? t('Start the rolling update…') : t('Start the rolling reboot…')}
+      </button>
     </p>
   </div>
   <Section title={t('Options')}>
-    {#snippet end()}<button class="link" onclick={() => editOptions(nodes, options, chosen => (options = chosen))}>{t('Edit')}</button
-      >{/snippet}
+    {#snippet end()}<button class="link" onclick={() => editOptions(nodes, options, chosen => (options = chosen))}>
+        {t('Edit')}
+      </button>{/snippet}
     <dl class="props">
       {#each described(options) as [label, value] (label)}<div>
           <dt>{label}</dt>

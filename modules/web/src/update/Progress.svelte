@@ -48,7 +48,7 @@
 {/snippet}
 
 {#if cause || notes.length}
-  <section class="notice" class:is-bad={failed}>
+  <section class={['notice', { 'is-bad': failed }]}>
     <Icon shape="warn" word={t('needs attention')} />
     <h2>{cause ? capital(cause) : t('Warnings')}</h2>
     {#each notes as note, index (index)}<p class="text">{capital(translated(note))}</p>{/each}

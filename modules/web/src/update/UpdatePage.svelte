@@ -53,8 +53,10 @@
       {#if run.state === 'running'}<button
           class="button"
           title={t('Finishes the current node, and does not begin the next.')}
-          onclick={pause}>{t('Pause')}</button
-        >{/if}
+          onclick={pause}
+        >
+          {t('Pause')}
+        </button>{/if}
       {#if run.state === 'paused' || run.state === 'failed'}<button class="button is-main" onclick={resume}>{t('Resume…')}</button>{/if}
       {#if ['running', 'paused', 'failed'].includes(run.state)}<button class="button is-danger" onclick={abort}>{t('Abort…')}</button>{/if}
     </div>

@@ -53,10 +53,10 @@
             <tr>
               <th scope="row">{label}</th>
               {#each nodes as node (node)}
-                {@const cell = cells[node]}
-                <td data-node={cell && node}
-                  >{#if cell}<Status sign={signOf(cell)} />{/if}</td
-                >
+                {const cell = $derived(cells[node])}
+                <td data-node={cell && node}>
+                  {#if cell}<Status sign={signOf(cell)} />{/if}
+                </td>
               {/each}
             </tr>
           {/each}
@@ -68,8 +68,10 @@
                   <button
                     class="button"
                     aria-label={t('Test a failover from {node}', { node })}
-                    onclick={() => askToFailOver(node, nodes[index ? 0 : 1])}>{t('Test a failover…')}</button
+                    onclick={() => askToFailOver(node, nodes[index ? 0 : 1])}
                   >
+                    {t('Test a failover…')}
+                  </button>
                 </td>
               {/each}
             </tr>

@@ -19,11 +19,11 @@
   <div class="lose" role="group" aria-label={label}>
     <span class="dim">{label}</span>
     {#each own as { id, name, nodes }, index (index)}
-      {@const chosen = lose.find(one => one.split('@')[0] === id)}
-      <label class="pick"
-        ><input type="checkbox" checked={chosen !== undefined} onchange={() => choose(chosen ? without(id) : [...lose, id])} />
-        {name}</label
-      >
+      {const chosen = $derived(lose.find(one => one.split('@')[0] === id))}
+      <label class="pick">
+        <input type="checkbox" checked={chosen !== undefined} onchange={() => choose(chosen ? without(id) : [...lose, id])} />
+        {name}
+      </label>
       {#if chosen && nodes.length > 1}
         <select
           aria-label={t('Where {name} fails', { name })}

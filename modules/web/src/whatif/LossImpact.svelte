@@ -21,11 +21,11 @@
 </script>
 
 {#snippet sentences(title: string, lines: string[])}
-  {#if lines.length}<Section {title}
-      ><ul class="lines">
+  {#if lines.length}<Section {title}>
+      <ul class="lines">
         {#each lines as line (line)}<li>{capital(line)}.</li>{/each}
-      </ul></Section
-    >{/if}
+      </ul>
+    </Section>{/if}
 {/snippet}
 
 {#if !forecast.settled}<Problem text={t('The placement of the guests does not stabilize in this simulation.')} />{/if}
@@ -33,7 +33,7 @@
   <Section title={t('Guests')}>
     <ul class="lines">
       {#each impact.guests as guest (guest.sid)}
-        {@const { sid, name, outcome, from, to, seconds, why } = guest}
+        {const { sid, name, outcome, from, to, seconds, why } = $derived(guest)}
         <li>
           <GuestLink {sid} {name} /> <b>{outcomes[outcome]}</b>
           ({from === to ? from : t('from {from} to {to} after {seconds}\u00a0s', { from, to, seconds })})

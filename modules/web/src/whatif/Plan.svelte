@@ -56,10 +56,9 @@
   ];
 </script>
 
-{#snippet end()}{#if targets.length}<span class="not-phone"
-      ><span class="key proof">{t('fencing')}</span><span class="key">{t('starting')}</span><span class="key light">{t('running')}</span
-      ></span
-    >{/if}{/snippet}
+{#snippet end()}{#if targets.length}<span class="not-phone">
+      <span class="key proof">{t('fencing')}</span><span class="key">{t('starting')}</span><span class="key light">{t('running')}</span>
+    </span>{/if}{/snippet}
 
 <Section title={t('Failover plan')} {end}>
   {#if !targets.length}
@@ -86,18 +85,18 @@
             <td colspan="5">
               <b>{t('To {node}', { node: target.node })}</b>
               {#if target.maxmem}
-                <span class="fill"
-                  ><i style:--v="{((target.assigned - target.added) / target.maxmem) * 100}%"></i><i
+                <span class="fill">
+                  <i style:--v="{((target.assigned - target.added) / target.maxmem) * 100}%"></i><i
                     class="new"
                     style:--v="{(target.added / target.maxmem) * 100}%"
-                  ></i></span
-                >
+                  ></i>
+                </span>
               {/if}
               <span class="dim num">{memory(target)}</span>
             </td>
           </tr>
           {#each own as row (row.sid)}
-            {@const guest = guests.get(row.sid)}
+            {const guest = $derived(guests.get(row.sid))}
             <tr>
               <td class="nr num dim">{forecast.restarts.indexOf(row) + 1}</td>
               <td><GuestLink sid={row.sid} name={row.name} /></td>

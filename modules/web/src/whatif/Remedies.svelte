@@ -6,10 +6,12 @@
 </script>
 
 {#each remedies as { label, run, href }, index (label)}
-  {@const look = quiet ? 'link' : index ? 'button' : 'button is-main'}
+  {const look = $derived(quiet ? 'link' : index ? 'button' : 'button is-main')}
   {#if href}<a class={look} {href} aria-label="{label}: {about}">{label}</a>{:else}<button
       class={look}
       onclick={run}
-      aria-label="{label}: {about}">{label}</button
-    >{/if}
+      aria-label="{label}: {about}"
+    >
+      {label}
+    </button>{/if}
 {/each}

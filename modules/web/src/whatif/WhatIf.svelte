@@ -72,19 +72,20 @@
 <div class="stack">
   <div class="lose" role="group" aria-label={t('Nodes to fail')}>
     {#each all as { node } (node)}
-      <label class="pick"
-        ><input
+      <label class="pick">
+        <input
           type="checkbox"
           checked={isLost([node]) || !online.includes(node)}
           disabled={!online.includes(node)}
           onchange={() => toggle([node])}
         />
-        {node}{#if !online.includes(node)}&nbsp;({t('offline')}){/if}</label
-      >
+        {node}{#if !online.includes(node)}&nbsp;({t('offline')}){/if}
+      </label>
     {/each}
-    {#each places as { site, own } (site)}<label class="pick" title={list(own)}
-        ><input type="checkbox" checked={isLost(own)} onchange={() => toggle(own)} /> {t('site {site}', { site })}</label
-      >{/each}
+    {#each places as { site, own } (site)}<label class="pick" title={list(own)}>
+        <input type="checkbox" checked={isLost(own)} onchange={() => toggle(own)} />
+        {t('site {site}', { site })}
+      </label>{/each}
     <span class="dim">{t('All selected items fail together.')} {t('This simulation does not affect the cluster.')}</span>
   </div>
   <Components all={others} {lose} {choose} />

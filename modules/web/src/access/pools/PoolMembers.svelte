@@ -43,9 +43,9 @@
   }
 </script>
 
-{#snippet name(member: Member)}<a href="#/{member.type === 'storage' ? 'storage' : 'guest'}/{encodeURIComponent(idOf(member))}"
-    >{nameOf(member)}</a
-  >{/snippet}
+{#snippet name(member: Member)}<a href="#/{member.type === 'storage' ? 'storage' : 'guest'}/{encodeURIComponent(idOf(member))}">
+    {nameOf(member)}
+  </a>{/snippet}
 
 <TableSection
   name="pool-members"

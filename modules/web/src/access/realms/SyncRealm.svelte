@@ -61,9 +61,9 @@
 >
   <SyncFields bind:sync />
   <p>
-    <button type="button" class="button" aria-busy={busy} onclick={look}
-      >{#if busy}<Icon shape="busy" />{/if}{t('Preview')}</button
-    > <span class="dim">{t('Shows the changes without making them.')}</span>
+    <button type="button" class="button" aria-busy={busy} onclick={look}>
+      {#if busy}<Icon shape="busy" />{/if}{t('Preview')}
+    </button> <span class="dim">{t('Shows the changes without making them.')}</span>
   </p>
   <div role="status">
     {#if preview?.options === options && preview.error}

@@ -62,7 +62,7 @@
       bind:value={form.disk}
     />{/if}
 </div>
-{#if plan.node && plan.offer && !plan.storage}{@const { node } = plan.node}<EnableContent
+{#if plan.node && plan.offer && !plan.storage}{const { node } = $derived(plan.node)}<EnableContent
     {node}
     content="rootdir"
     enabled={() => plan.inventory.updateContent(node)}

@@ -30,11 +30,12 @@
       {#each risks as { text, remedy } (text)}
         <li>
           <Icon shape="warn" tone="warn" />
-          <span
-            >{text}
-            {#if remedy}<button type="button" class="link" onclick={() => Object.assign(plan.chosen, remedy.chosen)}>{remedy.label}</button
-              >{/if}</span
-          >
+          <span>
+            {text}
+            {#if remedy}<button type="button" class="link" onclick={() => Object.assign(plan.chosen, remedy.chosen)}>
+                {remedy.label}
+              </button>{/if}
+          </span>
         </li>
       {/each}
     </ul>

@@ -50,13 +50,13 @@
   <legend>{t('Operating system')}</legend>
   <div class="cards">
     {#each sources as { source, title, text, disabled } (source)}
-      <label class="card"
-        ><span class="check"
-          ><input type="radio" name="source" checked={plan.source === source} {disabled} onchange={() => (plan.chosen.source = source)} /><b
-            >{title}</b
-          ></span
-        ><span class="dim">{text}</span></label
-      >
+      <label class="card">
+        <span class="check">
+          <input type="radio" name="source" checked={plan.source === source} {disabled} onchange={() => (plan.chosen.source = source)} /><b>
+            {title}
+          </b>
+        </span><span class="dim">{text}</span>
+      </label>
     {/each}
   </div>
 </fieldset>
@@ -80,15 +80,15 @@
       />
       {#if store}
         <p class="hint">
-          <a href={address(`storage/${encodeURIComponent(store.storage)}`, { node: plan.node?.node ?? '', content })} onclick={close}
-            >{t('Upload or download an image to {storage}', { storage: store.storage })}</a
-          >
+          <a href={address(`storage/${encodeURIComponent(store.storage)}`, { node: plan.node?.node ?? '', content })} onclick={close}>
+            {t('Upload or download an image to {storage}', { storage: store.storage })}
+          </a>
         </p>
       {:else if plan.offer && may('Datastore.Allocate')}
         <p class="hint">
-          <a href="#/storage" onclick={close}
-            >{cloud ? t('Add the content type Import to a storage') : t('Add the content type ISO image to a storage')}</a
-          >
+          <a href="#/storage" onclick={close}>
+            {cloud ? t('Add the content type Import to a storage') : t('Add the content type ISO image to a storage')}
+          </a>
         </p>
       {/if}
     </div>

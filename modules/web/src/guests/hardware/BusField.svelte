@@ -1,5 +1,6 @@
 <script lang="ts">
   // The bus of a new drive; the drive gets its first free slot.
+  import { untrack } from 'svelte';
   import Field from '../../ui/Field.svelte';
   import { t } from '../../ui/words';
   import { free, type Config } from '../hardware';
@@ -7,7 +8,7 @@
 
   let { config, cd = false, key = $bindable() }: { config: Config; cd?: boolean; key: string } = $props();
 
-  const proposed = key;
+  const proposed = untrack(() => key);
   const options = $derived(
     Object.entries(BUSES)
       .filter(([bus]) => !cd || bus !== 'virtio')

@@ -35,9 +35,9 @@
   {#snippet end(config)}
     {#if !hasCloudInit(config)}
       {#if mayChange(guest, cloudInitDrive) && may('Datastore.AllocateSpace')}
-        <button class="button is-main" onclick={() => addSmallDisk(guest, config, cloudInitKey(config), t('Cloud-init drive'))}
-          >{t('Add a cloud-init drive…')}</button
-        >
+        <button class="button is-main" onclick={() => addSmallDisk(guest, config, cloudInitKey(config), t('Cloud-init drive'))}>
+          {t('Add a cloud-init drive…')}
+        </button>
       {/if}
     {:else if !guest.template && mayOn(`/vms/${guest.vmid}`, 'VM.Config.Cloudinit')}
       <button class="button" onclick={regenerate}>{t('Regenerate image…')}</button>

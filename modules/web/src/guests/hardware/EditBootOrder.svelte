@@ -46,25 +46,29 @@
   <ol class="lines">
     {#each devices as device, index (device.key)}
       <li>
-        <label class="check"
-          ><input type="checkbox" bind:checked={device.on} /><span
-            >{device.kind?.label(device.key) ?? device.key}<br /><span class="dim">{device.kind?.text(config, device.key)}</span></span
-          ></label
-        >
+        <label class="check">
+          <input type="checkbox" bind:checked={device.on} /><span>
+            {device.kind?.label(device.key) ?? device.key}<br /><span class="dim">{device.kind?.text(config, device.key)}</span>
+          </span>
+        </label>
         <button
           type="button"
           class="button"
           aria-label="{t('Move up')}: {device.key}"
           aria-disabled={index === 0}
-          onclick={event => move(index, index - 1, event.currentTarget)}>↑</button
+          onclick={event => move(index, index - 1, event.currentTarget)}
         >
+          ↑
+        </button>
         <button
           type="button"
           class="button"
           aria-label="{t('Move down')}: {device.key}"
           aria-disabled={index === devices.length - 1}
-          onclick={event => move(index, index + 1, event.currentTarget)}>↓</button
+          onclick={event => move(index, index + 1, event.currentTarget)}
         >
+          ↓
+        </button>
       </li>
     {/each}
   </ol>

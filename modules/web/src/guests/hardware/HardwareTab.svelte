@@ -12,7 +12,7 @@
 
 <SettingList {guest} title={t('Hardware')} kinds={DEVICES}>
   {#snippet end(config)}
-    {@const choices = additions(guest, config)}
+    {const choices = $derived(additions(guest, config))}
     {#if choices.length}<Menu main label={t('Add')} about={t('Hardware')} {choices} />{/if}
   {/snippet}
 </SettingList>

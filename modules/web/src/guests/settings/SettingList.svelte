@@ -54,10 +54,10 @@
     {@render children?.(config)}
     <dl class="props settings">
       {#each rows as row (row.key)}
-        {@const subject = { guest, config, key: row.key, label: row.label }}
-        {@const allowed = !config.lock && mayChange(guest, row.kind, `${configs.running[row.key] ?? ''},${config[row.key] ?? ''}`)}
-        {@const changeable = allowed && row.next !== undefined}
-        {@const choices = changeable ? (row.kind.actions?.(subject) ?? []) : []}
+        {const subject = $derived({ guest, config, key: row.key, label: row.label })}
+        {const allowed = $derived(!config.lock && mayChange(guest, row.kind, `${configs.running[row.key] ?? ''},${config[row.key] ?? ''}`))}
+        {const changeable = $derived(allowed && row.next !== undefined)}
+        {const choices = $derived(changeable ? (row.kind.actions?.(subject) ?? []) : [])}
         <div>
           <dt><DeviceIcon key={row.key} {config} />{row.label}</dt>
           <dd>
@@ -66,8 +66,9 @@
               <p>
                 <span class="badge is-warn">{t('Pending')}</span>
                 {row.next ?? t('to be removed')}
-                {#if allowed}<button class="link" aria-label="{t('Revert')}: {row.label}" onclick={() => revert(row)}>{t('Revert')}</button
-                  >{/if}
+                {#if allowed}<button class="link" aria-label="{t('Revert')}: {row.label}" onclick={() => revert(row)}>
+                    {t('Revert')}
+                  </button>{/if}
               </p>
             {/if}
           </dd>
@@ -76,8 +77,10 @@
             {#if changeable && (row.kind.editor || row.kind.inputs)}<button
                 class="link"
                 aria-label="{t('Edit')}: {row.label}"
-                onclick={() => edit(row.kind, subject)}>{t('Edit')}</button
-              >{/if}
+                onclick={() => edit(row.kind, subject)}
+              >
+                {t('Edit')}
+              </button>{/if}
           </dd>
         </div>
       {/each}

@@ -67,8 +67,10 @@
 {#snippet notafter(each: CertificateRow)}
   <span class="nowrap">{day(each.notafter)}</span>
   {#if remaining(each) > 0}<span class="dim nowrap">{t('in {time}', { time: duration(remaining(each)) })}</span>{:else}<span
-      class="badge is-bad">{t('expired')}</span
-    >{/if}
+      class="badge is-bad"
+    >
+      {t('expired')}
+    </span>{/if}
 {/snippet}
 
 <TableSection

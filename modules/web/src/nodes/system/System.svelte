@@ -105,14 +105,16 @@
 {#snippet edit(allowed: unknown, what: string, run: () => void)}{#if allowed}<button
       class="link"
       aria-label={t('Edit: {what}', { what })}
-      onclick={run}>{t('Edit')}</button
-    >{/if}{/snippet}
+      onclick={run}
+    >
+      {t('Edit')}
+    </button>{/if}{/snippet}
 
 {#snippet values(fields: FormField[], known: Record<string, string>, absent: string)}
   <dl class="props">
     {#each fields as { name, label } (name)}<div>
         <dt>{label}</dt>
-        <dd class:dim={!known[name]}>{known[name] || absent}</dd>
+        <dd class={{ dim: !known[name] }}>{known[name] || absent}</dd>
       </div>{/each}
   </dl>
 {/snippet}

@@ -59,8 +59,9 @@
     <p class="buttons">
       {#if isRoot()}
         {#if key.data.state === 'none'}<button class="button" onclick={create}>{t('Create a key…')}</button>{/if}
-        {#if present}<button class="button" class:is-main={key.data.state === 'unexported'} onclick={save}>{t('Export the key…')}</button
-          >{/if}
+        {#if present}<button class={['button', { 'is-main': key.data.state === 'unexported' }]} onclick={save}>
+            {t('Export the key…')}
+          </button>{/if}
         <button class="button" onclick={load}>{t('Import a key…')}</button>
       {:else}
         <span class="dim">{t('Only root@pam manages keys.')}</span>
