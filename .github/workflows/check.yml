@@ -32,6 +32,7 @@ jobs:
         with:
           fetch-depth: 0 # tests build earlier releases from their commits
           persist-credentials: false
+      - uses: ./.github/actions/build-tools
       - name: Install a portable JDK, because Debian 12 has none
         if: matrix.debian == '12'
         uses: actions/setup-java@v4
@@ -92,6 +93,7 @@ jobs:
         with:
           fetch-depth: 0
           persist-credentials: false
+      - uses: ./.github/actions/build-tools
       - name: Install a portable JDK, because Debian 12 has none
         if: matrix.debian == '12'
         uses: actions/setup-java@v4

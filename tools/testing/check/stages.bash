@@ -92,8 +92,7 @@ begin_runs() {
   rm -rf "$compiled_sources" target/check.prepared
   busy_before=$(busy_seconds)
   JAVA_HOME=$(bin/find-jdk)
-  # The option silences a warning of Debian's Maven about its own libraries.
-  export JAVA_HOME MAVEN_OPTS="${MAVEN_OPTS:-} --sun-misc-unsafe-memory-access=allow"
+  export JAVA_HOME
 }
 
 run_stages() { # fast, gate or merge

@@ -28,7 +28,7 @@ community_general() { # the clients' root file system
 }
 
 clients_are_fetched() {
-  command -v npm >/dev/null || "$root/bin/install-packages" console
+  "$root/bin/require-node"
   "$root/bin/debian-root" bookworm "${client_packages//$'\n'/}" clients >"$work/clients"
   mkdir -p "$libraries"
   exec 9>"$libraries/lock"

@@ -42,6 +42,7 @@ public final class CorosyncHandle implements AutoCloseable {
    * @param initialize is given an arena that lives as long as the connection
    * @param terminate the library's {@code *_finalize(handle)}
    */
+  @SuppressWarnings("MustBeClosedChecker") // close() frees the arena
   public static CorosyncHandle open(String call, Initialize initialize, NativeFunction terminate)
       throws CorosyncUnavailable {
     Arena arena = Arena.ofShared();

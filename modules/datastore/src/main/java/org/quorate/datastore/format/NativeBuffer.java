@@ -15,6 +15,7 @@ public final class NativeBuffer implements AutoCloseable {
   private MemorySegment memory = MemorySegment.NULL;
 
   /** A buffer with undefined content, which is valid until the next call. */
+  @SuppressWarnings("MustBeClosedChecker") // close() frees the arena
   public ByteBuffer take(int bytes) {
     if (arena == null || memory.byteSize() < bytes) {
       close();

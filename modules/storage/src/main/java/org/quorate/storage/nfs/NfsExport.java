@@ -32,7 +32,9 @@ final class NfsExport implements AutoCloseable {
   private static final int SIZE_WORD = 7;
   private static final int TEXT_MAX = 4096;
 
+  @SuppressWarnings("MustBeClosedChecker") // close() frees the arena
   private final Arena arena = Arena.ofConfined();
+
   private final MemorySegment context =
       (MemorySegment) Libnfs.call("nfs_init_context", ADDRESS, List.of());
 

@@ -59,7 +59,9 @@ public final class FileCalls implements AutoCloseable {
   private static final MethodHandle UNLINK =
       call("unlink", FunctionDescriptor.of(JAVA_INT, ADDRESS));
 
+  @SuppressWarnings("MustBeClosedChecker") // close() frees the arena
   private final Arena arena = Arena.ofShared();
+
   private final MemorySegment state = arena.allocate(Linker.Option.captureStateLayout());
   private final MemorySegment path = arena.allocate(PATH_BYTES);
   private final MemorySegment otherPath = arena.allocate(PATH_BYTES);

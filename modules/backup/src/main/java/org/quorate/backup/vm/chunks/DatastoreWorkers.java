@@ -50,6 +50,7 @@ public final class DatastoreWorkers implements Closeable {
   /** The buffers that are not in use. */
   private final Queue<ByteBuffer> buffers = new ConcurrentLinkedQueue<>();
 
+  @SuppressWarnings("MustBeClosedChecker") // close() frees the arena
   private final Arena memory = Arena.ofShared();
 
   /** Cleanups that wait for the threads to end. */
@@ -114,15 +115,14 @@ public final class DatastoreWorkers implements Closeable {
   /** A failure is thrown by the next wait. */
   synchronized void submit(Uninterruptible.Action work) {
     pending++;
-    threads.execute(
-        () -> {
-          try {
-            work.run();
-            ended(null);
-          } catch (IOException | InterruptedException | RuntimeException | LinkageError failed) {
-            ended(failed);
-          }
-        });
+    threads.execute(() -> {
+      try {
+        work.run();
+        ended(null);
+      } catch (IOException | InterruptedException | RuntimeException | LinkageError failed) {
+        ended(failed);
+      }
+    });
   }
 
   private synchronized void ended(@Nullable Throwable failed) {
@@ -162,17 +162,16 @@ public final class DatastoreWorkers implements Closeable {
   /** Begins a backup, which {@link #close} ends. */
   public BackupWriter begin(Datastore store) throws IOException {
     BackupWriter begun = store.begin();
-    deferred.add(
-        () -> {
-          try {
-            begun.close();
-          } catch (IOException left) {
-            log.warn(
-                "cannot remove the temporary files of a backup in datastore '{}': {}",
-                storage,
-                ErrorText.describe(left));
-          }
-        });
+    deferred.add(() -> {
+      try {
+        begun.close();
+      } catch (IOException left) {
+        log.warn(
+            "cannot remove the temporary files of a backup in datastore '{}': {}",
+            storage,
+            ErrorText.describe(left));
+      }
+    });
     return begun;
   }
 
@@ -184,12 +183,11 @@ public final class DatastoreWorkers implements Closeable {
         Thread.ofPlatform()
             .daemon()
             .name("backup-cleanup")
-            .start(
-                () -> {
-                  threads.close();
-                  memory.close();
-                  deferred.forEach(Runnable::run);
-                });
+            .start(() -> {
+              threads.close();
+              memory.close();
+              deferred.forEach(Runnable::run);
+            });
     Uninterruptible.run(() -> closing.join(CLOSE_TIMEOUT.toMillis()));
   }
 }
