@@ -308,18 +308,17 @@ class ArchitectureTest {
   Stream<DynamicTest> arrowsPointUpTheTable() {
     return MAY_USE.entrySet().stream()
         .sorted(Map.Entry.comparingByKey())
-        .map(
-            room ->
-                DynamicTest.dynamicTest(
-                    room.getKey() + " uses only " + room.getValue(),
-                    () ->
-                        noClasses()
-                            .that()
-                            .resideInAPackage("org.quorate." + room.getKey() + "..")
-                            .should()
-                            .dependOnClassesThat()
-                            .resideInAnyPackage(forbidden(room.getKey(), room.getValue()))
-                            .check(QUORATE)));
+        .map(room ->
+            DynamicTest.dynamicTest(
+                room.getKey() + " uses only " + room.getValue(),
+                () ->
+                    noClasses()
+                        .that()
+                        .resideInAPackage("org.quorate." + room.getKey() + "..")
+                        .should()
+                        .dependOnClassesThat()
+                        .resideInAnyPackage(forbidden(room.getKey(), room.getValue()))
+                        .check(QUORATE)));
   }
 
   @Test
@@ -365,11 +364,10 @@ class ArchitectureTest {
             QUORATE.that(MANY_GUESTS).stream()
                 .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
                 .filter(use -> qemu.test(use.getTargetClass()))
-                .map(
-                    use ->
-                        new Edge(
-                            topLevel(use.getOriginClass()).getName(),
-                            topLevel(use.getTargetClass()).getName()))
+                .map(use ->
+                    new Edge(
+                        topLevel(use.getOriginClass()).getName(),
+                        topLevel(use.getTargetClass()).getName()))
                 .distinct())
         .isEmpty();
   }
@@ -419,10 +417,9 @@ class ArchitectureTest {
   private static Stream<String> callersOf(String guestClass, String method) {
     return ProductClasses.installed()
         .flatMap(type -> type.getCodeUnitAccessesFromSelf().stream())
-        .filter(
-            call ->
-                call.getName().equals(method)
-                    && call.getTargetOwner().getName().equals("org.quorate." + guestClass))
+        .filter(call ->
+            call.getName().equals(method)
+                && call.getTargetOwner().getName().equals("org.quorate." + guestClass))
         .map(call -> topLevel(call.getOriginOwner()).getSimpleName())
         .distinct();
   }
@@ -436,42 +433,41 @@ class ArchitectureTest {
   @TestFactory
   Stream<DynamicTest> machinesTouchNothingOfTheWorld() {
     return MACHINES.stream()
-        .map(
-            machine ->
-                DynamicTest.dynamicTest(
-                    machine,
-                    () -> {
-                      noClasses()
-                          .that()
-                          .resideInAPackage(machine)
-                          .should()
-                          .dependOnClassesThat()
-                          .resideInAnyPackage(
-                              "java.io",
-                              "java.nio.file..",
-                              "java.nio.channels..",
-                              "java.net..",
-                              "java.sql..",
-                              "java.util.concurrent..",
-                              "java.lang.foreign..",
-                              "org.slf4j..")
-                          .check(QUORATE);
-                      noClasses()
-                          .that()
-                          .resideInAPackage(machine)
-                          .should()
-                          .callMethod(System.class, "currentTimeMillis")
-                          .orShould()
-                          .callMethod(System.class, "nanoTime")
-                          .orShould()
-                          .callMethod(java.time.Instant.class, "now")
-                          .orShould()
-                          .callMethod(Math.class, "random")
-                          .orShould()
-                          .dependOnClassesThat()
-                          .areAssignableTo(Thread.class)
-                          .check(QUORATE);
-                    }));
+        .map(machine ->
+            DynamicTest.dynamicTest(
+                machine,
+                () -> {
+                  noClasses()
+                      .that()
+                      .resideInAPackage(machine)
+                      .should()
+                      .dependOnClassesThat()
+                      .resideInAnyPackage(
+                          "java.io",
+                          "java.nio.file..",
+                          "java.nio.channels..",
+                          "java.net..",
+                          "java.sql..",
+                          "java.util.concurrent..",
+                          "java.lang.foreign..",
+                          "org.slf4j..")
+                      .check(QUORATE);
+                  noClasses()
+                      .that()
+                      .resideInAPackage(machine)
+                      .should()
+                      .callMethod(System.class, "currentTimeMillis")
+                      .orShould()
+                      .callMethod(System.class, "nanoTime")
+                      .orShould()
+                      .callMethod(java.time.Instant.class, "now")
+                      .orShould()
+                      .callMethod(Math.class, "random")
+                      .orShould()
+                      .dependOnClassesThat()
+                      .areAssignableTo(Thread.class)
+                      .check(QUORATE);
+                }));
   }
 
   @Test

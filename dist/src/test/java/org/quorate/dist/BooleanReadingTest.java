@@ -65,16 +65,15 @@ class BooleanReadingTest {
     List<String> scanned = new ArrayList<>();
     Documents.SOURCES
         .files()
-        .forEach(
-            (path, text) -> {
-              String file = path.toString();
-              if (file.contains("/src/main/java/") && !TOOLS.matcher(file).matches()) {
-                scanned.add(file);
-                text.lines()
-                    .filter(line -> COMPARISON.matcher(line).find() && !isExempt(file, line))
-                    .forEach(line -> found.add(path.getFileName() + ": " + line.strip()));
-              }
-            });
+        .forEach((path, text) -> {
+          String file = path.toString();
+          if (file.contains("/src/main/java/") && !TOOLS.matcher(file).matches()) {
+            scanned.add(file);
+            text.lines()
+                .filter(line -> COMPARISON.matcher(line).find() && !isExempt(file, line))
+                .forEach(line -> found.add(path.getFileName() + ": " + line.strip()));
+          }
+        });
     assertThat(scanned).anyMatch(file -> file.endsWith("VmConfig.java"));
     assertThat(found).as("use org.quorate.model.config.Flag").isEmpty();
   }

@@ -45,10 +45,8 @@ class ChangeScopesTest {
 
   private static ChangeScope expected(Method method) {
     return EXPECTED.entrySet().stream()
-        .filter(
-            scope ->
-                method.verb() != Verb.GET
-                    && scope.getValue().stream().anyMatch(name(method)::matches))
+        .filter(scope ->
+            method.verb() != Verb.GET && scope.getValue().stream().anyMatch(name(method)::matches))
         .map(Map.Entry::getKey)
         .findFirst()
         .orElse(ChangeScope.NONE);

@@ -221,12 +221,11 @@ class CodingRulesTest {
     List<String> found = new ArrayList<>();
     Documents.SOURCES
         .files()
-        .forEach(
-            (file, source) -> {
-              if (file.toString().contains("/src/main/")) {
-                Documents.unnamedReleases(source).forEach(one -> found.add(file + ": " + one));
-              }
-            });
+        .forEach((file, source) -> {
+          if (file.toString().contains("/src/main/")) {
+            Documents.unnamedReleases(source).forEach(one -> found.add(file + ": " + one));
+          }
+        });
     assertThat(found).as("name the last release that needs the code, such as 0.2.0").isEmpty();
   }
 
@@ -276,16 +275,14 @@ class CodingRulesTest {
                 .flatMap(type -> type.getCodeUnitAccessesFromSelf().stream())
                 .filter(call -> refusals.contains(call.getTargetOwner().getName()))
                 .filter(call -> takes(call, String.class) && !takes(call, Message.class))
-                .map(
-                    call ->
-                        REFUSE_WITHOUT_CODE.keySet().stream()
-                            .filter(
-                                exempt ->
-                                    call.getOriginOwner()
-                                        .getName()
-                                        .startsWith("org.quorate." + exempt + "."))
-                            .findFirst()
-                            .orElseGet(call::getDescription))
+                .map(call ->
+                    REFUSE_WITHOUT_CODE.keySet().stream()
+                        .filter(exempt ->
+                            call.getOriginOwner()
+                                .getName()
+                                .startsWith("org.quorate." + exempt + "."))
+                        .findFirst()
+                        .orElseGet(call::getDescription))
                 .distinct())
         .containsExactlyInAnyOrderElementsOf(REFUSE_WITHOUT_CODE.keySet());
   }
@@ -345,9 +342,8 @@ class CodingRulesTest {
     Set<JavaClass> types = field.getType().getAllInvolvedRawTypes();
     boolean key =
         types.stream()
-            .anyMatch(
-                type ->
-                    type.isAssignableTo(PrivateKey.class) || type.isAssignableTo(SecretKey.class));
+            .anyMatch(type ->
+                type.isAssignableTo(PrivateKey.class) || type.isAssignableTo(SecretKey.class));
     boolean text = types.stream().anyMatch(type -> type.isEquivalentTo(String.class));
     return !field.getModifiers().contains(JavaModifier.STATIC)
         && (key

@@ -70,15 +70,14 @@ final class Documents {
     Map<Path, String> texts = new TreeMap<>(DOCUMENTS);
     SOURCES
         .files()
-        .forEach(
-            (file, source) -> {
-              StringBuilder comments = new StringBuilder();
-              Matcher comment = COMMENT.matcher(source);
-              while (comment.find()) {
-                comments.append(comment.group()).append('\n');
-              }
-              texts.put(file, comments.toString());
-            });
+        .forEach((file, source) -> {
+          StringBuilder comments = new StringBuilder();
+          Matcher comment = COMMENT.matcher(source);
+          while (comment.find()) {
+            comments.append(comment.group()).append('\n');
+          }
+          texts.put(file, comments.toString());
+        });
     return texts;
   }
 
@@ -89,14 +88,12 @@ final class Documents {
   private static Sources sources() {
     Map<Path, String> files = read(".java");
     Map<String, List<Path>> types = new TreeMap<>();
-    files.forEach(
-        (file, source) ->
-            DECLARED
-                .matcher(source)
-                .results()
-                .forEach(
-                    type ->
-                        types.computeIfAbsent(type.group(1), any -> new ArrayList<>()).add(file)));
+    files.forEach((file, source) ->
+        DECLARED
+            .matcher(source)
+            .results()
+            .forEach(
+                type -> types.computeIfAbsent(type.group(1), any -> new ArrayList<>()).add(file)));
     return new Sources(files, types);
   }
 

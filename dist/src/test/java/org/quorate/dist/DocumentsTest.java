@@ -116,12 +116,11 @@ class DocumentsTest {
     Map<Path, String> texts = new TreeMap<>(documents());
     SOURCES
         .files()
-        .forEach(
-            (file, source) -> {
-              if (file.toString().contains("/src/main/")) {
-                texts.put(file, source);
-              }
-            });
+        .forEach((file, source) -> {
+          if (file.toString().contains("/src/main/")) {
+            texts.put(file, source);
+          }
+        });
     List<String> found = new ArrayList<>();
     texts.forEach((file, text) -> nonStandard(text).forEach(one -> found.add(file + ": " + one)));
     assertThat(found).isEmpty();
@@ -183,11 +182,10 @@ class DocumentsTest {
   void pagesNameTheReleaseThatTheyMean() {
     List<String> found = new ArrayList<>();
     documents()
-        .forEach(
-            (file, text) ->
-                Documents.unnamedReleases(text).stream()
-                    .filter(phrase -> !phrase.equals("previous release"))
-                    .forEach(phrase -> found.add(file + ": " + phrase)));
+        .forEach((file, text) ->
+            Documents.unnamedReleases(text).stream()
+                .filter(phrase -> !phrase.equals("previous release"))
+                .forEach(phrase -> found.add(file + ": " + phrase)));
     assertThat(found).as("write the release's number").isEmpty();
   }
 
@@ -195,15 +193,13 @@ class DocumentsTest {
   void testsThatAreNamedExist() {
     List<String> missing = new ArrayList<>();
     texts()
-        .forEach(
-            (file, text) ->
-                matches(TEST, text)
-                    .filter(
-                        named ->
-                            named.group(2) == null
-                                ? !SOURCES.types().containsKey(named.group(1))
-                                : !SOURCES.has(named.group(1), named.group(2)))
-                    .forEach(named -> missing.add(file + ": " + named.group())));
+        .forEach((file, text) ->
+            matches(TEST, text)
+                .filter(named ->
+                    named.group(2) == null
+                        ? !SOURCES.types().containsKey(named.group(1))
+                        : !SOURCES.has(named.group(1), named.group(2)))
+                .forEach(named -> missing.add(file + ": " + named.group())));
     assertThat(missing).isEmpty();
   }
 
@@ -211,15 +207,12 @@ class DocumentsTest {
   void classesThatDocumentsNameExist() {
     List<String> missing = new ArrayList<>();
     documents()
-        .forEach(
-            (file, text) ->
-                matches(TYPE, text)
-                    .filter(
-                        named ->
-                            !SOURCES.types().containsKey(named.group(1))
-                                || named.group(2) != null
-                                    && !SOURCES.has(named.group(1), named.group(2)))
-                    .forEach(named -> missing.add(file + ": " + named.group())));
+        .forEach((file, text) ->
+            matches(TYPE, text)
+                .filter(named ->
+                    !SOURCES.types().containsKey(named.group(1))
+                        || named.group(2) != null && !SOURCES.has(named.group(1), named.group(2)))
+                .forEach(named -> missing.add(file + ": " + named.group())));
     assertThat(missing).isEmpty();
   }
 
@@ -235,13 +228,12 @@ class DocumentsTest {
 
     List<String> missing = new ArrayList<>();
     texts()
-        .forEach(
-            (file, text) ->
-                matches(OWN_PAGE, text)
-                    .map(MatchResult::group)
-                    .filter(page -> !page.startsWith("docs/interop")) // QEMU's
-                    .filter(page -> !pages.contains(page) && !Files.exists(ROOT.resolve(page)))
-                    .forEach(page -> missing.add(file + ": " + page)));
+        .forEach((file, text) ->
+            matches(OWN_PAGE, text)
+                .map(MatchResult::group)
+                .filter(page -> !page.startsWith("docs/interop")) // QEMU's
+                .filter(page -> !pages.contains(page) && !Files.exists(ROOT.resolve(page)))
+                .forEach(page -> missing.add(file + ": " + page)));
     assertThat(missing).isEmpty();
   }
 
@@ -249,12 +241,11 @@ class DocumentsTest {
   void linksLeadSomewhere() {
     List<String> missing = new ArrayList<>();
     documents()
-        .forEach(
-            (file, text) ->
-                matches(LINK, text)
-                    .filter(link -> !link.group(1).contains("://"))
-                    .filter(link -> !leadsSomewhere(file, link.group(1), link.group(2)))
-                    .forEach(link -> missing.add(file + ": " + link.group())));
+        .forEach((file, text) ->
+            matches(LINK, text)
+                .filter(link -> !link.group(1).contains("://"))
+                .filter(link -> !leadsSomewhere(file, link.group(1), link.group(2)))
+                .forEach(link -> missing.add(file + ": " + link.group())));
     assertThat(missing).isEmpty();
   }
 
@@ -262,12 +253,11 @@ class DocumentsTest {
   void scriptsThatAreNamedExist() {
     List<String> missing = new ArrayList<>();
     texts()
-        .forEach(
-            (file, text) ->
-                matches(SCRIPT, text)
-                    .map(MatchResult::group)
-                    .filter(script -> !Files.exists(ROOT.resolve(script)))
-                    .forEach(script -> missing.add(file + ": " + script)));
+        .forEach((file, text) ->
+            matches(SCRIPT, text)
+                .map(MatchResult::group)
+                .filter(script -> !Files.exists(ROOT.resolve(script)))
+                .forEach(script -> missing.add(file + ": " + script)));
     assertThat(missing).isEmpty();
   }
 
@@ -279,18 +269,15 @@ class DocumentsTest {
     List<String> missing = new ArrayList<>();
     List<String> found = new ArrayList<>();
     documents()
-        .forEach(
-            (file, text) ->
-                typed(text)
-                    .flatMap(line -> matches(command, line))
-                    .forEach(
-                        named -> {
-                          found.add(named.group());
-                          tables
-                              .unknown(named.group(1), named.group(2))
-                              .ifPresent(
-                                  wrong -> missing.add(file + ": " + named.group() + ": " + wrong));
-                        }));
+        .forEach((file, text) ->
+            typed(text)
+                .flatMap(line -> matches(command, line))
+                .forEach(named -> {
+                  found.add(named.group());
+                  tables
+                      .unknown(named.group(1), named.group(2))
+                      .ifPresent(wrong -> missing.add(file + ": " + named.group() + ": " + wrong));
+                }));
     assertThat(missing).isEmpty();
     assertThat(found).contains("pvecm status", "./lab demo").hasSizeGreaterThan(100);
   }
@@ -300,14 +287,13 @@ class DocumentsTest {
     List<String> missing = new ArrayList<>();
     List<String> found = new ArrayList<>();
     documents()
-        .forEach(
-            (file, text) ->
-                matches(FILE, text)
-                    .map(MatchResult::group)
-                    .peek(found::add)
-                    .filter(named -> !named.contains("..."))
-                    .filter(named -> !existsBeside(file, named))
-                    .forEach(named -> missing.add(file + ": " + named)));
+        .forEach((file, text) ->
+            matches(FILE, text)
+                .map(MatchResult::group)
+                .peek(found::add)
+                .filter(named -> !named.contains("..."))
+                .filter(named -> !existsBeside(file, named))
+                .forEach(named -> missing.add(file + ": " + named)));
     assertThat(missing).isEmpty();
     assertThat(found).contains("tools/simulator/src/test/resources/scenarios");
   }
@@ -324,20 +310,18 @@ class DocumentsTest {
     }
     List<String> missing = new ArrayList<>();
     documents()
-        .forEach(
-            (file, text) ->
-                matches(PACKAGE, text)
-                    .map(named -> named.group(1))
-                    .filter(named -> modules.contains(named.replaceFirst("\\..*", "")))
-                    .filter(named -> !FILE_ENDINGS.contains(named.replaceFirst(".*\\.", "")))
-                    .filter(named -> !packages.contains(named))
-                    .forEach(named -> missing.add(file + ": " + named)));
+        .forEach((file, text) ->
+            matches(PACKAGE, text)
+                .map(named -> named.group(1))
+                .filter(named -> modules.contains(named.replaceFirst("\\..*", "")))
+                .filter(named -> !FILE_ENDINGS.contains(named.replaceFirst(".*\\.", "")))
+                .filter(named -> !packages.contains(named))
+                .forEach(named -> missing.add(file + ": " + named)));
     documents()
-        .forEach(
-            (file, text) ->
-                matches(PLACED_TYPE, text)
-                    .filter(named -> !isIn(named.group(1), named.group(2)))
-                    .forEach(named -> missing.add(file + ": " + named.group())));
+        .forEach((file, text) ->
+            matches(PLACED_TYPE, text)
+                .filter(named -> !isIn(named.group(1), named.group(2)))
+                .forEach(named -> missing.add(file + ": " + named.group())));
     assertThat(missing).isEmpty();
     assertThat(packages).contains("ha.crm");
   }
@@ -347,37 +331,34 @@ class DocumentsTest {
   void noLineIsAParagraph() {
     List<String> tooLong = new ArrayList<>();
     documents()
-        .forEach(
-            (file, text) ->
-                text.lines()
-                    .filter(line -> line.length() > LINE_MAX)
-                    .forEach(line -> tooLong.add(file + ": " + line.substring(0, 60) + "…")));
+        .forEach((file, text) ->
+            text.lines()
+                .filter(line -> line.length() > LINE_MAX)
+                .forEach(line -> tooLong.add(file + ": " + line.substring(0, 60) + "…")));
     assertThat(tooLong).isEmpty();
   }
 
   @Test
   void eachPartStaysWithinItsTotal() {
-    WORDS_MAX.forEach(
-        (part, max) -> {
-          long words =
-              documents().entrySet().stream()
-                  .filter(page -> page.getKey().startsWith(part))
-                  .filter(page -> !GENERATED.matcher(page.getKey().toString()).matches())
-                  .mapToLong(page -> matches(WORD, page.getValue()).count())
-                  .sum();
-          assertThat(words).as("words of " + part).isBetween(1L, max);
-        });
+    WORDS_MAX.forEach((part, max) -> {
+      long words =
+          documents().entrySet().stream()
+              .filter(page -> page.getKey().startsWith(part))
+              .filter(page -> !GENERATED.matcher(page.getKey().toString()).matches())
+              .mapToLong(page -> matches(WORD, page.getValue()).count())
+              .sum();
+      assertThat(words).as("words of " + part).isBetween(1L, max);
+    });
   }
 
   @Test
   void theChangelogOfEachReleaseIsShort() {
     assertThat(documents().get(Path.of("CHANGELOG.md")).split("(?m)^## ", -1))
         .hasSizeGreaterThan(3)
-        .allSatisfy(
-            release ->
-                assertThat(matches(WORD, release).count())
-                    .as(release.lines().findFirst().orElseThrow())
-                    .isLessThanOrEqualTo(RELEASE_WORDS_MAX));
+        .allSatisfy(release ->
+            assertThat(matches(WORD, release).count())
+                .as(release.lines().findFirst().orElseThrow())
+                .isLessThanOrEqualTo(RELEASE_WORDS_MAX));
   }
 
   @Test

@@ -17,13 +17,13 @@ import org.quorate.health.Words;
 record FindingsPage(SortedMap<String, String> templates) {
   private static final String HEAD =
       """
-    # Findings
+      # Findings
 
-    The problems that [`quorate doctor`](../guide/monitoring.md#quorate-doctor) and the console report, by check. This page is generated from the sources.
+      The problems that [`quorate doctor`](../guide/monitoring.md#quorate-doctor) and the console report, by check. This page is generated from the sources.
 
-    In `quorate doctor --output-format json`, a finding's code is `title-coded.code`, and `title-coded.args` has the values of the words in *italics*. Scripts should match the code, not the text.
-    Where several remedies are listed, the finding gives those that apply.
-    """;
+      In `quorate doctor --output-format json`, a finding's code is `title-coded.code`, and `title-coded.args` has the values of the words in *italics*. Scripts should match the code, not the text.
+      Where several remedies are listed, the finding gives those that apply.
+      """;
 
   /** For the findings whose text another component words. */
   private static final Map<String, String> TITLES =
@@ -102,13 +102,12 @@ record FindingsPage(SortedMap<String, String> templates) {
     String quoted =
         Pattern.compile("(?<!\\S)'([a-z][^']*)'")
             .matcher(plural)
-            .replaceAll(
-                command ->
-                    "`"
-                        + argument
-                            .matcher(command.group(1))
-                            .replaceAll(name -> name.group(1).toUpperCase(Locale.ROOT))
-                        + "`");
+            .replaceAll(command ->
+                "`"
+                    + argument
+                        .matcher(command.group(1))
+                        .replaceAll(name -> name.group(1).toUpperCase(Locale.ROOT))
+                    + "`");
     return argument.matcher(quoted).replaceAll("*$1*").replace("|", "\\|");
   }
 }

@@ -23,14 +23,13 @@ class FindingsPageTest {
     SortedMap<String, String> templates = new TreeMap<>();
     Documents.SOURCES
         .files()
-        .forEach(
-            (file, source) -> {
-              if (file.toString().contains("/src/main/") && source.contains("Message.of(")) {
-                call.matcher(source.replaceAll("\"\\s*\\+\\s*\"", ""))
-                    .results()
-                    .forEach(found -> templates.put(found.group(1), found.group(2)));
-              }
-            });
+        .forEach((file, source) -> {
+          if (file.toString().contains("/src/main/") && source.contains("Message.of(")) {
+            call.matcher(source.replaceAll("\"\\s*\\+\\s*\"", ""))
+                .results()
+                .forEach(found -> templates.put(found.group(1), found.group(2)));
+          }
+        });
     return templates;
   }
 
@@ -50,9 +49,8 @@ class FindingsPageTest {
   void eachFindingHasARemedyAndEachRemedyAFinding() {
     assertThat(PAGE.findings()).isNotEmpty().noneMatch(code -> PAGE.remedies(code).isEmpty());
     assertThat(PAGE.codes("remedy."))
-        .allMatch(
-            remedy ->
-                PAGE.findings().stream().anyMatch(code -> FindingsPage.applies(remedy, code)));
+        .allMatch(remedy ->
+            PAGE.findings().stream().anyMatch(code -> FindingsPage.applies(remedy, code)));
   }
 
   @Test

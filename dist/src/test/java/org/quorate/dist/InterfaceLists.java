@@ -49,13 +49,12 @@ final class InterfaceLists {
     return Stream.concat(
             parameters.declared().stream()
                 .sorted(Comparator.comparing(Parameters.Declared::name))
-                .map(
-                    one ->
-                        String.join(
-                            ":",
-                            one.name(),
-                            one.type().schema(),
-                            one.required() ? "required" : "optional")),
+                .map(one ->
+                    String.join(
+                        ":",
+                        one.name(),
+                        one.type().schema(),
+                        one.required() ? "required" : "optional")),
             parameters.families().stream()
                 .map(family -> "/" + family.names() + "/:" + family.type().schema()))
         .collect(Collectors.joining("; "));

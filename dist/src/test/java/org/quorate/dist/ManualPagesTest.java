@@ -188,11 +188,10 @@ class ManualPagesTest {
       return Support.IMPLEMENTED;
     }
     return reported(option, with)
-        .orElseGet(
-            () ->
-                with.equals(run(command, List.of(), option.name()))
-                    ? Support.SILENTLY_IGNORED
-                    : Support.IMPLEMENTED);
+        .orElseGet(() ->
+            with.equals(run(command, List.of(), option.name()))
+                ? Support.SILENTLY_IGNORED
+                : Support.IMPLEMENTED);
   }
 
   /** What the command, or the method that got the option, says about it. */
@@ -204,13 +203,12 @@ class ManualPagesTest {
     return outcome.sent().stream()
         .filter(call -> call.parameters().containsKey(name))
         .findFirst()
-        .map(
-            call ->
-                !option.takesValue() && Flag.parse(call.parameters().get(name)).isEmpty()
-                    ? Support.UNKNOWN // the flag took the next option for its value
-                    : declared(
-                        name,
-                        MethodTable.find(methods, call.verb(), call.path()).method().parameters()));
+        .map(call ->
+            !option.takesValue() && Flag.parse(call.parameters().get(name)).isEmpty()
+                ? Support.UNKNOWN // the flag took the next option for its value
+                : declared(
+                    name,
+                    MethodTable.find(methods, call.verb(), call.path()).method().parameters()));
   }
 
   private static Support declared(String name, Parameters schema) {
@@ -222,9 +220,8 @@ class ManualPagesTest {
                 .filter(one -> one.names().matcher(name).matches())
                 .map(Parameters.Family::description))
         .findFirst()
-        .map(
-            text ->
-                text.matches("(Has no|No) effect: .+") ? Support.NO_EFFECT : Support.IMPLEMENTED)
+        .map(text ->
+            text.matches("(Has no|No) effect: .+") ? Support.NO_EFFECT : Support.IMPLEMENTED)
         .orElse(Support.UNKNOWN);
   }
 

@@ -94,13 +94,12 @@ class OutsideProgramsTest {
     List<String> missing = new ArrayList<>();
     Documents.SOURCES
         .files()
-        .forEach(
-            (file, source) -> {
-              if (file.startsWith("modules") && file.toString().contains("/src/main/java/")) {
-                String name = file.getFileName().toString().replace(".java", "");
-                unlistedInClass(name, source).forEach(word -> missing.add(name + ": " + word));
-              }
-            });
+        .forEach((file, source) -> {
+          if (file.startsWith("modules") && file.toString().contains("/src/main/java/")) {
+            String name = file.getFileName().toString().replace(".java", "");
+            unlistedInClass(name, source).forEach(word -> missing.add(name + ": " + word));
+          }
+        });
     assertThat(missing)
         .as("add each to docs/internals/verdicts.md; a word that is no program to OTHER_WORDS")
         .isEmpty();
@@ -139,15 +138,14 @@ class OutsideProgramsTest {
             .collect(Collectors.toCollection(TreeSet::new));
     Documents.SOURCES
         .files()
-        .forEach(
-            (file, source) -> {
-              if (source.contains("\n@Tag(Suite." + "VERDICTS)")) {
-                assertThat(file.toString())
-                    .as("the script selects by name")
-                    .endsWith("VerdictTest.java");
-                run.add(file.getFileName().toString().replace(".java", ""));
-              }
-            });
+        .forEach((file, source) -> {
+          if (source.contains("\n@Tag(Suite." + "VERDICTS)")) {
+            assertThat(file.toString())
+                .as("the script selects by name")
+                .endsWith("VerdictTest.java");
+            run.add(file.getFileName().toString().replace(".java", ""));
+          }
+        });
     assertThat(
             ROWS.stream()
                 .filter(row -> row.endsWith("| 12, 13 |"))

@@ -242,22 +242,21 @@ class ReleasedInterfacesTest {
     }
     Map<String, CommandSpec> programs = new HashMap<>();
     Set<String> changed = new TreeSet<>();
-    commands.forEach(
-        (command, options) -> {
-          CommandSpec program =
-              programs.computeIfAbsent(command.getFirst(), name -> spec(name, List.of()));
-          for (String option : options) {
-            // Numbered options, such as --net0, never had abbreviations.
+    commands.forEach((command, options) -> {
+      CommandSpec program =
+          programs.computeIfAbsent(command.getFirst(), name -> spec(name, List.of()));
+      for (String option : options) {
+        // Numbered options, such as --net0, never had abbreviations.
 
-            for (int end = 3; end < option.length() && !option.matches(".*[a-z]0"); end++) {
-              String prefix = option.substring(0, end);
-              if (options.stream().filter(one -> one.startsWith(prefix)).count() == 1
-                  && !keepsMeaning(program, command, prefix, option)) {
-                changed.add(String.join(" ", command) + " " + prefix);
-              }
-            }
+        for (int end = 3; end < option.length() && !option.matches(".*[a-z]0"); end++) {
+          String prefix = option.substring(0, end);
+          if (options.stream().filter(one -> one.startsWith(prefix)).count() == 1
+              && !keepsMeaning(program, command, prefix, option)) {
+            changed.add(String.join(" ", command) + " " + prefix);
           }
-        });
+        }
+      }
+    });
     assertThat(changed)
         .containsExactlyInAnyOrderElementsOf(LOST_ABBREVIATIONS.getOrDefault(release, Set.of()));
   }
@@ -281,9 +280,8 @@ class ReleasedInterfacesTest {
       daemon.methods().stream()
           .filter(
               method -> (method.verb() + " " + method.path()).equals(fields[0] + " " + fields[1]))
-          .forEach(
-              method ->
-                  method.parameters().declared().forEach(one -> types.put(one.name(), one.type())));
+          .forEach(method ->
+              method.parameters().declared().forEach(one -> types.put(one.name(), one.type())));
       Set<String> now = new TreeSet<>(types.keySet());
       now.addAll(Pvesh.ownOptions());
       for (String name : before) {

@@ -46,12 +46,11 @@ class ReleasedSchemaTest {
   /** All concern the parameter encryption-key, of which 0.3.0 refused every value. */
   private static final List<String> FORMERLY_REFUSED =
       Stream.of("post /storage: ", "put /storage/{storage}: ")
-          .flatMap(
-              method ->
-                  Stream.of(
-                      method
-                          + "needed [/storage, Datastore.Allocate], needs [/storage, Datastore.Allocate, root@pam]",
-                      method + "encryption-key has another maxLength"))
+          .flatMap(method ->
+              Stream.of(
+                  method
+                      + "needed [/storage, Datastore.Allocate], needs [/storage, Datastore.Allocate, root@pam]",
+                  method + "encryption-key has another maxLength"))
           .toList();
 
   /** Applies only to a datastore and the storage that holds it; 0.3.0 has no datastores. */
@@ -206,15 +205,14 @@ class ReleasedSchemaTest {
     }
     Map<String, JsonNode> parameters = parameters(now);
     parameters(was)
-        .forEach(
-            (name, schema) -> {
-              JsonNode today = parameters.get(name);
-              if (today == null) {
-                found.add(name + " is gone");
-              } else {
-                narrowed(schema, today).forEach(limit -> found.add(name + " has another " + limit));
-              }
-            });
+        .forEach((name, schema) -> {
+          JsonNode today = parameters.get(name);
+          if (today == null) {
+            found.add(name + " is gone");
+          } else {
+            narrowed(schema, today).forEach(limit -> found.add(name + " has another " + limit));
+          }
+        });
     return found;
   }
 
@@ -244,11 +242,8 @@ class ReleasedSchemaTest {
     // An unsupported parameter took only the spellings of "off", as a boolean does too.
     boolean wasRefused = was.path("description").asString("").startsWith("Not supported: ");
     return now.propertyNames().stream()
-        .filter(
-            limit ->
-                !(wasRefused
-                    && limit.equals("type")
-                    && now.path(limit).asString("").equals("boolean")))
+        .filter(limit ->
+            !(wasRefused && limit.equals("type") && now.path(limit).asString("").equals("boolean")))
         .filter(limit -> !admits(limit, was.path(limit), now.path(limit)))
         .sorted()
         .toList();

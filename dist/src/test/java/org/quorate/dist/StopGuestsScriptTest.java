@@ -36,7 +36,8 @@ class StopGuestsScriptTest {
     String endsAfterFiveProbes =
         """
         echo "$*" >>calls
-        while [ "$1" = create ] && [ "$(wc -l <calls)" -le 5 ]; do sleep 0.1; done""";
+        while [ "$1" = create ] && [ "$(wc -l <calls)" -le 5 ]; do sleep 0.1; done\
+        """;
     assertThat(run(endsAfterFiveProbes)).isZero();
     assertThat(directory.resolve("calls")).content().contains("create /nodes/localhost/stopall");
   }

@@ -184,11 +184,10 @@ class SuitesTest {
             .filter(row -> row.length > 5 && !row[0].startsWith("smoke"))
             .flatMap(row -> Stream.of(row[5].split(" ")))
             .map(path -> path.replaceFirst("(\\w+):", "modules/$1/src/main/java/org/quorate/$1/"))
-            .map(
-                path ->
-                    Path.of(
-                        path.replace("modules/laboratory", "tools/laboratory")
-                            .replace("quorate/laboratory", "quorate/lab")))
+            .map(path ->
+                Path.of(
+                    path.replace("modules/laboratory", "tools/laboratory")
+                        .replace("quorate/laboratory", "quorate/lab")))
             .toList();
     assertThat(covered).allSatisfy(path -> assertThat(ROOT.resolve(path)).exists());
     assertThat(Documents.SOURCES.files().keySet())

@@ -57,12 +57,10 @@ class SurfaceTest {
         .filter(type -> !module(type).equals(module))
         .flatMap(SurfaceTest::used)
         .filter(type -> module(type).equals(module))
-        .forEach(
-            type ->
-                used.computeIfAbsent(
-                        type.getPackageName().substring("org.quorate.".length()),
-                        _ -> new TreeSet<>())
-                    .add(type.getSimpleName()));
+        .forEach(type ->
+            used.computeIfAbsent(
+                    type.getPackageName().substring("org.quorate.".length()), _ -> new TreeSet<>())
+                .add(type.getSimpleName()));
     List<String> lines =
         used.entrySet().stream()
             .flatMap(one -> one.getValue().stream().map(name -> one.getKey() + "." + name))

@@ -55,11 +55,10 @@ class AcmeStoryTest {
         var _ = new ClusterFsStandIn(directory.resolve("clusterfs.sock"), etcPve, false);
         ApiDaemon daemon = Product.start(directory)) {
       FutureTask<Void> serving =
-          new FutureTask<>(
-              () -> {
-                daemon.serve();
-                return null;
-              });
+          new FutureTask<>(() -> {
+            daemon.serve();
+            return null;
+          });
       Thread.ofPlatform().start(serving);
       try {
         port = await().until(daemon::port, Optional::isPresent).orElseThrow();

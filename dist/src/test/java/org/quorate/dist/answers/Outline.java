@@ -35,11 +35,10 @@ final class Outline {
 
   static String text(Map<String, List<String>> outline) {
     StringBuilder text = new StringBuilder();
-    outline.forEach(
-        (heading, lines) -> {
-          text.append(heading).append('\n');
-          lines.forEach(line -> text.append(INDENT).append(line).append('\n'));
-        });
+    outline.forEach((heading, lines) -> {
+      text.append(heading).append('\n');
+      lines.forEach(line -> text.append(INDENT).append(line).append('\n'));
+    });
     return text.toString();
   }
 

@@ -184,12 +184,11 @@ class ReleasedAnswersTest {
   private static List<Difference> differences(String release) throws IOException {
     List<Difference> differences = new ArrayList<>();
     recorded(release)
-        .forEach(
-            (request, facts) -> {
-              List<String> now = shapes.get(request);
-              (now == null ? List.of("it is not sent any more") : Shape.differences(facts, now))
-                  .forEach(text -> differences.add(new Difference(request, text)));
-            });
+        .forEach((request, facts) -> {
+          List<String> now = shapes.get(request);
+          (now == null ? List.of("it is not sent any more") : Shape.differences(facts, now))
+              .forEach(text -> differences.add(new Difference(request, text)));
+        });
     return differences;
   }
 
@@ -206,12 +205,11 @@ class ReleasedAnswersTest {
   /** The GET methods that answered a request with status 200. */
   private static Set<String> answered(Map<String, List<String>> byRequest) {
     Set<String> methods = new TreeSet<>();
-    byRequest.forEach(
-        (request, facts) -> {
-          if (request.startsWith("GET ") && facts.contains("status" + Shape.IS + 200)) {
-            method(request.substring("GET ".length()).split("\\?", 2)[0]).ifPresent(methods::add);
-          }
-        });
+    byRequest.forEach((request, facts) -> {
+      if (request.startsWith("GET ") && facts.contains("status" + Shape.IS + 200)) {
+        method(request.substring("GET ".length()).split("\\?", 2)[0]).ifPresent(methods::add);
+      }
+    });
     return methods;
   }
 

@@ -102,18 +102,17 @@ final class Shape {
     var before = bySubject(recorded);
     var after = bySubject(now);
     List<String> differences = new ArrayList<>();
-    before.forEach(
-        (subject, was) -> {
-          Set<String> is = after.getOrDefault(subject, Set.of());
-          if (is.isEmpty()) {
-            differences.add(subject + " is gone");
-          } else if (!is.stream()
-              .allMatch(
-                  one -> was.contains(one) || (one.equals("integer") && was.contains("number")))) {
-            differences.add(
-                "%s was %s, is %s".formatted(subject, String.join("|", was), String.join("|", is)));
-          }
-        });
+    before.forEach((subject, was) -> {
+      Set<String> is = after.getOrDefault(subject, Set.of());
+      if (is.isEmpty()) {
+        differences.add(subject + " is gone");
+      } else if (!is.stream()
+          .allMatch(
+              one -> was.contains(one) || (one.equals("integer") && was.contains("number")))) {
+        differences.add(
+            "%s was %s, is %s".formatted(subject, String.join("|", was), String.join("|", is)));
+      }
+    });
     return differences;
   }
 

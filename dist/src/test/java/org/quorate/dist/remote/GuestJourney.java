@@ -92,9 +92,8 @@ final class GuestJourney {
 
   List<GuestOperation> operations() {
     return OPERATIONS.stream()
-        .filter(
-            operation ->
-                guest.storages.takeSnapshots(guest.type) || operation != GuestOperation.ROLLBACK)
+        .filter(operation ->
+            guest.storages.takeSnapshots(guest.type) || operation != GuestOperation.ROLLBACK)
         .toList();
   }
 

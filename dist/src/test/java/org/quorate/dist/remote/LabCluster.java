@@ -87,11 +87,10 @@ final class LabCluster implements TestedCluster {
   @Override
   public NodeName nodeOf(int vmid) {
     return nodes().stream()
-        .filter(
-            node ->
-                Stream.of(GuestType.values())
-                    .map(type -> etcPve().resolve(type.configPath(node, new VmId(vmid))))
-                    .anyMatch(Files::exists))
+        .filter(node ->
+            Stream.of(GuestType.values())
+                .map(type -> etcPve().resolve(type.configPath(node, new VmId(vmid))))
+                .anyMatch(Files::exists))
         .findFirst()
         .orElse(current);
   }

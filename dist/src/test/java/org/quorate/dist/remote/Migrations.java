@@ -58,12 +58,11 @@ final class Migrations {
   /** Waits until the site has neither a configuration nor a volume with that ID. */
   static void awaitAbsent(Site site, int vmid) {
     await()
-        .untilAsserted(
-            () -> {
-              assertThat(site.run("pvesm list local")).doesNotContain("-" + vmid + "-");
-              assertThat(site.run("qm list") + site.run("pct list"))
-                  .doesNotContainPattern("(?m)^ *" + vmid + " ");
-            });
+        .untilAsserted(() -> {
+          assertThat(site.run("pvesm list local")).doesNotContain("-" + vmid + "-");
+          assertThat(site.run("qm list") + site.run("pct list"))
+              .doesNotContainPattern("(?m)^ *" + vmid + " ");
+        });
   }
 
   static String program(String... argv) throws IOException, InterruptedException {

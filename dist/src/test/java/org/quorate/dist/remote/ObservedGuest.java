@@ -157,12 +157,11 @@ record ObservedGuest(TestedCluster site, GuestType type, int vmid) {
       add(parts, Belonging.FIREWALL_RULES, rules);
     }
     options()
-        .forEach(
-            (key, value) -> {
-              if (rules.contains("enable: 1") && value.contains("firewall=1")) {
-                add(parts, Belonging.FILTERING, key);
-              }
-            });
+        .forEach((key, value) -> {
+          if (rules.contains("enable: 1") && value.contains("firewall=1")) {
+            add(parts, Belonging.FILTERING, key);
+          }
+        });
   }
 
   private void addEntries(Map<Belonging, SortedSet<String>> parts) throws IOException {
@@ -171,12 +170,8 @@ record ObservedGuest(TestedCluster site, GuestType type, int vmid) {
     }
     // A job's direction changes when its guest moves.
     entries("replication.cfg", "\n\n")
-        .forEach(
-            job ->
-                add(
-                    parts,
-                    Belonging.REPLICATION_JOBS,
-                    job.replaceAll("\n\t(source|target) .*", "")));
+        .forEach(job ->
+            add(parts, Belonging.REPLICATION_JOBS, job.replaceAll("\n\t(source|target) .*", "")));
     entries("ha/resources.cfg", "\n\n").forEach(entry -> add(parts, Belonging.HA_RESOURCE, entry));
     for (String line : entries("user.cfg", "\n")) {
       boolean pool = line.startsWith("pool:");

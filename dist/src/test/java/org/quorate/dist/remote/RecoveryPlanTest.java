@@ -122,11 +122,10 @@ class RecoveryPlanTest {
     assertThat(west.run("quorate recovery list")).contains("failed");
     await()
         .atMost(LIMIT)
-        .until(
-            () ->
-                west.attempt("quorate doctor")
-                    .toString()
-                    .contains("the last test of recovery plan 'mail' failed"));
+        .until(() ->
+            west.attempt("quorate doctor")
+                .toString()
+                .contains("the last test of recovery plan 'mail' failed"));
   }
 
   @Test

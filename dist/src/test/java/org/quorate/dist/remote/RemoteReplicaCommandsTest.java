@@ -89,14 +89,10 @@ class RemoteReplicaCommandsTest {
         .contains("keep-minutes=15");
     assertThat(west.refusal("quorate remote replica activate 100 " + points.getFirst()))
         .contains("does not own");
-    assertThatThrownBy(
-            () ->
-                east.api(west)
-                    .call(
-                        "POST",
-                        "/cluster/remote-replicas/100/remove",
-                        Map.of(),
-                        Duration.ofMinutes(1)))
+    assertThatThrownBy(() ->
+            east.api(west)
+                .call(
+                    "POST", "/cluster/remote-replicas/100/remove", Map.of(), Duration.ofMinutes(1)))
         .hasMessageContaining("Permission check failed");
 
     assertThat(west.run("quorate remote replica verify 100"))

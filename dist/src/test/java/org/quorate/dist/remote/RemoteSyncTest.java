@@ -78,21 +78,20 @@ class RemoteSyncTest {
   private static void awaitReplicaOf(int vmid, Path image) {
     await()
         .atMost(LIMIT)
-        .until(
-            () -> {
-              try (Stream<Path> volumes = Files.walk(west.storage().resolve("images/" + vmid))) {
-                for (Path volume : volumes.filter(Files::isRegularFile).toList()) {
-                  List<String> compare =
-                      List.of("qemu-img", "compare", "-U", image.toString(), volume.toString());
-                  if (Program.run(compare, LIMIT).exitCode() == 0) {
-                    return true;
-                  }
-                }
-                return false;
-              } catch (NoSuchFileException notYet) {
-                return false;
+        .until(() -> {
+          try (Stream<Path> volumes = Files.walk(west.storage().resolve("images/" + vmid))) {
+            for (Path volume : volumes.filter(Files::isRegularFile).toList()) {
+              List<String> compare =
+                  List.of("qemu-img", "compare", "-U", image.toString(), volume.toString());
+              if (Program.run(compare, LIMIT).exitCode() == 0) {
+                return true;
               }
-            });
+            }
+            return false;
+          } catch (NoSuchFileException notYet) {
+            return false;
+          }
+        });
   }
 
   private static JsonNode status(int vmid) throws IOException {

@@ -232,11 +232,10 @@ class SecondClusterRulesTest {
     // For some seconds after its stop, the other copy's status may still count as a run.
     await()
         .atMost(LIMIT)
-        .untilAsserted(
-            () -> {
-              west.run("quorate remote resolve 400 --keep there");
-              east.run("quorate remote sync 400 west");
-            });
+        .untilAsserted(() -> {
+          west.run("quorate remote resolve 400 --keep there");
+          east.run("quorate remote sync 400 west");
+        });
     east.run("quorate recovery switchover p400");
     assertThat(new ObservedGuest(west, GuestType.VM, 400).parts().get(Belonging.DISKS))
         .isEqualTo(new ObservedGuest(east, GuestType.VM, 400).parts().get(Belonging.DISKS));

@@ -192,11 +192,10 @@ public final class Site implements TestedCluster, Closeable {
       ProcessHandle.allProcesses()
           .filter(process -> process.info().command().orElse("").contains("qemu"))
           .filter(process -> commandLine(process).contains(own))
-          .forEach(
-              process -> {
-                process.destroyForcibly();
-                await().until(() -> commandLine(process).isEmpty());
-              });
+          .forEach(process -> {
+            process.destroyForcibly();
+            await().until(() -> commandLine(process).isEmpty());
+          });
     }
   }
 

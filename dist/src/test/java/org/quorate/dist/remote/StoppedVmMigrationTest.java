@@ -152,11 +152,10 @@ class StoppedVmMigrationTest {
 
     Set<String> stored = ConcurrentHashMap.newKeySet(); // in the encoding of its file
     west.link()
-        .cutWhen(
-            () -> {
-              stored.addAll(storedEndpoints());
-              return false;
-            });
+        .cutWhen(() -> {
+          stored.addAll(storedEndpoints());
+          return false;
+        });
 
     String log =
         east.run(
@@ -291,17 +290,16 @@ class StoppedVmMigrationTest {
     Path image = directory.resolve("image-" + vmid);
     long halfway = west.link().bytes() + (1 << 20);
     west.link()
-        .cutWhen(
-            () -> {
-              boolean reached =
-                  phase.equals("copying")
-                      ? west.link().bytes() > halfway
-                      : phases(watched).contains(phase);
-              if (reached) {
-                save(victim, image);
-              }
-              return reached;
-            });
+        .cutWhen(() -> {
+          boolean reached =
+              phase.equals("copying")
+                  ? west.link().bytes() > halfway
+                  : phases(watched).contains(phase);
+          if (reached) {
+            save(victim, image);
+          }
+          return reached;
+        });
 
     var unused = east.attempt("qm remote-migrate " + vmid + " west --delete");
     assertThat(image).exists();
@@ -400,14 +398,13 @@ class StoppedVmMigrationTest {
     Path image = directory.resolve("image-133");
     long halfway = west.link().bytes() + (1 << 20);
     west.link()
-        .cutWhen(
-            () -> {
-              boolean reached = west.link().bytes() > halfway;
-              if (reached) {
-                save(east, image);
-              }
-              return reached;
-            });
+        .cutWhen(() -> {
+          boolean reached = west.link().bytes() > halfway;
+          if (reached) {
+            save(east, image);
+          }
+          return reached;
+        });
     east.refusal("qm remote-migrate 133 west");
 
     restore(east, image, "pve", "state");

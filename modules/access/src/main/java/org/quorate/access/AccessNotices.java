@@ -32,21 +32,20 @@ public final class AccessNotices {
       readers.put(file.path(), file::notices);
     }
     List<FileNotice> notices = new ArrayList<>();
-    readers.forEach(
-        (path, reader) -> {
-          try {
-            tree.read(path).map(reader).ifPresent(notices::addAll);
-          } catch (IOException | InvalidInput unreadable) {
-            notices.add(
-                new FileNotice(
-                    path,
-                    0,
-                    Message.of(
-                        "access.file-unreadable",
-                        "cannot read the file, so logins that depend on it are refused: {cause}",
-                        ErrorText.message(unreadable))));
-          }
-        });
+    readers.forEach((path, reader) -> {
+      try {
+        tree.read(path).map(reader).ifPresent(notices::addAll);
+      } catch (IOException | InvalidInput unreadable) {
+        notices.add(
+            new FileNotice(
+                path,
+                0,
+                Message.of(
+                    "access.file-unreadable",
+                    "cannot read the file, so logins that depend on it are refused: {cause}",
+                    ErrorText.message(unreadable))));
+      }
+    });
     return notices;
   }
 }

@@ -72,14 +72,13 @@ final class EmptyValues {
     parameters.replaceAll(
         (name, value) -> value.isBlank() ? schema.emptyAs(name).orElse(value) : value);
     Set<String> cleared = new LinkedHashSet<>();
-    parameters.forEach(
-        (name, value) -> {
-          if (isEmpty(schema, name, value)
-              && isField(method, name)
-              && (update || schema.isOmittedIfEmpty(name) || isCreated(method, name))) {
-            cleared.add(name);
-          }
-        });
+    parameters.forEach((name, value) -> {
+      if (isEmpty(schema, name, value)
+          && isField(method, name)
+          && (update || schema.isOmittedIfEmpty(name) || isCreated(method, name))) {
+        cleared.add(name);
+      }
+    });
     parameters.keySet().removeAll(cleared);
     if (update && !cleared.isEmpty()) {
       Set<String> delete = new LinkedHashSet<>(Type.Items.split(given.getOrDefault(DELETE, "")));

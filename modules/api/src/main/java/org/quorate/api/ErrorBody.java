@@ -45,10 +45,9 @@ public final class ErrorBody {
         body.get(ERRORS + CodedText.SUFFIX) instanceof Map<?, ?> sent ? sent : Map.of();
     Map<String, Message> errors = new LinkedHashMap<>();
     if (body.get(ERRORS) instanceof Map<?, ?> given) {
-      given.forEach(
-          (name, why) ->
-              errors.put(
-                  String.valueOf(name), CodedText.message(String.valueOf(why), coded.get(name))));
+      given.forEach((name, why) ->
+          errors.put(
+              String.valueOf(name), CodedText.message(String.valueOf(why), coded.get(name))));
     }
     Message why =
         body.get(MESSAGE) instanceof String sent

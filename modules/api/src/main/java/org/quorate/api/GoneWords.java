@@ -28,11 +28,10 @@ final class GoneWords {
   static ApiException invalid(Collection<String> names, Message message) {
     boolean gone =
         names.stream()
-            .anyMatch(
-                name ->
-                    Pattern.compile("['.:]" + Pattern.quote(name) + "'? does not exist")
-                        .matcher(message.text())
-                        .find());
+            .anyMatch(name ->
+                Pattern.compile("['.:]" + Pattern.quote(name) + "'? does not exist")
+                    .matcher(message.text())
+                    .find());
     return gone
         ? ApiException.of(Refused.missing(message))
         : new ApiException(BAD_REQUEST, message);

@@ -36,12 +36,11 @@ final class Indexes {
       }
     }
     List<Method> indexes = new ArrayList<>();
-    below.forEach(
-        (path, names) -> {
-          if (there.add(PathTemplate.shape(path))) {
-            indexes.add(index(path, names));
-          }
-        });
+    below.forEach((path, names) -> {
+      if (there.add(PathTemplate.shape(path))) {
+        indexes.add(index(path, names));
+      }
+    });
     return indexes;
   }
 

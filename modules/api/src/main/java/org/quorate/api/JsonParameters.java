@@ -30,17 +30,16 @@ public final class JsonParameters {
               MAX_PARAMETERS));
     }
     Map<String, String> out = new LinkedHashMap<>();
-    object.forEach(
-        (key, value) -> {
-          String name = String.valueOf(key);
-          if (value instanceof List<?> list) {
-            List<String> items = new ArrayList<>();
-            list.forEach(item -> items.add(scalar(name, item)));
-            out.put(name, String.join("\0", items));
-          } else if (value != null) {
-            out.put(name, scalar(name, value));
-          }
-        });
+    object.forEach((key, value) -> {
+      String name = String.valueOf(key);
+      if (value instanceof List<?> list) {
+        List<String> items = new ArrayList<>();
+        list.forEach(item -> items.add(scalar(name, item)));
+        out.put(name, String.join("\0", items));
+      } else if (value != null) {
+        out.put(name, scalar(name, value));
+      }
+    });
     return out;
   }
 

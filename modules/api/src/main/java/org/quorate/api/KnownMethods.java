@@ -92,11 +92,9 @@ public final class KnownMethods {
         .filter(known -> known.verb() == verb)
         .filter(known -> PathTemplate.of(known.path()).match(path).isPresent())
         .findFirst()
-        .map(
-            known ->
-                elsewhere(known.area())
-                    .orElse(
-                        Message.of("unsupported.not-yet", "Quorate does not support this yet")));
+        .map(known ->
+            elsewhere(known.area())
+                .orElse(Message.of("unsupported.not-yet", "Quorate does not support this yet")));
   }
 
   private static List<Known> read() {

@@ -128,10 +128,8 @@ public final class MethodTable {
     List<String> segments = PathTemplate.decoded(path);
     List<Method> fitting =
         methods.stream()
-            .filter(
-                method ->
-                    method.verb() == verb
-                        && PathTemplate.of(method.path()).match(segments).isPresent())
+            .filter(method ->
+                method.verb() == verb && PathTemplate.of(method.path()).match(segments).isPresent())
             .toList();
     MethodSet set = () -> fitting.isEmpty() ? methods : fitting;
     return new MethodTable(List.of(set)).find(verb, path);

@@ -83,17 +83,16 @@ final class ParameterValidator {
   private Map<String, String> withoutRepeatedVariables(
       Map<String, String> variables, Map<String, String> given) {
     Map<String, String> own = new LinkedHashMap<>(given);
-    variables.forEach(
-        (name, value) -> {
-          String repeated = own.remove(name);
-          if (repeated != null && !repeated.equals(value)) {
-            errors.put(
-                name,
-                Message.of(
-                    "parameter.contradicts-path",
-                    "duplicate parameter (already defined in URI) with conflicting values!"));
-          }
-        });
+    variables.forEach((name, value) -> {
+      String repeated = own.remove(name);
+      if (repeated != null && !repeated.equals(value)) {
+        errors.put(
+            name,
+            Message.of(
+                "parameter.contradicts-path",
+                "duplicate parameter (already defined in URI) with conflicting values!"));
+      }
+    });
     return own;
   }
 

@@ -60,14 +60,13 @@ final class PermissionEnforcer {
     Privileges.Held held =
         privileges
             .of(user)
-            .orElseThrow(
-                () ->
-                    new ApiException(
-                        401,
-                        Message.of(
-                            "access.user-inactive",
-                            "'{user}' does not exist, is disabled or has expired",
-                            user)));
+            .orElseThrow(() ->
+                new ApiException(
+                    401,
+                    Message.of(
+                        "access.user-inactive",
+                        "'{user}' does not exist, is disabled or has expired",
+                        user)));
     try {
       new Check(user, held, values(found, parameters), null).require(permission);
     } catch (IOException noGuardRunsYet) {

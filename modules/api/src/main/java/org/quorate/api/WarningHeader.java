@@ -49,9 +49,8 @@ public final class WarningHeader {
       Object coded =
           headers
               .apply(CODED)
-              .map(
-                  json ->
-                      JsonMapper.shared().readValue(Base64.getDecoder().decode(json), Object.class))
+              .map(json ->
+                  JsonMapper.shared().readValue(Base64.getDecoder().decode(json), Object.class))
               .map(CodedText::read)
               .orElse(null);
       return coded instanceof List<?> all

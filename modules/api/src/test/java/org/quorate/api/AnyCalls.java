@@ -255,14 +255,13 @@ public final class AnyCalls {
   private String path(Method method, boolean right) {
     return VARIABLE
         .matcher(method.path())
-        .replaceAll(
-            variable ->
-                java.util.regex.Matcher.quoteReplacement(
-                    switch (variable.group(1)) {
-                      case "node" -> "node1";
-                      case "vmid" -> right ? "100" : any(List.of("7", "x", "100"));
-                      default -> right ? any(PLAIN).replace("/", "%2F") : "..%2F%0A";
-                    }));
+        .replaceAll(variable ->
+            java.util.regex.Matcher.quoteReplacement(
+                switch (variable.group(1)) {
+                  case "node" -> "node1";
+                  case "vmid" -> right ? "100" : any(List.of("7", "x", "100"));
+                  default -> right ? any(PLAIN).replace("/", "%2F") : "..%2F%0A";
+                }));
   }
 
   private <T> T any(List<T> values) {

@@ -27,13 +27,12 @@ class ChangeAttributorTest {
         .start(() -> assertThat(onBehalf.call(ALICE, () -> "done")).isEqualTo("done"))
         .join();
     assertThat(recorded).containsExactly("alice@pve platform");
-    assertThatThrownBy(
-            () ->
-                onBehalf.call(
-                    ALICE,
-                    () -> {
-                      throw ApiException.failed(Message.verbatim("no"));
-                    }))
+    assertThatThrownBy(() ->
+            onBehalf.call(
+                ALICE,
+                () -> {
+                  throw ApiException.failed(Message.verbatim("no"));
+                }))
         .isInstanceOf(ApiException.class)
         .hasMessageContaining("no");
   }

@@ -27,17 +27,16 @@ class MethodTableTest {
 
   private final MethodTable table =
       new MethodTable(
-          List.of(
-              () ->
-                  List.of(
-                      method("/vm/{vmid}", Permission.on("/vms/{vmid}", "VM.Audit"), schema()),
-                      method("/vm/special", Permission.rootOnly(), Parameters.none()),
-                      method("/all", Permission.anyUser(), Parameters.none()),
-                      method("/between/nodes", Permission.nodesOnly(), Parameters.none()),
-                      method(
-                          "/either/{node}",
-                          Permission.anyOn("/nodes/{node}", "Sys.Audit", "Sys.Modify"),
-                          Parameters.none()))));
+          List.of(() ->
+              List.of(
+                  method("/vm/{vmid}", Permission.on("/vms/{vmid}", "VM.Audit"), schema()),
+                  method("/vm/special", Permission.rootOnly(), Parameters.none()),
+                  method("/all", Permission.anyUser(), Parameters.none()),
+                  method("/between/nodes", Permission.nodesOnly(), Parameters.none()),
+                  method(
+                      "/either/{node}",
+                      Permission.anyOn("/nodes/{node}", "Sys.Audit", "Sys.Modify"),
+                      Parameters.none()))));
 
   private static Method method(String path, Permission permission, Parameters parameters) {
     return new Method(
@@ -136,10 +135,9 @@ class MethodTableTest {
     assertThatThrownBy(
             () -> table.answer(table.find(Verb.GET, "/either/n1"), EVE, Map.of(), NO_TASKS))
         .hasMessage("Permission check failed (/nodes/n1, Sys.Audit|Sys.Modify)");
-    assertThatThrownBy(
-            () ->
-                table.answer(
-                    table.find(Verb.GET, "/all"), Caller.nobody("10.0.0.9"), Map.of(), NO_TASKS))
+    assertThatThrownBy(() ->
+            table.answer(
+                table.find(Verb.GET, "/all"), Caller.nobody("10.0.0.9"), Map.of(), NO_TASKS))
         .hasMessage("No ticket");
     assertThat(table.answer(table.find(Verb.GET, "/all"), EVE, Map.of(), NO_TASKS))
         .isEqualTo("/all{}");
@@ -158,19 +156,18 @@ class MethodTableTest {
   void aHandlersRefusalOfInputIsA400() {
     MethodTable refusing =
         new MethodTable(
-            List.of(
-                () ->
-                    List.of(
-                        new Method(
-                            Verb.GET,
-                            "/x",
-                            "Test.",
-                            Parameters.none(),
-                            Permission.rootOnly(),
-                            Target.ANY_NODE,
-                            call -> {
-                              throw new InvalidInput("use another one");
-                            }))));
+            List.of(() ->
+                List.of(
+                    new Method(
+                        Verb.GET,
+                        "/x",
+                        "Test.",
+                        Parameters.none(),
+                        Permission.rootOnly(),
+                        Target.ANY_NODE,
+                        call -> {
+                          throw new InvalidInput("use another one");
+                        }))));
     assertThatThrownBy(() -> refusing.answer(Verb.GET, "/x", Map.of(), NO_TASKS))
         .isInstanceOf(ApiException.class)
         .hasMessage("use another one")

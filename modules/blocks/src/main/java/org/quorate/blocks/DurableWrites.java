@@ -158,11 +158,10 @@ public final class DurableWrites implements AutoCloseable {
       return;
     }
     try {
-      Uninterruptible.run(
-          () -> {
-            open.force(true);
-            syncDirectories();
-          });
+      Uninterruptible.run(() -> {
+        open.force(true);
+        syncDirectories();
+      });
     } catch (IOException failed) {
       throw notDurable("'" + address + "'", failed);
     }

@@ -131,14 +131,13 @@ public final class ImageWriters implements Closeable {
         Map.of("type", "nbd", "id", "export-" + name, "node-name", name, "writable", true));
     NbdClient client = NbdClient.connect(blocks.beside(StorageDaemon.NBD), name);
     opened.push(client);
-    flushes.add(
-        () -> {
-          try {
-            client.flush();
-          } catch (IOException failed) {
-            throw DurableWrites.notDurable("'" + image.address() + "'", failed);
-          }
-        });
+    flushes.add(() -> {
+      try {
+        client.flush();
+      } catch (IOException failed) {
+        throw DurableWrites.notDurable("'" + image.address() + "'", failed);
+      }
+    });
     return client;
   }
 

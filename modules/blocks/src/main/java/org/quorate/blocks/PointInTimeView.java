@@ -148,25 +148,23 @@ public final class PointInTimeView implements AutoCloseable {
       views.add(view(key, qemuMajor));
     }
     // A node of its own, so that a copy's filter and bitmaps disappear with it.
-    unwritable.forEach(
-        (key, own) ->
-            views.add(
-                Map.of("driver", "raw", "node-name", NODE + key, "read-only", true, "file", own)));
+    unwritable.forEach((key, own) ->
+        views.add(
+            Map.of("driver", "raw", "node-name", NODE + key, "read-only", true, "file", own)));
     // A filter copies its bitmap when it is created, so no write may come in between. And QEMU 7.2
     // aborts if a node is added on top of one that has a request in flight in an I/O thread.
-    blocks.whilePaused(
-        () -> {
-          for (Map<String, Object> filter : filters) {
-            blocks.add(filter);
-          }
-          for (String drive : writable.keySet()) {
-            blocks.use(drive, FILTER + drive);
-          }
-          for (Map<String, Object> view : views) {
-            blocks.add(view);
-          }
-          still.run();
-        });
+    blocks.whilePaused(() -> {
+      for (Map<String, Object> filter : filters) {
+        blocks.add(filter);
+      }
+      for (String drive : writable.keySet()) {
+        blocks.use(drive, FILTER + drive);
+      }
+      for (Map<String, Object> view : views) {
+        blocks.add(view);
+      }
+      still.run();
+    });
   }
 
   private Map<String, Object> filter(String drive, String below) {
@@ -272,11 +270,10 @@ public final class PointInTimeView implements AutoCloseable {
       throws IOException, InterruptedException {
     return BlockGraph.of(blocks)
         .below(filter)
-        .orElseThrow(
-            () ->
-                new IOException(
-                    "cannot remove the block filter '"
-                        + filter
-                        + "': QEMU reports no block node below it"));
+        .orElseThrow(() ->
+            new IOException(
+                "cannot remove the block filter '"
+                    + filter
+                    + "': QEMU reports no block node below it"));
   }
 }

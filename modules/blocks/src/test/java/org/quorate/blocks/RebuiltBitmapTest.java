@@ -26,13 +26,12 @@ class RebuiltBitmapTest {
       blocks.add(Map.of("driver", "null-co", "node-name", "disk", "size", size.bytes()));
       RebuiltBitmap bitmap = new RebuiltBitmap(blocks, "disk", size, dir.resolve("scratch"));
 
-      assertThatThrownBy(
-              () ->
-                  bitmap.add(
-                      "since",
-                      () -> {
-                        throw new IOException("no");
-                      }))
+      assertThatThrownBy(() ->
+              bitmap.add(
+                  "since",
+                  () -> {
+                    throw new IOException("no");
+                  }))
           .hasMessage("no");
       assertThat(new Bitmaps(blocks).of("disk", true)).isEmpty();
 

@@ -17,12 +17,11 @@ final class CephNetworks {
   static Cidr parse(String text) {
     return Cidr.of(text)
         .filter(cidr -> COMPLETE.matcher(cidr.text()).matches())
-        .orElseThrow(
-            () ->
-                new InvalidInput(
-                    Message.of(
-                        "ceph.invalid-network",
-                        "'{network}' is not a network: use CIDR notation, for example 10.0.3.0/24",
-                        Quoted.of(text))));
+        .orElseThrow(() ->
+            new InvalidInput(
+                Message.of(
+                    "ceph.invalid-network",
+                    "'{network}' is not a network: use CIDR notation, for example 10.0.3.0/24",
+                    Quoted.of(text))));
   }
 }

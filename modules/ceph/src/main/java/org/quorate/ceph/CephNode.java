@@ -54,12 +54,11 @@ public record CephNode(
     return shared
         .read()
         .filter(config -> config.global("fsid").isPresent())
-        .orElseThrow(
-            () ->
-                new InvalidInput(
-                    Message.of(
-                        "ceph.not-initialized",
-                        "Ceph is not initialized on this cluster: run 'pveceph init --network 10.0.3.0/24' with your Ceph network")));
+        .orElseThrow(() ->
+            new InvalidInput(
+                Message.of(
+                    "ceph.not-initialized",
+                    "Ceph is not initialized on this cluster: run 'pveceph init --network 10.0.3.0/24' with your Ceph network")));
   }
 
   /** Throws if Ceph is not installed on this node. */

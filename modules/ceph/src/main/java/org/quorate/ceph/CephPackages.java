@@ -111,12 +111,11 @@ public final class CephPackages {
         .lines()
         .filter(line -> line.contains("Candidate:") && VERSION.matcher(line).find())
         .findFirst()
-        .orElseThrow(
-            () ->
-                new InvalidInput(
-                    Message.of(
-                        "ceph.no-packages",
-                        "the configured repositories have no Ceph packages: run 'apt-get update', or add Debian's repository")));
+        .orElseThrow(() ->
+            new InvalidInput(
+                Message.of(
+                    "ceph.no-packages",
+                    "the configured repositories have no Ceph packages: run 'apt-get update', or add Debian's repository")));
   }
 
   private static String number(String version) {

@@ -111,16 +111,15 @@ public final class MonitorStandbyService {
     }
     Thread.ofVirtual()
         .name("ceph-stretch-recovery")
-        .start(
-            () -> {
-              try {
-                new StretchRecovery(place).check();
-              } catch (IOException | RuntimeException failed) {
-                LOG.info("cannot check Ceph's stretch mode: {}", ErrorText.describe(failed));
-              } finally {
-                checking.set(false);
-              }
-            });
+        .start(() -> {
+          try {
+            new StretchRecovery(place).check();
+          } catch (IOException | RuntimeException failed) {
+            LOG.info("cannot check Ceph's stretch mode: {}", ErrorText.describe(failed));
+          } finally {
+            checking.set(false);
+          }
+        });
   }
 
   private Optional<Observation> seen(String id) {

@@ -97,14 +97,13 @@ public final class Monitors {
               "public_network is not set in ceph.conf: specify the monitor's address with --mon-address"));
     }
     return CephNode.address(network.get())
-        .orElseThrow(
-            () ->
-                new InvalidInput(
-                    Message.of(
-                        "ceph.monitor.no-address",
-                        "node '{node}' has no address in Ceph's network {network}: configure one, or use --mon-address",
-                        place.node(),
-                        network.get())));
+        .orElseThrow(() ->
+            new InvalidInput(
+                Message.of(
+                    "ceph.monitor.no-address",
+                    "node '{node}' has no address in Ceph's network {network}: configure one, or use --mon-address",
+                    place.node(),
+                    network.get())));
   }
 
   private static List<String> hosts(CephConfig config) {
@@ -223,13 +222,12 @@ public final class Monitors {
     String site =
         new CrushLocations(place)
             .site()
-            .orElseThrow(
-                () ->
-                    new InvalidInput(
-                        Message.of(
-                            "ceph.monitor.no-site",
-                            "Ceph is in stretch mode, but node '{node}' belongs to no site: assign it with 'ha-manager site set'",
-                            place.node())));
+            .orElseThrow(() ->
+                new InvalidInput(
+                    Message.of(
+                        "ceph.monitor.no-site",
+                        "Ceph is in stretch mode, but node '{node}' belongs to no site: assign it with 'ha-manager site set'",
+                        place.node())));
     for (JsonNode known : place.json("mon", "dump").path("mons")) {
       if (known.path("name").asString("").equals(id)) {
         return id;
@@ -260,20 +258,19 @@ public final class Monitors {
 
   /** Waits until a monitor has joined the quorum. */
   void awaitQuorum(String id) throws IOException, InterruptedException {
-    patiently(
-        () -> {
-          for (JsonNode name : quorumAfterStartOf(id)) {
-            if (name.asString("").equals(id)) {
-              return id;
-            }
-          }
-          throw new IOException(
-              "monitor '"
-                  + id
-                  + "' is running but not in the quorum yet: see 'ceph -s' and /var/log/ceph/ceph-mon."
-                  + id
-                  + ".log");
-        });
+    patiently(() -> {
+      for (JsonNode name : quorumAfterStartOf(id)) {
+        if (name.asString("").equals(id)) {
+          return id;
+        }
+      }
+      throw new IOException(
+          "monitor '"
+              + id
+              + "' is running but not in the quorum yet: see 'ceph -s' and /var/log/ceph/ceph-mon."
+              + id
+              + ".log");
+    });
   }
 
   private JsonNode quorumAfterStartOf(String id) throws IOException {

@@ -93,12 +93,11 @@ record PoolContent(CephNode place, String pool) {
     }
     return objects.stream()
         .findFirst()
-        .map(
-            first ->
-                Message.of(
-                    "ceph.content.objects",
-                    "data in {count} {count|object,|objects, among them} '{first}'",
-                    objects.size(),
-                    Quoted.of(first)));
+        .map(first ->
+            Message.of(
+                "ceph.content.objects",
+                "data in {count} {count|object,|objects, among them} '{first}'",
+                objects.size(),
+                Quoted.of(first)));
   }
 }

@@ -115,11 +115,9 @@ public final class PoolStorages {
         storages.read().sections().stream()
             .filter(section -> section.type().equals(type))
             .filter(section -> section.get("monhost").isEmpty())
-            .filter(
-                section ->
-                    section.get(keys.getFirst()).orElse(type).equals(name)
-                        || keys.stream()
-                            .anyMatch(key -> section.get(key).equals(Optional.of(name))))
+            .filter(section ->
+                section.get(keys.getFirst()).orElse(type).equals(name)
+                    || keys.stream().anyMatch(key -> section.get(key).equals(Optional.of(name))))
             .map(Section::id)
             .toList();
     if (!users.isEmpty() && !remove) {

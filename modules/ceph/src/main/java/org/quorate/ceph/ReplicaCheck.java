@@ -124,13 +124,12 @@ record ReplicaCheck(List<Osd> osds, List<Pool> pools) {
     return pools.stream()
         .filter(pool -> hosts < pool.minSize())
         .findFirst()
-        .map(
-            pool ->
-                Message.of(
-                    "ceph.pool.needs-osd",
-                    "pool '{pool}' needs {minSize} replicas on separate hosts to accept writes (min_size), but the number of hosts with OSDs would drop to {hosts}. Add an OSD on another host first",
-                    pool.name(),
-                    pool.minSize(),
-                    hosts));
+        .map(pool ->
+            Message.of(
+                "ceph.pool.needs-osd",
+                "pool '{pool}' needs {minSize} replicas on separate hosts to accept writes (min_size), but the number of hosts with OSDs would drop to {hosts}. Add an OSD on another host first",
+                pool.name(),
+                pool.minSize(),
+                hosts));
   }
 }

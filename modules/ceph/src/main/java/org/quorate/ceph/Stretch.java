@@ -95,11 +95,10 @@ public final class Stretch {
     }
     place
         .shared()
-        .edit(
-            before ->
-                before
-                    .withGlobal("osd_pool_default_size", Integer.toString(SiteRule.COPIES))
-                    .withGlobal("osd_pool_default_min_size", "2"));
+        .edit(before ->
+            before
+                .withGlobal("osd_pool_default_size", Integer.toString(SiteRule.COPIES))
+                .withGlobal("osd_pool_default_min_size", "2"));
     progress.line("stretch mode is enabled: see 'pveceph status'");
   }
 }

@@ -89,10 +89,9 @@ class CephVerdictTest {
     await()
         .ignoreException(IOException.class)
         .pollInterval(Duration.ofSeconds(2))
-        .untilAsserted(
-            () ->
-                assertThat(check.obstacle(type, List.of(id), action).map(Message::text).orElse(""))
-                    .matches(pattern));
+        .untilAsserted(() ->
+            assertThat(check.obstacle(type, List.of(id), action).map(Message::text).orElse(""))
+                .matches(pattern));
   }
 
   private static String ceph(String command) throws IOException {

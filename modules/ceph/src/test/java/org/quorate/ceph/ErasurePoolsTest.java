@@ -102,10 +102,9 @@ class ErasurePoolsTest {
   @Test
   void whatFailsLeavesNothing() {
     broken = "erasure big-data";
-    assertThatThrownBy(
-            () ->
-                erasure.create(
-                    "big", Code.parse("k=2,m=1"), Map.of(), "rbd", new ProgressLines(log::add)))
+    assertThatThrownBy(() ->
+            erasure.create(
+                "big", Code.parse("k=2,m=1"), Map.of(), "rbd", new ProgressLines(log::add)))
         .hasMessageContaining("too many PGs");
     assertThat(called)
         .endsWith(
@@ -116,10 +115,9 @@ class ErasurePoolsTest {
 
   @Test
   void whatCannotBeIsRefusedBeforeAnythingIsMade() {
-    assertThatThrownBy(
-            () ->
-                erasure.create(
-                    "big", Code.parse("k=4,m=2"), Map.of(), "rbd", new ProgressLines(log::add)))
+    assertThatThrownBy(() ->
+            erasure.create(
+                "big", Code.parse("k=4,m=2"), Map.of(), "rbd", new ProgressLines(log::add)))
         .isInstanceOf(InvalidInput.class)
         .hasMessageStartingWith("k=4,m=2 needs OSDs on 6 hosts, found 4");
     for (String wrong : List.of("", "k=1,m=1", "k=2", "k=2,m=x", "k=2,m=1,n=1", "profile=a b")) {

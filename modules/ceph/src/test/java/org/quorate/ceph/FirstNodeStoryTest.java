@@ -113,11 +113,8 @@ class FirstNodeStoryTest {
     begin();
     place
         .shared()
-        .edit(
-            before ->
-                before
-                    .withGlobal("mon_host", "10.0.3.2")
-                    .with("mon.node2", "public_addr", "10.0.3.2"));
+        .edit(before ->
+            before.withGlobal("mon_host", "10.0.3.2").with("mon.node2", "public_addr", "10.0.3.2"));
     String before = config().text();
     assertThatThrownBy(() -> new Monitors(place).create("node2", Optional.of("127.0.0.1"), SILENT))
         .hasMessageContaining("monitor 'node2' already exists on another node");

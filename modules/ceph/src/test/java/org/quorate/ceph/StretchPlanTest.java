@@ -100,10 +100,12 @@ class StretchPlanTest {
                 json.readTree(
                     """
                     {"mons":[{"name":"node1","crush_location":"{datacenter=east}"},
-                     {"name":"node4","crush_location":"{}"}]}"""),
+                     {"name":"node4","crush_location":"{}"}]}\
+                    """),
                 json.readTree(
                     """
-                    [{"name":"node1","hostname":"node1"},{"name":"node4","hostname":"node4"}]"""),
+                    [{"name":"node1","hostname":"node1"},{"name":"node4","hostname":"node4"}]\
+                    """),
                 json.readTree("[\"node1\"]")))
         .containsExactly(
             new Monitor("node1", "node1", Optional.of("east")),
@@ -118,7 +120,8 @@ class StretchPlanTest {
                      {"id":0,"type":"osd","status":"up","reweight":1},
                      {"id":1,"type":"osd","status":"down","reweight":1},
                      {"id":-9,"name":"node9","type":"host","children":[2]},
-                     {"id":2,"type":"osd","status":"up","reweight":1}]""")))
+                     {"id":2,"type":"osd","status":"up","reweight":1}]\
+                    """)))
         .containsExactly(
             new Osd(0, "node1", Optional.of("east")), new Osd(2, "node9", Optional.empty()));
   }

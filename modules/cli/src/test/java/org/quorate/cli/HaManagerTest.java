@@ -117,11 +117,10 @@ class HaManagerTest {
   @Test
   void aGuestTooManyIsWarnedOf() {
     Terminal terminal =
-        terminal(
-            (verb, path, parameters) ->
-                path.endsWith("/capacity")
-                    ? Map.of("kept", 0, "text", "the cluster cannot tolerate a node failure")
-                    : null);
+        terminal((verb, path, parameters) ->
+            path.endsWith("/capacity")
+                ? Map.of("kept", 0, "text", "the cluster cannot tolerate a node failure")
+                : null);
     assertThat(terminal.run("ha-manager", "add", "vm:100")).isZero();
     assertThat(terminal.complained())
         .isEqualTo("warning: the cluster cannot tolerate a node failure\n");
@@ -139,11 +138,10 @@ class HaManagerTest {
   @Test
   void aGuestThatCannotFailOverIsWarnedOf() {
     Terminal terminal =
-        terminal(
-            (verb, path, parameters) ->
-                path.endsWith("/why/100")
-                    ? Map.of("sid", "vm:100", "no-failover", "a strict rule excludes node2")
-                    : null);
+        terminal((verb, path, parameters) ->
+            path.endsWith("/why/100")
+                ? Map.of("sid", "vm:100", "no-failover", "a strict rule excludes node2")
+                : null);
     assertThat(terminal.run("ha-manager", "add", "100")).isZero();
     assertThat(terminal.complained())
         .isEqualTo("warning: vm:100 cannot fail over: a strict rule excludes node2\n");
@@ -152,12 +150,11 @@ class HaManagerTest {
   @Test
   void aMoveTellsWhoComesAlong() {
     Terminal terminal =
-        terminal(
-            (verb, path, parameters) ->
-                Map.of(
-                    "sid", "vm:100",
-                    "requested-node", "node2",
-                    "comigrated-resources", List.of("vm:101")));
+        terminal((verb, path, parameters) ->
+            Map.of(
+                "sid", "vm:100",
+                "requested-node", "node2",
+                "comigrated-resources", List.of("vm:101")));
     assertThat(terminal.run("ha-manager", "migrate", "vm:100", "node2")).isZero();
     assertThat(terminal.shown())
         .isEqualTo(
@@ -167,15 +164,14 @@ class HaManagerTest {
   @Test
   void aMoveThatARuleForbidsFailsAndNamesWhoIsInTheWay() {
     Terminal terminal =
-        terminal(
-            (verb, path, parameters) ->
-                Map.of(
-                    "sid",
-                    "vm:100",
-                    "requested-node",
-                    "node2",
-                    "blocking-resources",
-                    List.of(Map.of("sid", "vm:102", "cause", "resource-affinity"))));
+        terminal((verb, path, parameters) ->
+            Map.of(
+                "sid",
+                "vm:100",
+                "requested-node",
+                "node2",
+                "blocking-resources",
+                List.of(Map.of("sid", "vm:102", "cause", "resource-affinity"))));
     assertThat(terminal.run("ha-manager", "migrate", "vm:100", "node2")).isEqualTo(255);
     assertThat(terminal.complained())
         .contains("a negative affinity rule separates it from vm:102")
@@ -209,29 +205,28 @@ class HaManagerTest {
   @Test
   void whyReadsAsAnAnswer() {
     Terminal terminal =
-        terminal(
-            (verb, path, parameters) ->
-                Map.of(
-                    "sid",
-                    "vm:100",
-                    "state",
-                    "started",
-                    "node",
-                    "node1",
-                    "because",
-                    List.of("it stays on node1"),
-                    "rules",
-                    List.of(),
-                    "probe",
-                    List.of(),
-                    "waits-for",
-                    List.of(),
-                    "past",
-                    List.of(),
-                    "nodes",
-                    List.of(Map.of("node", "node1", "text", "is eligible", "current", 1)),
-                    "next",
-                    List.of("one", "two")));
+        terminal((verb, path, parameters) ->
+            Map.of(
+                "sid",
+                "vm:100",
+                "state",
+                "started",
+                "node",
+                "node1",
+                "because",
+                List.of("it stays on node1"),
+                "rules",
+                List.of(),
+                "probe",
+                List.of(),
+                "waits-for",
+                List.of(),
+                "past",
+                List.of(),
+                "nodes",
+                List.of(Map.of("node", "node1", "text", "is eligible", "current", 1)),
+                "next",
+                List.of("one", "two")));
     assertThat(terminal.run("ha-manager", "why", "vm:100")).isZero();
     assertThat(terminal.called).containsExactly("GET /cluster/ha/quorate/why/vm:100 {}");
     assertThat(terminal.shown())
@@ -363,11 +358,10 @@ class HaManagerTest {
   void bashCompletesWhatCanBeLost(@TempDir Path directory)
       throws IOException, InterruptedException {
     Terminal list =
-        terminal(
-            (verb, path, parameters) ->
-                List.of(
-                    Map.of("id", "node1", "nodes", List.of()),
-                    Map.of("id", "storage:nas", "nodes", List.of("node1", "node2"))));
+        terminal((verb, path, parameters) ->
+            List.of(
+                Map.of("id", "node1", "nodes", List.of()),
+                Map.of("id", "storage:nas", "nodes", List.of("node1", "node2"))));
     assertThat(list.run("ha-manager", "components")).isZero();
     Terminal completion = terminal((verb, path, parameters) -> null);
     assertThat(completion.run("quorate", "completion", "ha-manager")).isZero();

@@ -98,33 +98,32 @@ class ProgramsTest {
     assertThat(terminal.called)
         .containsExactly("PUT /cluster/ha/rules/web {nodes=node1:2, strict=1, type=node-affinity}");
     Terminal shown =
-        terminal(
-            (verb, path, parameters) ->
-                List.of(
-                    Map.of(
-                        "rule",
-                        "web",
-                        "type",
-                        "node-affinity",
-                        "resources",
-                        "vm:100",
-                        "nodes",
-                        "node1:2",
-                        "strict",
-                        1,
-                        "digest",
-                        "x"),
-                    Map.of(
-                        "rule",
-                        "dbs",
-                        "type",
-                        "resource-affinity",
-                        "resources",
-                        "vm:1",
-                        "affinity",
-                        "negative",
-                        "problem",
-                        "it names one")));
+        terminal((verb, path, parameters) ->
+            List.of(
+                Map.of(
+                    "rule",
+                    "web",
+                    "type",
+                    "node-affinity",
+                    "resources",
+                    "vm:100",
+                    "nodes",
+                    "node1:2",
+                    "strict",
+                    1,
+                    "digest",
+                    "x"),
+                Map.of(
+                    "rule",
+                    "dbs",
+                    "type",
+                    "resource-affinity",
+                    "resources",
+                    "vm:1",
+                    "affinity",
+                    "negative",
+                    "problem",
+                    "it names one")));
     assertThat(shown.run("ha-manager", "rules", "list")).isZero();
     assertThat(shown.shown())
         .isEqualTo("web: vm:100 only on node1:2\ndbs: vm:1 apart\n  no effect: it names one\n");
@@ -155,13 +154,12 @@ class ProgramsTest {
   void aTasksLogIsShownUntilItEnds() {
     String upid = "UPID:node1:00000001:00000001:5F000000:qmcreate:100:root@pam:";
     Terminal terminal =
-        terminal(
-            (verb, path, parameters) ->
-                path.endsWith("/status")
-                    ? Map.of("status", "stopped", "exitstatus", "OK")
-                    : path.endsWith("/log")
-                        ? List.of(Map.of("n", 1, "t", "disk made"), Map.of("n", 2, "t", "TASK OK"))
-                        : upid);
+        terminal((verb, path, parameters) ->
+            path.endsWith("/status")
+                ? Map.of("status", "stopped", "exitstatus", "OK")
+                : path.endsWith("/log")
+                    ? List.of(Map.of("n", 1, "t", "disk made"), Map.of("n", 2, "t", "TASK OK"))
+                    : upid);
     assertThat(terminal.run("qm", "create", "100")).isZero();
     assertThat(terminal.shown()).isEqualTo("disk made\n");
   }
@@ -170,11 +168,10 @@ class ProgramsTest {
   void aFailedTaskIsTheCommandsFailure() {
     String upid = "UPID:node1:00000001:00000001:5F000000:qmcreate:100:root@pam:";
     Terminal terminal =
-        terminal(
-            (verb, path, parameters) ->
-                path.endsWith("/status")
-                    ? Map.of("status", "stopped", "exitstatus", "no space left")
-                    : path.endsWith("/log") ? List.of() : upid);
+        terminal((verb, path, parameters) ->
+            path.endsWith("/status")
+                ? Map.of("status", "stopped", "exitstatus", "no space left")
+                : path.endsWith("/log") ? List.of() : upid);
     assertThat(terminal.run("qm", "create", "100")).isEqualTo(255);
     assertThat(terminal.complained()).isEqualTo("no space left\n");
   }
@@ -182,10 +179,9 @@ class ProgramsTest {
   @Test
   void refusalsNameTheParameter() {
     Terminal terminal =
-        terminal(
-            (verb, path, parameters) -> {
-              throw ApiException.parameter("vmid", Message.verbatim("invalid format"));
-            });
+        terminal((verb, path, parameters) -> {
+          throw ApiException.parameter("vmid", Message.verbatim("invalid format"));
+        });
     assertThat(terminal.run("qm", "create", "7")).isEqualTo(255);
     assertThat(terminal.complained())
         .isEqualTo("400 Parameter verification failed.\nvmid: invalid format\n");
@@ -280,12 +276,11 @@ class ProgramsTest {
   @Test
   void whatIsPendingStandsBesideWhatIsSo() {
     Terminal terminal =
-        terminal(
-            (verb, path, parameters) ->
-                List.of(
-                    Map.of("key", "memory", "value", "512", "pending", "1024"),
-                    Map.of("key", "net0", "value", "virtio", "delete", 1),
-                    Map.of("key", "tags", "value", "a")));
+        terminal((verb, path, parameters) ->
+            List.of(
+                Map.of("key", "memory", "value", "512", "pending", "1024"),
+                Map.of("key", "net0", "value", "virtio", "delete", 1),
+                Map.of("key", "tags", "value", "a")));
     assertThat(terminal.run("qm", "pending", "100")).isZero();
     assertThat(terminal.shown())
         .isEqualTo("cur memory: 512\nnew memory: 1024\ncur net0: virtio\ndel net0\ncur tags: a\n");
@@ -301,12 +296,11 @@ class ProgramsTest {
     assertThat(terminal.shown()).isEqualTo(notes + "startup: a:b\n");
 
     Terminal pending =
-        terminal(
-            (verb, path, parameters) ->
-                List.of(
-                    Map.of("key", "description", "value", "Zürich: 5%\nweb\n"),
-                    Map.of("key", "digest", "value", "1"),
-                    Map.of("key", "lxc", "value", List.of(List.of("lxc.cap.drop", "mknod")))));
+        terminal((verb, path, parameters) ->
+            List.of(
+                Map.of("key", "description", "value", "Zürich: 5%\nweb\n"),
+                Map.of("key", "digest", "value", "1"),
+                Map.of("key", "lxc", "value", List.of(List.of("lxc.cap.drop", "mknod")))));
     assertThat(pending.run("qm", "pending", "100")).isZero();
     assertThat(pending.shown()).isEqualTo("cur " + notes + "cur lxc.cap.drop: mknod\n");
   }
@@ -329,12 +323,11 @@ class ProgramsTest {
   @Test
   void listKeepsTheColumnsThatScriptsCut() {
     Terminal terminal =
-        terminal(
-            (verb, path, parameters) ->
-                List.of(
-                    Map.of(
-                        "vmid", 100, "name", "web", "status", "running", "maxmem", 96 << 20,
-                        "maxdisk", 1L << 30, "pid", 42)));
+        terminal((verb, path, parameters) ->
+            List.of(
+                Map.of(
+                    "vmid", 100, "name", "web", "status", "running", "maxmem", 96 << 20, "maxdisk",
+                    1L << 30, "pid", 42)));
     assertThat(terminal.run("qm", "list")).isZero();
     assertThat(terminal.shown().lines().map(line -> line.trim().split(" +")))
         .containsExactly(
@@ -383,11 +376,10 @@ class ProgramsTest {
     Map<String, Object> guest =
         Map.of("vmid", 100, "status", "running", "ballooninfo", Map.of("actual", 5));
     Terminal terminal =
-        terminal(
-            (verb, path, parameters) -> {
-              assertThat(parameters).isEmpty();
-              return guest;
-            });
+        terminal((verb, path, parameters) -> {
+          assertThat(parameters).isEmpty();
+          return guest;
+        });
     assertThat(terminal.run("qm", "status", "--verbose", "100")).isZero();
     assertThat(terminal.shown())
         .isEqualTo("ballooninfo:\n\tactual: 5\nstatus: running\nvmid: 100\n");

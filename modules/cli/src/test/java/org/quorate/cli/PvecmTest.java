@@ -96,11 +96,9 @@ class PvecmTest {
   @Test
   void aNodeThatIsInAClusterHearsOfItFirst() {
     Terminal terminal =
-        terminal(
-            (verb, path, parameters) -> {
-              throw ApiException.failed(
-                  Message.verbatim("this node is in the cluster 'demo' already"));
-            });
+        terminal((verb, path, parameters) -> {
+          throw ApiException.failed(Message.verbatim("this node is in the cluster 'demo' already"));
+        });
     assertThat(terminal.run("pvecm", "add", "10.0.1.1")).isEqualTo(255);
     assertThat(terminal.complained()).contains("'demo' already").doesNotContain("password");
   }

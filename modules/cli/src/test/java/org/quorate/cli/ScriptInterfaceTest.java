@@ -277,10 +277,9 @@ class ScriptInterfaceTest {
             List.of(object),
             Map.of("last", saved),
             Map.of("last", object))
-        .forEach(
-            (answer, plain) ->
-                assertThat(run(answer, "pvesh get /x").shown())
-                    .isEqualTo(run(plain, "pvesh get /x").shown()));
+        .forEach((answer, plain) ->
+            assertThat(run(answer, "pvesh get /x").shown())
+                .isEqualTo(run(plain, "pvesh get /x").shown()));
   }
 
   @ParameterizedTest

@@ -107,12 +107,11 @@ final class ChunkFiles {
    * overwriting the file destroys this stamp, which is never compared with a clock.
    */
   static void stamp(Path file, long bytes) {
-    Directories.attempt(
-        () ->
-            Files.setLastModifiedTime(
-                file,
-                FileTime.from(
-                    Instant.ofEpochSecond(Instant.now().getEpochSecond(), stampNanos(bytes)))));
+    Directories.attempt(() ->
+        Files.setLastModifiedTime(
+            file,
+            FileTime.from(
+                Instant.ofEpochSecond(Instant.now().getEpochSecond(), stampNanos(bytes)))));
   }
 
   private static long stampNanos(long bytes) {
@@ -178,11 +177,10 @@ final class ChunkFiles {
   /** An intact copy in the trash is not enough, because writers would reuse the other. */
   void clearIfIntact(ContentDigest digest, BlobCodec codec) {
     Path file = store.chunkFile(digest);
-    Directories.attempt(
-        () -> {
-          checked(file, digest, codec, codec.read(file, BlobCodec.MAX_BYTES));
-          clearDamaged(digest);
-        });
+    Directories.attempt(() -> {
+      checked(file, digest, codec, codec.read(file, BlobCodec.MAX_BYTES));
+      clearDamaged(digest);
+    });
   }
 
   void clearDamaged(ContentDigest digest) throws IOException {

@@ -38,9 +38,8 @@ final class ClientCache {
     Optional<MountEntry> innermost =
         mounts.stream()
             .filter(mount -> path.startsWith(mount.point() + "/") || path.equals(mount.point()))
-            .reduce(
-                (earlier, later) ->
-                    later.point().length() >= earlier.point().length() ? later : earlier);
+            .reduce((earlier, later) ->
+                later.point().length() >= earlier.point().length() ? later : earlier);
     if (innermost.isPresent() && innermost.get().options().contains("nocto")) {
       throw new ExplainedIOException(
           Message.of(

@@ -41,17 +41,14 @@ final class FreeSpace {
   /** Restores the reserve if there is room for it. */
   static void reserve(Path root) {
     Path file = root.resolve(RESERVE);
-    Directories.attempt(
-        () -> {
-          if (Directories.attributes(file)
-              .filter(found -> found.size() == RESERVE_BYTES)
-              .isEmpty()) {
-            byte[] incompressible = new byte[RESERVE_BYTES];
-            ThreadLocalRandom.current().nextBytes(incompressible);
-            Files.deleteIfExists(file);
-            Directories.write(file, List.of(ByteBuffer.wrap(incompressible)));
-          }
-        });
+    Directories.attempt(() -> {
+      if (Directories.attributes(file).filter(found -> found.size() == RESERVE_BYTES).isEmpty()) {
+        byte[] incompressible = new byte[RESERVE_BYTES];
+        ThreadLocalRandom.current().nextBytes(incompressible);
+        Files.deleteIfExists(file);
+        Directories.write(file, List.of(ByteBuffer.wrap(incompressible)));
+      }
+    });
   }
 
   /** Runs a repeatable action, with the reserve if necessary. False if even that is too little. */

@@ -263,11 +263,9 @@ public final class GarbageCollection {
         ContentDigest digest = ContentDigest.of(HexFormat.of().parseHex(parts.group(1)));
         Directories.attributes(file)
             .filter(found -> !found.isDirectory())
-            .ifPresent(
-                found ->
-                    entries.add(
-                        new Entry(
-                            file, digest, Optional.ofNullable(parts.group(2)), found.size())));
+            .ifPresent(found ->
+                entries.add(
+                    new Entry(file, digest, Optional.ofNullable(parts.group(2)), found.size())));
       }
     }
     return entries;

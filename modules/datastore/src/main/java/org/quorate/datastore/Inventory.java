@@ -62,16 +62,15 @@ final class Inventory {
   /** The entry comes from the backup's directory, so none appears after the backup's removal. */
   void add(BackupId id) {
     Path temporary = store.directory(id).resolve("." + UUID.randomUUID() + ".tmp");
-    Directories.attempt(
-        () -> {
-          Directories.ensure(directory);
-          try {
-            Directories.write(temporary, List.of());
-            Directories.rename(temporary, directory.resolve(name(id)));
-          } finally {
-            Files.deleteIfExists(temporary);
-          }
-        });
+    Directories.attempt(() -> {
+      Directories.ensure(directory);
+      try {
+        Directories.write(temporary, List.of());
+        Directories.rename(temporary, directory.resolve(name(id)));
+      } finally {
+        Files.deleteIfExists(temporary);
+      }
+    });
   }
 
   void forget(Collection<BackupId> backups) throws IOException {

@@ -24,11 +24,10 @@ public interface StallGuard {
 
   default void run(Change change) throws IOException {
     var unused =
-        call(
-            () -> {
-              change.run();
-              return true;
-            });
+        call(() -> {
+          change.run();
+          return true;
+        });
   }
 
   /** Runs a cleanup once every access that was given up has ended. */

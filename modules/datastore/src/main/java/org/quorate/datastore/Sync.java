@@ -300,9 +300,8 @@ public final class Sync {
         BootTest.read(from, id).filter(test -> test.state() != BootTest.State.NOT_TESTED);
     if (result.isPresent()
         && BootTest.read(to, copy)
-            .filter(
-                own ->
-                    own.state() != BootTest.State.NOT_TESTED && own.time() >= result.get().time())
+            .filter(own ->
+                own.state() != BootTest.State.NOT_TESTED && own.time() >= result.get().time())
             .isEmpty()) {
       result.get().write(to, copy);
     }

@@ -46,13 +46,12 @@ final class TrashGenerations {
     }
     // After the records, or a new record's writers would seem to have ended.
     List<String> running = names(writers.current());
-    awaited.forEach(
-        (generation, names) -> {
-          all.recorded.add(generation);
-          if (Collections.disjoint(names, running)) {
-            all.released.add(generation);
-          }
-        });
+    awaited.forEach((generation, names) -> {
+      all.recorded.add(generation);
+      if (Collections.disjoint(names, running)) {
+        all.released.add(generation);
+      }
+    });
     return all;
   }
 

@@ -180,13 +180,11 @@ public final class Verification {
     try {
       RestoreCheck.require(() -> check.run(BackupContents.of(backup)));
     } catch (DamagedData damage) {
-      Directories.attempt(
-          () -> {
-            if (!backup.store().isReadOnly()) {
-              saveStatus(
-                  backup.store(), backup.id(), RESTORE_CHECK, State.DAMAGED, damage.message());
-            }
-          });
+      Directories.attempt(() -> {
+        if (!backup.store().isReadOnly()) {
+          saveStatus(backup.store(), backup.id(), RESTORE_CHECK, State.DAMAGED, damage.message());
+        }
+      });
       throw damage;
     }
   }
@@ -197,18 +195,17 @@ public final class Verification {
    * read.
    */
   static void recordDamage(Datastore store, BackupId id, ContentDigest chunk, DamagedData damage) {
-    Directories.attempt(
-        () -> {
-          if (store.isForeign() || !store.contains(id)) {
-            return;
-          }
-          if (!store.chunks().isMarked(chunk)) {
-            store.chunks().markDamaged(chunk);
-          }
-          if (status(store, id).filter(known -> known.state() == State.DAMAGED).isEmpty()) {
-            saveStatus(store, id, ANNOTATION, State.DAMAGED, damage.message());
-          }
-        });
+    Directories.attempt(() -> {
+      if (store.isForeign() || !store.contains(id)) {
+        return;
+      }
+      if (!store.chunks().isMarked(chunk)) {
+        store.chunks().markDamaged(chunk);
+      }
+      if (status(store, id).filter(known -> known.state() == State.DAMAGED).isEmpty()) {
+        saveStatus(store, id, ANNOTATION, State.DAMAGED, damage.message());
+      }
+    });
   }
 
   /** Skips the backups that are removed meanwhile. */

@@ -52,10 +52,9 @@ class DatastoreTest {
     try (BackupWriter _ = store.begin();
         Stream<Path> all = Files.walk(store.root())) {
       assertThat(all.skip(1))
-          .allSatisfy(
-              path ->
-                  assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(path)))
-                      .endsWith("------"));
+          .allSatisfy(path ->
+              assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(path)))
+                  .endsWith("------"));
     }
   }
 
@@ -76,10 +75,9 @@ class DatastoreTest {
 
   @Test
   void whicheverOperationFailsABackupIsListedExactlyIfItSucceeded() throws IOException {
-    faultAtEachCall(
-        () -> {
-          throw new IOException("Input/output error");
-        });
+    faultAtEachCall(() -> {
+      throw new IOException("Input/output error");
+    });
   }
 
   @Test

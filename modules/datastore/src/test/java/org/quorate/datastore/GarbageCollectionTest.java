@@ -231,9 +231,8 @@ class GarbageCollectionTest {
     IntStream.range(0, 50_000).forEach(number -> set.add(new ContentDigest(0, 0, 0, 2L * number)));
     assertThat(
             IntStream.range(0, 100_000)
-                .filter(
-                    number ->
-                        set.contains(new ContentDigest(0, 0, 0, number)) != (number % 2 == 0)))
+                .filter(number ->
+                    set.contains(new ContentDigest(0, 0, 0, number)) != (number % 2 == 0)))
         .isEmpty();
   }
 }

@@ -77,23 +77,21 @@ public final class ConfigLock {
     config
         .get("lock")
         .filter(lock -> !ignoreLock)
-        .ifPresent(
-            lock -> {
-              throw new Refused(message(config.type(), vmid, lock));
-            });
+        .ifPresent(lock -> {
+          throw new Refused(message(config.type(), vmid, lock));
+        });
   }
 
   /** Names the task that has the lock; only a lock without one may be removed by hand. */
   public static Message message(GuestType type, VmId vmid, String lock) {
     return LockOwners.describe(vmid, lock)
-        .map(
-            owner ->
-                Message.of(
-                    "guest.lock.by-task",
-                    "{guest} is locked ({lock}) by {owner}: wait until it has finished",
-                    type.label(vmid),
-                    lock,
-                    owner))
+        .map(owner ->
+            Message.of(
+                "guest.lock.by-task",
+                "{guest} is locked ({lock}) by {owner}: wait until it has finished",
+                type.label(vmid),
+                lock,
+                owner))
         .orElseGet(() -> withoutTask(type, vmid, lock));
   }
 

@@ -251,20 +251,19 @@ public class ConfigStore<C extends GuestConfig> {
    */
   public void writeWithRetry(VmId vmid, C config) throws IOException {
     Deadline deadline = Deadline.after(PATIENCE);
-    Uninterruptible.run(
-        () -> {
-          while (true) {
-            try {
-              write(vmid, config);
-              return;
-            } catch (IOException refused) {
-              if (refused instanceof OperationGuard.Revoked || deadline.hasPassed()) {
-                throw refused;
-              }
-            }
-            Thread.sleep(PAUSE);
+    Uninterruptible.run(() -> {
+      while (true) {
+        try {
+          write(vmid, config);
+          return;
+        } catch (IOException refused) {
+          if (refused instanceof OperationGuard.Revoked || deadline.hasPassed()) {
+            throw refused;
           }
-        });
+        }
+        Thread.sleep(PAUSE);
+      }
+    });
   }
 
   /** Moves the configuration to another node atomically: the guest always has exactly one owner. */
@@ -293,16 +292,15 @@ public class ConfigStore<C extends GuestConfig> {
   public void delete(VmId vmid) throws IOException {
     OperationGuard.await();
     try {
-      catalogs.exclusively(
-          () -> {
-            if (Files.exists(file(node, vmid))) {
-              catalogs.retire(vmid);
-            }
-            if (Files.deleteIfExists(file(node, vmid))) {
-              new ChangeTracking(root()).retire(vmid);
-            }
-            LockOwners.clear(vmid);
-          });
+      catalogs.exclusively(() -> {
+        if (Files.exists(file(node, vmid))) {
+          catalogs.retire(vmid);
+        }
+        if (Files.deleteIfExists(file(node, vmid))) {
+          new ChangeTracking(root()).retire(vmid);
+        }
+        LockOwners.clear(vmid);
+      });
     } catch (FileSystemException refused) {
       throw explained(vmid, refused);
     }

@@ -164,11 +164,10 @@ public final class GuardedStart {
     Launched launched;
     try {
       launched =
-          launch.run(
-              () -> {
-                requireOurs(vmid);
-                rule.require(store.type(), vmid);
-              });
+          launch.run(() -> {
+            requireOurs(vmid);
+            rule.require(store.type(), vmid);
+          });
     } catch (IOException | Refused | InvalidInput failed) {
       Optional<Message> replica = replicaOfNamedVolume(vmid, failed);
       if (replica.isPresent()) {
@@ -196,19 +195,17 @@ public final class GuardedStart {
       return store.catalogs().read(vmid).stream()
           .flatMap(catalog -> catalog.points().stream())
           .filter(point -> point.complete() && !point.node().equals(store.catalogs().node()))
-          .filter(
-              point ->
-                  point.disks().keySet().stream()
-                      .map(VolumeId::parse)
-                      .anyMatch(volume -> names(failure, volume)))
+          .filter(point ->
+              point.disks().keySet().stream()
+                  .map(VolumeId::parse)
+                  .anyMatch(volume -> names(failure, volume)))
           .max(Comparator.comparingLong(RecoveryPoint::seconds))
-          .map(
-              point ->
-                  Message.of(
-                      "start.has-replica",
-                      "Node '{node}' has a replica of the guest: if its disk is lost, run 'pvesr recover {vmid}'",
-                      point.node(),
-                      vmid));
+          .map(point ->
+              Message.of(
+                  "start.has-replica",
+                  "Node '{node}' has a replica of the guest: if its disk is lost, run 'pvesr recover {vmid}'",
+                  point.node(),
+                  vmid));
     } catch (IOException | Refused | InvalidInput unknown) {
       return Optional.empty();
     }

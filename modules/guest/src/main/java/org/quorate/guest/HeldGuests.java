@@ -83,17 +83,16 @@ public record HeldGuests(HoldRecords records, Path run) {
    */
   public OperationGuard guard(VmId vmid) throws IOException {
     List<Optional<Hold>> before = discards(vmid);
-    return OperationGuard.open(
-        () -> {
-          boolean held = contains(vmid); // first: a discard is recorded before its hold ends
-          // A killed guest keeps its record for a while, but its stop needs the operation's lock.
-          if ((held && !hasProcesses(vmid)) || !discards(vmid).equals(before)) {
-            throw new OperationGuard.Revoked(
-                "the operation was aborted, because guest %s was stopped while it was held and may have run on another node: see 'ha-manager status'"
-                    .formatted(vmid));
-          }
-          return held;
-        });
+    return OperationGuard.open(() -> {
+      boolean held = contains(vmid); // first: a discard is recorded before its hold ends
+      // A killed guest keeps its record for a while, but its stop needs the operation's lock.
+      if ((held && !hasProcesses(vmid)) || !discards(vmid).equals(before)) {
+        throw new OperationGuard.Revoked(
+            "the operation was aborted, because guest %s was stopped while it was held and may have run on another node: see 'ha-manager status'"
+                .formatted(vmid));
+      }
+      return held;
+    });
   }
 
   private List<Optional<Hold>> discards(VmId vmid) throws IOException {

@@ -14,19 +14,18 @@ class FreezeLimitTest {
   @Test
   void aFailedThawIsRepeatedWhileTheWorkStalls() {
     CountDownLatch attempts = new CountDownLatch(3);
-    assertThatThrownBy(
-            () ->
-                FreezeLimit.runWithin(
-                    Duration.ZERO,
-                    () -> {
-                      attempts.countDown();
-                      if (attempts.getCount() == 2) {
-                        throw new IllegalStateException("an unexpected answer");
-                      }
-                      throw new IOException("the monitor is busy");
-                    },
-                    () -> new IOException("exceeded"),
-                    () -> assertThat(attempts.await(1, TimeUnit.MINUTES)).isTrue()))
+    assertThatThrownBy(() ->
+            FreezeLimit.runWithin(
+                Duration.ZERO,
+                () -> {
+                  attempts.countDown();
+                  if (attempts.getCount() == 2) {
+                    throw new IllegalStateException("an unexpected answer");
+                  }
+                  throw new IOException("the monitor is busy");
+                },
+                () -> new IOException("exceeded"),
+                () -> assertThat(attempts.await(1, TimeUnit.MINUTES)).isTrue()))
         .hasMessage("exceeded");
   }
 
@@ -34,11 +33,10 @@ class FreezeLimitTest {
   void theTimeOfAHoldDoesNotCount() throws Exception {
     CountDownLatch checks = new CountDownLatch(5);
     try (var unused =
-        OperationGuard.open(
-            () -> {
-              checks.countDown();
-              return true;
-            })) {
+        OperationGuard.open(() -> {
+          checks.countDown();
+          return true;
+        })) {
       FreezeLimit.runWithin(
           Duration.ofMillis(1),
           () -> {},

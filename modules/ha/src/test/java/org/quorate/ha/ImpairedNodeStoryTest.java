@@ -349,17 +349,16 @@ class ImpairedNodeStoryTest {
   private void rounds(int count) {
     for (int round = 0; round < count; round++) {
       Map<NodeName, ImpairmentReport> reports = new HashMap<>();
-      readings.forEach(
-          (name, reading) -> {
-            watches.put(
-                name,
-                watches
-                    .getOrDefault(name, ImpairmentWatch.INITIAL)
-                    .step(reading, settings, stage.nowMs));
-            if (stage.nodes.get(name).up) {
-              reports.put(name, watches.get(name).report(reading, stage.nowMs));
-            }
-          });
+      readings.forEach((name, reading) -> {
+        watches.put(
+            name,
+            watches
+                .getOrDefault(name, ImpairmentWatch.INITIAL)
+                .step(reading, settings, stage.nowMs));
+        if (stage.nodes.get(name).up) {
+          reports.put(name, watches.get(name).report(reading, stage.nowMs));
+        }
+      });
       if (node2IsStarting) {
         reports.computeIfPresent(node("node2"), (_, report) -> report.asStarting());
       }

@@ -134,9 +134,8 @@ class NonStrictAffinityTest {
     stage = new Stage("node1", "node2", "node3", "node4");
     start(
         IntStream.range(100, 108)
-            .mapToObj(
-                id ->
-                    (random.nextInt(4) == 0 ? "ct:" : "vm:") + id + " node" + random.nextInt(1, 5))
+            .mapToObj(id ->
+                (random.nextInt(4) == 0 ? "ct:" : "vm:") + id + " node" + random.nextInt(1, 5))
             .toArray(String[]::new));
     List<String> guests =
         new ArrayList<>(stage.services.keySet().stream().map(ServiceId::toString).toList());
@@ -201,9 +200,8 @@ class NonStrictAffinityTest {
     stage
         .status
         .services()
-        .forEach(
-            (sid, record) ->
-                all.put(sid, record.target() == null ? record.node() : record.target()));
+        .forEach((sid, record) ->
+            all.put(sid, record.target() == null ? record.node() : record.target()));
     return all;
   }
 
@@ -246,11 +244,8 @@ class NonStrictAffinityTest {
 
   /** The node on which each guest runs, containers first. */
   private List<String> places() {
-    stage.services.forEach(
-        (sid, config) ->
-            assertThat(stage.runs(sid.toString(), config.home().value()))
-                .as("%s runs", sid)
-                .isTrue());
+    stage.services.forEach((sid, config) ->
+        assertThat(stage.runs(sid.toString(), config.home().value())).as("%s runs", sid).isTrue());
     return stage.services.values().stream().map(config -> config.home().value()).toList();
   }
 

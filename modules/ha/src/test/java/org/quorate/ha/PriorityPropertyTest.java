@@ -58,14 +58,13 @@ class PriorityPropertyTest {
               .sum();
       int expendableArrivals =
           after.keySet().stream()
-              .filter(
-                  other ->
-                      after.get(other).equals(node)
-                          && before.get(other).value().equals(lost)
-                          && run.importance(other).expendable()
-                          && Importance.HIGHEST_FIRST.compare(
-                                  run.importance(other), run.importance(sid))
-                              >= 0)
+              .filter(other ->
+                  after.get(other).equals(node)
+                      && before.get(other).value().equals(lost)
+                      && run.importance(other).expendable()
+                      && Importance.HIGHEST_FIRST.compare(
+                              run.importance(other), run.importance(sid))
+                          >= 0)
               .mapToInt(cluster.guestGib::get)
               .sum();
       assertThat(cluster.guestGib.get(sid))

@@ -57,12 +57,10 @@ class ProofScopeStoryTest {
 
   static Stream<Arguments> cases() {
     return Stream.of("vm:102", "ct:102")
-        .flatMap(
-            guest ->
-                Stream.of(Way.values())
-                    .flatMap(
-                        way ->
-                            Stream.of(Loss.values()).map(loss -> Arguments.of(guest, way, loss))));
+        .flatMap(guest ->
+            Stream.of(Way.values())
+                .flatMap(
+                    way -> Stream.of(Loss.values()).map(loss -> Arguments.of(guest, way, loss))));
   }
 
   @ParameterizedTest

@@ -30,10 +30,9 @@ class ServiceStoryTest {
   @Test
   void aFailingStartIsRetriedThenRelocatedThenAnError() {
     stage.startsFail.addAll(stage.nodes.keySet());
-    stage.secondsUntil(
-        () ->
-            stage.status.services().containsKey(sid("vm:101"))
-                && stage.state("vm:101") == ServiceState.ERROR);
+    stage.secondsUntil(() ->
+        stage.status.services().containsKey(sid("vm:101"))
+            && stage.state("vm:101") == ServiceState.ERROR);
     assertThat(stage.told.stream().filter(l -> l.contains("action_begin") && l.contains("start")))
         .as("1 + max_restart starts on each of 1 + max_relocate nodes")
         .hasSize(4);

@@ -104,14 +104,12 @@ final class SizedCluster {
 
   Map<ServiceId, NodeName> running() {
     Map<ServiceId, NodeName> all = new TreeMap<>();
-    stage.nodes.forEach(
-        (name, node) ->
-            node.running.forEach(
-                sid -> {
-                  if (all.put(sid, name) != null) {
-                    throw new AssertionError(sid + " runs twice");
-                  }
-                }));
+    stage.nodes.forEach((name, node) ->
+        node.running.forEach(sid -> {
+          if (all.put(sid, name) != null) {
+            throw new AssertionError(sid + " runs twice");
+          }
+        }));
     return all;
   }
 

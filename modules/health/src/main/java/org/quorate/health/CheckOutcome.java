@@ -102,15 +102,11 @@ public record CheckOutcome(
     return findings.stream()
         .filter(shown)
         .max(Comparator.comparing(Finding::status))
-        .map(
-            worst ->
-                count == 1
-                    ? worst.title()
-                    : Message.of(
-                        "health.check.several",
-                        "{title} (and {more} more)",
-                        worst.title(),
-                        count - 1))
+        .map(worst ->
+            count == 1
+                ? worst.title()
+                : Message.of(
+                    "health.check.several", "{title} (and {more} more)", worst.title(), count - 1))
         .orElseGet(
             () -> Message.of("health.check.problems", "{count} {count|problem|problems}", count));
   }

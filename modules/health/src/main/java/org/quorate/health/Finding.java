@@ -106,10 +106,9 @@ public record Finding(
   boolean isExplainedBy(Finding other) {
     return !other.id.equals(id)
         && causes.stream()
-            .anyMatch(
-                cause ->
-                    cause.endsWith("*")
-                        ? other.id.startsWith(cause.substring(0, cause.length() - 1))
-                        : other.id.equals(cause));
+            .anyMatch(cause ->
+                cause.endsWith("*")
+                    ? other.id.startsWith(cause.substring(0, cause.length() - 1))
+                    : other.id.equals(cause));
   }
 }

@@ -49,9 +49,8 @@ public final class HealthReport {
       Finding effect = root;
       root =
           all.stream()
-              .filter(
-                  other ->
-                      other.status().compareTo(effect.status()) >= 0 && effect.isExplainedBy(other))
+              .filter(other ->
+                  other.status().compareTo(effect.status()) >= 0 && effect.isExplainedBy(other))
               .findFirst()
               .orElse(effect);
     }

@@ -50,11 +50,10 @@ public class DirectReplicas implements ReplicaHost {
   @Override
   public void keep(VmId guest, SyncPoint point) throws IOException {
     var done =
-        surely(
-            () -> {
-              there.replication().keep(guest, point);
-              return true;
-            });
+        surely(() -> {
+          there.replication().keep(guest, point);
+          return true;
+        });
   }
 
   @Override
@@ -65,11 +64,10 @@ public class DirectReplicas implements ReplicaHost {
   @Override
   public void remove(VmId guest) throws IOException {
     var done =
-        surely(
-            () -> {
-              there.replication().removeHere(guest);
-              return true;
-            });
+        surely(() -> {
+          there.replication().removeHere(guest);
+          return true;
+        });
   }
 
   @Override

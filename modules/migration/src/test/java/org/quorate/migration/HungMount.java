@@ -13,11 +13,11 @@ public final class HungMount {
   /** A FUSE mount without a server blocks every access, until its descriptor is closed. */
   private static final String HUNG_MOUNT =
       """
-    exec 3<>/dev/fuse
-    mount -i -t fuse -o fd=3,rootmode=40000,user_id=0,group_id=0 hung "$1" && echo mounted && read -r
-    exec 3>&-
-    umount --lazy "$1"
-    """;
+      exec 3<>/dev/fuse
+      mount -i -t fuse -o fd=3,rootmode=40000,user_id=0,group_id=0 hung "$1" && echo mounted && read -r
+      exec 3>&-
+      umount --lazy "$1"
+      """;
 
   private HungMount() {}
 

@@ -115,10 +115,9 @@ final class PairReplica {
     boolean writing = record.phase() == Phase.WRITING;
     Optional<SyncPoint> claimed =
         record.phase() == Phase.COMPLETE ? record.arriving() : record.whole();
-    claimed.ifPresent(
-        point ->
-            assertThat(writing ? undo.orElseThrow() : volume)
-                .as("what a failover would start from")
-                .isEqualTo(points.get(point)));
+    claimed.ifPresent(point ->
+        assertThat(writing ? undo.orElseThrow() : volume)
+            .as("what a failover would start from")
+            .isEqualTo(points.get(point)));
   }
 }

@@ -49,9 +49,8 @@ public abstract class ReplicatedGuest extends TwoNodes {
   public void copy(WiredMigration from, NodeName to, long limit) throws Exception {
     await()
         .atMost(LIMIT)
-        .until(
-            () ->
-                from.replication().copy(VM, 0, to, limit, Optional.empty(), progress).isPresent());
+        .until(() ->
+            from.replication().copy(VM, 0, to, limit, Optional.empty(), progress).isPresent());
     var unused = bases(to.equals(NODE1) ? source : destination);
   }
 

@@ -214,20 +214,18 @@ public abstract class TwoNodes {
     @Override
     public void allocateDisks(Migration migration, SortedMap<String, DiskRequest> rooms)
         throws IOException {
-      surely(
-          () -> {
-            there.liveMigration().allocateDisks(migration, rooms, true);
-            return true;
-          });
+      surely(() -> {
+        there.liveMigration().allocateDisks(migration, rooms, true);
+        return true;
+      });
     }
 
     @Override
     public void confirmDisks(Migration migration) throws IOException {
-      surely(
-          () -> {
-            there.liveMigration().confirmDisks(migration);
-            return true;
-          });
+      surely(() -> {
+        there.liveMigration().confirmDisks(migration);
+        return true;
+      });
     }
 
     @Override
@@ -237,34 +235,30 @@ public abstract class TwoNodes {
 
     @Override
     public void trackWrites(Migration migration, List<String> drives) throws IOException {
-      surely(
-          () -> {
-            there.liveMigration().bitmaps().track(migration.vmid(), migration.id(), drives);
-            return true;
-          });
+      surely(() -> {
+        there.liveMigration().bitmaps().track(migration.vmid(), migration.id(), drives);
+        return true;
+      });
     }
 
     @Override
     public void adoptBitmaps(Migration migration, String drive, ChangedChunks changes)
         throws IOException {
-      surely(
-          () -> {
-            there
-                .liveMigration()
-                .bitmaps()
-                .adopt(
-                    migration.vmid(), migration.id(), drive, ChangedChunks.parse(changes.text()));
-            return true;
-          });
+      surely(() -> {
+        there
+            .liveMigration()
+            .bitmaps()
+            .adopt(migration.vmid(), migration.id(), drive, ChangedChunks.parse(changes.text()));
+        return true;
+      });
     }
 
     @Override
     public void adoptConnections(Migration migration, List<String> connections) throws IOException {
-      surely(
-          () -> {
-            there.liveMigration().adoptConnections(migration.vmid(), connections);
-            return true;
-          });
+      surely(() -> {
+        there.liveMigration().adoptConnections(migration.vmid(), connections);
+        return true;
+      });
     }
 
     @Override

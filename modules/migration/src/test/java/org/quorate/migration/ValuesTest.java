@@ -62,10 +62,8 @@ class ValuesTest {
         .isEqualTo(new MigrationOptions(10 << 20, 500, Optional.of("10.0.0.0/24")));
     assertThat(MigrationOptions.of(512, Optional.of("10.1.0.0/16"), tuned.values(), DATACENTER))
         .isEqualTo(new MigrationOptions(512 * 1024, 500, Optional.of("10.1.0.0/16")));
-    assertThatThrownBy(
-            () ->
-                MigrationOptions.of(
-                    -1, Optional.empty(), plain.values(), "bwlimit: migration=fast\n"))
+    assertThatThrownBy(() ->
+            MigrationOptions.of(-1, Optional.empty(), plain.values(), "bwlimit: migration=fast\n"))
         .isInstanceOf(InvalidInput.class)
         .hasMessage("bwlimit 'fast' is not a number");
   }

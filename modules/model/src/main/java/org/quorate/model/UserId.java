@@ -85,10 +85,9 @@ public record UserId(String name, String realm, String token) {
     String bytes =
         ESCAPED
             .matcher(text)
-            .replaceAll(
-                hex ->
-                    Matcher.quoteReplacement(
-                        Character.toString(HexFormat.fromHexDigits(hex.group(1)))));
+            .replaceAll(hex ->
+                Matcher.quoteReplacement(
+                    Character.toString(HexFormat.fromHexDigits(hex.group(1)))));
     UserId user =
         parse(new String(bytes.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8));
 

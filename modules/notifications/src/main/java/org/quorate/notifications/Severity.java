@@ -37,12 +37,11 @@ public enum Severity {
     return Stream.of(values())
         .filter(severity -> severity.word().equalsIgnoreCase(text.strip()))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new InvalidInput(
-                    Message.of(
-                        "notification.invalid-severity",
-                        "'{value}' is not a severity: use info, notice, warning, error or unknown",
-                        Quoted.of(text))));
+        .orElseThrow(() ->
+            new InvalidInput(
+                Message.of(
+                    "notification.invalid-severity",
+                    "'{value}' is not a severity: use info, notice, warning, error or unknown",
+                    Quoted.of(text))));
   }
 }

@@ -178,11 +178,10 @@ final class GuestChecks {
     draft.notes.addAll(start.warnings());
     for (Net port : start.ports()) {
       port.bridge()
-          .ifPresent(
-              bridge ->
-                  draft.check(
-                      Topic.NETWORK,
-                      () -> network.check(file.node(), "net" + port.index(), bridge, draft)));
+          .ifPresent(bridge ->
+              draft.check(
+                  Topic.NETWORK,
+                  () -> network.check(file.node(), "net" + port.index(), bridge, draft)));
     }
     for (VolumeId volume : start.volumes()) {
       draft.check(Topic.STORAGE, () -> new StorageChecks(site).volume(file.node(), volume, draft));

@@ -82,9 +82,8 @@ record JobChecks(SiteCopy site) {
       draft.unchecked.add("its storage, which each host's /etc/vzdump.conf selects");
     }
     job.get("script")
-        .ifPresent(
-            script ->
-                draft.unchecked.add("script: the hosts must have '" + Quoted.of(script) + "'"));
+        .ifPresent(script ->
+            draft.unchecked.add("script: the hosts must have '" + Quoted.of(script) + "'"));
   }
 
   /**

@@ -43,9 +43,8 @@ record RealmChecks(SiteCopy site) {
     } catch (Refused incomplete) {
       incomplete
           .parameters()
-          .forEach(
-              (key, why) ->
-                  draft.reasons.add(Reason.change(Topic.OPTION, "set '" + key + "': " + why)));
+          .forEach((key, why) ->
+              draft.reasons.add(Reason.change(Topic.OPTION, "set '" + key + "': " + why)));
     }
     for (String key : realm.properties().keySet()) {
       if (!RealmOptions.has(realm.type(), key) && !key.equals("tfa")) {

@@ -34,12 +34,11 @@ record StorageChecks(SiteCopy site) {
       items.add(of(storage, file.section(storage.id().value())));
     }
     new TreeMap<>(config.skipped())
-        .forEach(
-            (id, notice) -> {
-              Item.Draft draft = new Item.Draft();
-              draft.reasons.add(Reason.change(Topic.OPTION, notice.toString()));
-              items.add(draft.item(Item.Kind.STORAGE, id, ""));
-            });
+        .forEach((id, notice) -> {
+          Item.Draft draft = new Item.Draft();
+          draft.reasons.add(Reason.change(Topic.OPTION, notice.toString()));
+          items.add(draft.item(Item.Kind.STORAGE, id, ""));
+        });
     return items;
   }
 
@@ -117,12 +116,9 @@ record StorageChecks(SiteCopy site) {
     }
     StorageDefinition storage = found.get();
     unsupported(storage)
-        .or(
-            () ->
-                node.flatMap(storage::refusal)
-                    .map(
-                        why ->
-                            Reason.change(Topic.STORAGE, why + ": change that with 'pvesm set'")))
+        .or(() ->
+            node.flatMap(storage::refusal)
+                .map(why -> Reason.change(Topic.STORAGE, why + ": change that with 'pvesm set'")))
         .ifPresent(draft.reasons::add);
     if (storage.isSupported()
         && !storage.isDirectory()

@@ -70,9 +70,8 @@ class VerdictsAgainstQemuTest {
     SortedMap<String, String> values = new TreeMap<>(config.values());
     values.put("memory", "256");
     values.keySet().removeIf(key -> key.matches("balloon|affinity|hugepages|(hostpci|virtiofs).*"));
-    values.replaceAll(
-        (key, value) ->
-            key.matches("net[0-9]+") ? value.replaceAll(",(bridge|tag)=[^,]*", "") : value);
+    values.replaceAll((key, value) ->
+        key.matches("net[0-9]+") ? value.replaceAll(",(bridge|tag)=[^,]*", "") : value);
     // The publishers removed Apple's key, and the host's CPU needs KVM.
     values.computeIfPresent(
         "args",

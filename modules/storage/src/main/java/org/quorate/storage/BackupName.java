@@ -39,11 +39,10 @@ public record BackupName(String type, VmId vmid, LocalDateTime time) {
     return backup
         .backupId()
         .map(BackupId::group)
-        .or(
-            () ->
-                parse(backup.name())
-                    .filter(_ -> UNCHANGED.matcher(backup.name()).matches())
-                    .map(name -> name.type() + name.vmid()));
+        .or(() ->
+            parse(backup.name())
+                .filter(_ -> UNCHANGED.matcher(backup.name()).matches())
+                .map(name -> name.type() + name.vmid()));
   }
 
   /** The time of a backup that has a {@link #group}, in this node's time zone. */

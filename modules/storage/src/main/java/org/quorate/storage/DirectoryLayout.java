@@ -56,26 +56,24 @@ public final class DirectoryLayout {
     Map<Content, String> directories = new EnumMap<>(Content.class);
     PropertyString.parse(contentDirectories, "")
         .asMap()
-        .forEach(
-            (word, directory) -> {
-              Content content =
-                  Content.of(word)
-                      .orElseThrow(
-                          () ->
-                              new InvalidInput(
-                                  Message.of(
-                                      "storage.content-dirs.type",
-                                      "content-dirs: '{value}' is not a content type",
-                                      Quoted.of(word))));
-              if (!DIRECTORY.matcher(directory).matches()) {
-                throw new InvalidInput(
-                    Message.of(
-                        "storage.content-dirs.outside",
-                        "content-dirs: '{directory}' is not a directory below the storage's path",
-                        Quoted.of(directory)));
-              }
-              directories.put(content, directory);
-            });
+        .forEach((word, directory) -> {
+          Content content =
+              Content.of(word)
+                  .orElseThrow(() ->
+                      new InvalidInput(
+                          Message.of(
+                              "storage.content-dirs.type",
+                              "content-dirs: '{value}' is not a content type",
+                              Quoted.of(word))));
+          if (!DIRECTORY.matcher(directory).matches()) {
+            throw new InvalidInput(
+                Message.of(
+                    "storage.content-dirs.outside",
+                    "content-dirs: '{directory}' is not a directory below the storage's path",
+                    Quoted.of(directory)));
+          }
+          directories.put(content, directory);
+        });
     return directories.isEmpty() ? USUAL : new DirectoryLayout(directories);
   }
 
@@ -98,13 +96,12 @@ public final class DirectoryLayout {
     Content content =
         content(volume)
             .filter(_ -> volume.backupId().isEmpty())
-            .orElseThrow(
-                () ->
-                    new InvalidInput(
-                        Message.of(
-                            "volume.invalid-file-name",
-                            "'{volume}' is not a valid volume name for a directory storage: use ID/vm-ID-disk-N.raw, .qcow2 or iso/NAME",
-                            volume)));
+            .orElseThrow(() ->
+                new InvalidInput(
+                    Message.of(
+                        "volume.invalid-file-name",
+                        "'{volume}' is not a valid volume name for a directory storage: use ID/vm-ID-disk-N.raw, .qcow2 or iso/NAME",
+                        volume)));
     return directory(content) + volume.name().substring(volume.name().indexOf('/'));
   }
 
@@ -173,10 +170,9 @@ public final class DirectoryLayout {
   private static boolean used(VmId vmid, int number, Collection<String> files) {
     return files.stream()
         .map(DISK::matcher)
-        .anyMatch(
-            m ->
-                m.matches()
-                    && m.group(1).equals(vmid.toString())
-                    && Integer.parseInt(m.group(2)) == number);
+        .anyMatch(m ->
+            m.matches()
+                && m.group(1).equals(vmid.toString())
+                && Integer.parseInt(m.group(2)) == number);
   }
 }

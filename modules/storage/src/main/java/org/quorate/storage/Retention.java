@@ -165,13 +165,11 @@ public record Retention(Map<Rule, Integer> counts) {
       kept.addAll(unread);
       kept.addAll(keptFiles(intact));
       newest(intact, BackupDetails::hasBooted)
-          .filter(
-              booted ->
-                  !newest(
-                          own,
-                          details ->
-                              details.bootTest().isPresent() || details.unreadable().isPresent())
-                      .equals(Optional.of(booted)))
+          .filter(booted ->
+              !newest(
+                      own,
+                      details -> details.bootTest().isPresent() || details.unreadable().isPresent())
+                  .equals(Optional.of(booted)))
           .ifPresent(kept::add);
       if (intact.stream().noneMatch(file -> file.details().hasBooted())
           && intact.stream().anyMatch(file -> !file.details().mayBoot())) {

@@ -24,13 +24,12 @@ public final class SnapshotName {
   public static List<String> all(String volume, Collection<String> names) {
     return names.stream()
         .filter(name -> name.startsWith(of(volume, "")))
-        .filter(
-            name ->
-                names.stream()
-                    .filter(other -> name.startsWith(of(other, "")))
-                    .max(Comparator.comparingInt(String::length))
-                    .filter(volume::equals)
-                    .isPresent())
+        .filter(name ->
+            names.stream()
+                .filter(other -> name.startsWith(of(other, "")))
+                .max(Comparator.comparingInt(String::length))
+                .filter(volume::equals)
+                .isPresent())
         .toList();
   }
 }

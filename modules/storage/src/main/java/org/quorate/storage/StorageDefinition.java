@@ -212,15 +212,14 @@ public record StorageDefinition(
    */
   public String needed(String key) {
     return option(key)
-        .orElseThrow(
-            () ->
-                new InvalidInput(
-                    Message.of(
-                        "storage.option-missing",
-                        "storage '{storage}' has no '{key}', which type '{type}' requires",
-                        id,
-                        key,
-                        type)));
+        .orElseThrow(() ->
+            new InvalidInput(
+                Message.of(
+                    "storage.option-missing",
+                    "storage '{storage}' has no '{key}', which type '{type}' requires",
+                    id,
+                    key,
+                    type)));
   }
 
   /** Whether Quorate has a driver for its type. */

@@ -137,14 +137,13 @@ public record StorageType(
    */
   public static StorageType of(String name) {
     return Optional.ofNullable(TYPES.get(name))
-        .orElseThrow(
-            () ->
-                new InvalidInput(
-                    Message.of(
-                        "storage.unknown-type",
-                        "type '{type}' is not supported: use one of {types}",
-                        Quoted.of(name),
-                        TYPES.keySet().stream().sorted().toList())));
+        .orElseThrow(() ->
+            new InvalidInput(
+                Message.of(
+                    "storage.unknown-type",
+                    "type '{type}' is not supported: use one of {types}",
+                    Quoted.of(name),
+                    TYPES.keySet().stream().sorted().toList())));
   }
 
   /** The type of a defined storage; a minimal one if only other nodes support that type. */

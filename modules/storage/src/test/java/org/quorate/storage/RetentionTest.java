@@ -120,16 +120,15 @@ class RetentionTest {
             Optional.empty());
     List<StoredFile> backups =
         Stream.of(1, 2, 3, 4)
-            .map(
-                day ->
-                    new StoredFile(
-                        VolumeId.parse("store:backup/vm/100/2026-10-0" + day + "T00:00:00Z"),
-                        Content.BACKUP,
-                        1,
-                        0,
-                        "",
-                        false,
-                        day > 2 ? failed : BackupDetails.NONE))
+            .map(day ->
+                new StoredFile(
+                    VolumeId.parse("store:backup/vm/100/2026-10-0" + day + "T00:00:00Z"),
+                    Content.BACKUP,
+                    1,
+                    0,
+                    "",
+                    false,
+                    day > 2 ? failed : BackupDetails.NONE))
             .toList();
 
     assertThat(backups)
@@ -163,16 +162,15 @@ class RetentionTest {
             Optional.of(Message.verbatim("missed")));
     List<StoredFile> backups =
         Stream.of(1, 2, 3, 4)
-            .map(
-                day ->
-                    new StoredFile(
-                        VolumeId.parse("store:backup/vm/100/2026-10-0" + day + "T00:00:00Z"),
-                        Content.BACKUP,
-                        1,
-                        0,
-                        "",
-                        false,
-                        day == 2 || day == 3 ? suspect : BackupDetails.NONE))
+            .map(day ->
+                new StoredFile(
+                    VolumeId.parse("store:backup/vm/100/2026-10-0" + day + "T00:00:00Z"),
+                    Content.BACKUP,
+                    1,
+                    0,
+                    "",
+                    false,
+                    day == 2 || day == 3 ? suspect : BackupDetails.NONE))
             .toList();
     assertThat(backups)
         .map(Retention.parse("keep-last=2").marks(backups, NEWEST)::get)

@@ -203,9 +203,8 @@ public record FormerGuests(List<Period> periods) {
   private FormerGuests relabelled(int from, int to) {
     return new FormerGuests(
         periods.stream()
-            .map(
-                period ->
-                    period.guest() == from ? new Period(period.until(), to, period.mark()) : period)
+            .map(period ->
+                period.guest() == from ? new Period(period.until(), to, period.mark()) : period)
             .toList());
   }
 }

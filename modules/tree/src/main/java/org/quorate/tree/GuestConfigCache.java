@@ -173,15 +173,14 @@ final class GuestConfigCache {
   private static Optional<StoredGuest> readGuest(
       Tree tree, Place place, StoredGuests before, int room) throws IOException {
     return tree.content(place.path())
-        .map(
-            content -> {
-              boolean fits = content.length <= room;
-              // A restart or a synchronization renumbers unchanged files too.
-              return before
-                  .at(place.path())
-                  .filter(old -> fits && old.hasContent(content))
-                  .orElseGet(() -> new StoredGuest(tree, place, content, fits));
-            });
+        .map(content -> {
+          boolean fits = content.length <= room;
+          // A restart or a synchronization renumbers unchanged files too.
+          return before
+              .at(place.path())
+              .filter(old -> fits && old.hasContent(content))
+              .orElseGet(() -> new StoredGuest(tree, place, content, fits));
+        });
   }
 
   private static Listing list(Tree tree) throws IOException {

@@ -38,11 +38,10 @@ public record LockHolding(String lock, Holder holder) {
   /** Runs work whose changes depend on this lock, instead of any outer one. */
   public <X extends Exception> void run(Work<X> work) throws X {
     ScopedValue.where(CURRENT, this)
-        .<String, X>call(
-            () -> {
-              work.run();
-              return lock;
-            });
+        .<String, X>call(() -> {
+          work.run();
+          return lock;
+        });
   }
 
   static Optional<LockHolding> current() {

@@ -211,19 +211,17 @@ final class GuestMoves {
     Map<GuestType, StringJoiner> names = new EnumMap<>(GuestType.class);
     guests.stream()
         .limit(NAMED)
-        .forEach(
-            vmid ->
-                names
-                    .computeIfAbsent(
-                        types.getOrDefault(vmid, GuestType.VM),
-                        type -> new StringJoiner(", ", type.label() + " ", ""))
-                    .add(vmid.toString()));
+        .forEach(vmid ->
+            names
+                .computeIfAbsent(
+                    types.getOrDefault(vmid, GuestType.VM),
+                    type -> new StringJoiner(", ", type.label() + " ", ""))
+                .add(vmid.toString()));
     Message named =
         names.values().stream()
             .map(ids -> Message.verbatim(ids.toString()))
-            .reduce(
-                (first, second) ->
-                    Message.of("update.guests.both", "{first} and {second}", first, second))
+            .reduce((first, second) ->
+                Message.of("update.guests.both", "{first} and {second}", first, second))
             .orElseThrow();
     return action.apply(
         guests.size() > NAMED

@@ -27,17 +27,16 @@ public enum NodeOrder {
     return run.nodes().stream()
         .filter(progress -> progress.node().equals(node))
         .findFirst()
-        .map(
-            progress ->
-                switch (progress.step()) {
-                  case DOWNLOAD -> aborting ? NONE : DOWNLOAD;
-                  case INSTALL -> idle ? INSTALL : NONE;
-                  case REBOOT ->
-                      idle && reportingMs >= WITHDRAWAL_MS && progress.bootId().equals(bootId)
-                          ? REBOOT
-                          : NONE;
-                  case PENDING, CHECK, EVACUATE, RECHECK, VERIFY, RETURN, DONE -> NONE;
-                })
+        .map(progress ->
+            switch (progress.step()) {
+              case DOWNLOAD -> aborting ? NONE : DOWNLOAD;
+              case INSTALL -> idle ? INSTALL : NONE;
+              case REBOOT ->
+                  idle && reportingMs >= WITHDRAWAL_MS && progress.bootId().equals(bootId)
+                      ? REBOOT
+                      : NONE;
+              case PENDING, CHECK, EVACUATE, RECHECK, VERIFY, RETURN, DONE -> NONE;
+            })
         .orElse(NONE);
   }
 }

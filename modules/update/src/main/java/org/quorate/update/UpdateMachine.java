@@ -103,11 +103,10 @@ public final class UpdateMachine {
 
   /** The stopped guests that no RETURN step will start. */
   private void restartRemainingGuests() {
-    nodes.replaceAll(
-        node ->
-            state.hasEnded() || node.step() == Step.DONE
-                ? warned(moves.restart(node)).progress()
-                : node);
+    nodes.replaceAll(node ->
+        state.hasEnded() || node.step() == Step.DONE
+            ? warned(moves.restart(node)).progress()
+            : node);
   }
 
   private void advance() {
@@ -209,30 +208,28 @@ public final class UpdateMachine {
     }
     Set<Integer> migrated = new HashSet<>(node.migrated());
     new TreeMap<>(facts.destinations(node.node()))
-        .forEach(
-            (vmid, to) -> {
-              if (to.obstacle().isEmpty()) {
-                migrated.add(vmid);
-              } else if (run.options().stopGuests()) {
-                migrated.remove(vmid);
-              } else {
-                obstacles.add(
-                    Message.of(
-                        "update.guest.unmovable",
-                        "{guest} cannot migrate: {reason}",
-                        facts.type(vmid).label() + " " + vmid,
-                        to.obstacle()));
-              }
-            });
+        .forEach((vmid, to) -> {
+          if (to.obstacle().isEmpty()) {
+            migrated.add(vmid);
+          } else if (run.options().stopGuests()) {
+            migrated.remove(vmid);
+          } else {
+            obstacles.add(
+                Message.of(
+                    "update.guest.unmovable",
+                    "{guest} cannot migrate: {reason}",
+                    facts.type(vmid).label() + " " + vmid,
+                    to.obstacle()));
+          }
+        });
     facts.guests().stream()
         .filter(guest -> guest.busy() && guest.node().equals(node.node()))
-        .forEach(
-            guest ->
-                obstacles.add(
-                    Message.of(
-                        "update.guest.busy",
-                        "{guest} is locked, paused or migrating (see 'quorate update plan')",
-                        guest.label())));
+        .forEach(guest ->
+            obstacles.add(
+                Message.of(
+                    "update.guest.busy",
+                    "{guest} is locked, paused or migrating (see 'quorate update plan')",
+                    guest.label())));
     return obstacles.isEmpty()
         ? node.withGuests(migrated, node.stopped()).in(Step.EVACUATE, nowMs)
         : await(node, Message.joined("; ", obstacles));
@@ -320,12 +317,11 @@ public final class UpdateMachine {
     return facts.guests().stream()
         .filter(guest -> guest.running() && guest.node().equals(node.node()))
         .findFirst()
-        .map(
-            guest ->
-                Message.of(
-                    "update.wait.started-guest",
-                    "{guest}, which was started on the emptied node, to be migrated or stopped",
-                    guest.label()))
+        .map(guest ->
+            Message.of(
+                "update.wait.started-guest",
+                "{guest}, which was started on the emptied node, to be migrated or stopped",
+                guest.label()))
         .orElse(awaited);
   }
 
@@ -455,11 +451,10 @@ public final class UpdateMachine {
     }
     emptied
         .filter(node -> ha.needed() && !ha.nodes().contains(node) && facts.agent(node).isPresent())
-        .ifPresent(
-            node -> {
-              maintenance.add(node);
-              commands.add(new UpdateCommand.SetMaintenance(node, true));
-            });
+        .ifPresent(node -> {
+          maintenance.add(node);
+          commands.add(new UpdateCommand.SetMaintenance(node, true));
+        });
   }
 
   private void setNoout(boolean wanted, boolean set) {

@@ -108,9 +108,8 @@ public record UpdateRun(
               .flatMap(old -> old.nodes().stream())
               .filter(old -> old.node().equals(node))
               .findFirst()
-              .map(
-                  old ->
-                      fresh.withGuests(old.migrated(), old.stopped()).withStopping(old.stopping()))
+              .map(old ->
+                  fresh.withGuests(old.migrated(), old.stopped()).withStopping(old.stopping()))
               .orElse(fresh));
     }
     // A node that is still in maintenance mode can take no guests until it has had its turn.
@@ -174,17 +173,16 @@ public record UpdateRun(
         State.RUNNING,
         attempt + 1,
         nodes.stream()
-            .map(
-                node ->
-                    node.in(
-                        switch (node.step()) {
-                          case EVACUATE, INSTALL -> NodeProgress.Step.CHECK;
-                          case REBOOT -> NodeProgress.Step.RECHECK;
-                          // An abort may have skipped the reboot.
-                          case VERIFY -> node.reboot() ? NodeProgress.Step.RECHECK : node.step();
-                          case DOWNLOAD, PENDING, CHECK, RECHECK, RETURN, DONE -> node.step();
-                        },
-                        nowMs))
+            .map(node ->
+                node.in(
+                    switch (node.step()) {
+                      case EVACUATE, INSTALL -> NodeProgress.Step.CHECK;
+                      case REBOOT -> NodeProgress.Step.RECHECK;
+                      // An abort may have skipped the reboot.
+                      case VERIFY -> node.reboot() ? NodeProgress.Step.RECHECK : node.step();
+                      case DOWNLOAD, PENDING, CHECK, RECHECK, RETURN, DONE -> node.step();
+                    },
+                    nowMs))
             .toList());
   }
 
@@ -202,11 +200,10 @@ public record UpdateRun(
         State.ABORTING,
         state == State.FAILED ? attempt + 1 : attempt,
         nodes.stream()
-            .map(
-                node ->
-                    state == State.FAILED && node.step().isActive()
-                        ? node.in(NodeProgress.Step.RETURN, nowMs)
-                        : node)
+            .map(node ->
+                state == State.FAILED && node.step().isActive()
+                    ? node.in(NodeProgress.Step.RETURN, nowMs)
+                    : node)
             .toList());
   }
 

@@ -35,19 +35,18 @@ record VersionComparison(Optional<Message> conflict, List<Message> warnings) {
     for (Map.Entry<String, AgentStatus> node : downloads.entrySet()) {
       Optional<OsRelease> own = releases.getOrDefault(node.getKey(), Optional.empty());
       Map<String, String> expected = new HashMap<>();
-      downloads.forEach(
-          (other, status) -> {
-            Optional<OsRelease> theirs = releases.getOrDefault(other, Optional.empty());
-            Map<String, String> versions = new HashMap<>(status.packages());
-            if (own.isEmpty() || !own.equals(theirs)) {
-              if ((own.isEmpty() || theirs.isEmpty())
-                  && difference(node.getValue(), versions).isPresent()) {
-                unjudged.add(own.isEmpty() ? node.getKey() : other);
-              }
-              versions.keySet().retainAll(Set.of(QUORATE));
-            }
-            versions.forEach(expected::putIfAbsent);
-          });
+      downloads.forEach((other, status) -> {
+        Optional<OsRelease> theirs = releases.getOrDefault(other, Optional.empty());
+        Map<String, String> versions = new HashMap<>(status.packages());
+        if (own.isEmpty() || !own.equals(theirs)) {
+          if ((own.isEmpty() || theirs.isEmpty())
+              && difference(node.getValue(), versions).isPresent()) {
+            unjudged.add(own.isEmpty() ? node.getKey() : other);
+          }
+          versions.keySet().retainAll(Set.of(QUORATE));
+        }
+        versions.forEach(expected::putIfAbsent);
+      });
       Optional<Message> difference = difference(node.getValue(), expected);
       if (difference.isPresent()) {
         Message conflict =
@@ -63,26 +62,24 @@ record VersionComparison(Optional<Message> conflict, List<Message> warnings) {
     return new VersionComparison(
         Optional.empty(),
         unjudged.stream()
-            .map(
-                node ->
-                    Message.of(
-                        "update.versions.unknown-release",
-                        "node {node} does not report its Debian release, so only its version of Quorate was compared; other packages differ between the nodes",
-                        node))
+            .map(node ->
+                Message.of(
+                    "update.versions.unknown-release",
+                    "node {node} does not report its Debian release, so only its version of Quorate was compared; other packages differ between the nodes",
+                    node))
             .toList());
   }
 
   private static Optional<Message> difference(AgentStatus node, Map<String, String> others) {
     return node.resultingVersions().entrySet().stream()
         .filter(own -> !others.getOrDefault(own.getKey(), own.getValue()).equals(own.getValue()))
-        .map(
-            own ->
-                Message.of(
-                    "update.versions.difference",
-                    "{name} {version}, and another node {other}",
-                    own.getKey(),
-                    own.getValue(),
-                    others.get(own.getKey())))
+        .map(own ->
+            Message.of(
+                "update.versions.difference",
+                "{name} {version}, and another node {other}",
+                own.getKey(),
+                own.getValue(),
+                others.get(own.getKey())))
         .findFirst();
   }
 

@@ -80,19 +80,18 @@ public final class FakeCluster implements ClusterView, AutoCloseable {
   /** Stores a run that has brought node1 to a step. */
   public UpdateRun store(String leader, NodeProgress.Step step) {
     long nowMs = now.toEpochMilli();
-    return file.edit(
-        _ ->
-            new UpdateRun(
-                RUN_ID,
-                1,
-                options(Set.of()),
-                UpdateRun.State.RUNNING,
-                leader,
-                nowMs,
-                List.of(NodeProgress.of("node1", nowMs).planned(1, true).in(step, nowMs)),
-                UpdateRun.Suspended.NOTHING,
-                Message.EMPTY,
-                List.of()));
+    return file.edit(_ ->
+        new UpdateRun(
+            RUN_ID,
+            1,
+            options(Set.of()),
+            UpdateRun.State.RUNNING,
+            leader,
+            nowMs,
+            List.of(NodeProgress.of("node1", nowMs).planned(1, true).in(step, nowMs)),
+            UpdateRun.Suspended.NOTHING,
+            Message.EMPTY,
+            List.of()));
   }
 
   public UpdateRun run() throws IOException {

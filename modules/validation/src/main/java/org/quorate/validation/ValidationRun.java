@@ -169,11 +169,10 @@ final class ValidationRun {
             .collect(Collectors.toSet()));
     vm.avoid(
         results.stream()
-            .filter(
-                one ->
-                    one.hasFailed()
-                        && (one.check() == ValidationCheck.SAME_STORAGE
-                            || one.check() == ValidationCheck.SHARED_WRITE))
+            .filter(one ->
+                one.hasFailed()
+                    && (one.check() == ValidationCheck.SAME_STORAGE
+                        || one.check() == ValidationCheck.SHARED_WRITE))
             .map(ValidationResult::subject)
             .collect(Collectors.toSet()));
     log.line("Migrating it");
@@ -200,13 +199,12 @@ final class ValidationRun {
         .calls()
         .get("/nodes/" + node + "/storage", Map.of("enabled", "1"))
         .valueStream()
-        .flatMap(
-            row ->
-                config
-                    .storage(new StorageId(row.path("storage").asString("")))
-                    .filter(StorageDefinition::isSupported)
-                    .map(storage -> Run.Offer.of(storage, row))
-                    .stream())
+        .flatMap(row ->
+            config
+                .storage(new StorageId(row.path("storage").asString("")))
+                .filter(StorageDefinition::isSupported)
+                .map(storage -> Run.Offer.of(storage, row))
+                .stream())
         .toList();
   }
 
@@ -278,13 +276,11 @@ final class ValidationRun {
     Map<String, Map<String, String>> fingerprints = new TreeMap<>();
     subjects()
         .fingerprints()
-        .forEach(
-            (subject, nodes) ->
-                nodes.forEach(
-                    (node, digest) ->
-                        fingerprints
-                            .computeIfAbsent(subject.key(), _ -> new TreeMap<>())
-                            .put(node.value(), digest)));
+        .forEach((subject, nodes) ->
+            nodes.forEach((node, digest) ->
+                fingerprints
+                    .computeIfAbsent(subject.key(), _ -> new TreeMap<>())
+                    .put(node.value(), digest)));
     ValidationReport last = file.read();
     // A drill is too costly to forget.
     for (ValidationResult earlier : last.results()) {

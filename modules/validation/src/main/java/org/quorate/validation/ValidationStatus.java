@@ -59,15 +59,14 @@ public record ValidationStatus(
         seconds,
         nodes,
         results.stream()
-            .map(
-                one ->
-                    new ValidationResult(
-                        one.check(),
-                        one.subject(),
-                        one.nodes(),
-                        one.outcome(),
-                        Message.verbatim(hide.apply(one.detail().text())),
-                        one.remedy()))
+            .map(one ->
+                new ValidationResult(
+                    one.check(),
+                    one.subject(),
+                    one.nodes(),
+                    one.outcome(),
+                    Message.verbatim(hide.apply(one.detail().text())),
+                    one.remedy()))
             .toList(),
         hardware,
         note,

@@ -63,14 +63,13 @@ class FilesTest {
     assertThat(held).isNotNull();
     assertThat(same.holder(VM)).contains(Thread.currentThread().getName());
     CompletableFuture<Boolean> other =
-        CompletableFuture.supplyAsync(
-            () -> {
-              try (GuestLocks.Held second = same.take(VM, Duration.ofMillis(50))) {
-                return second != null;
-              } catch (IOException | InterruptedException failed) {
-                throw new IllegalStateException(failed);
-              }
-            });
+        CompletableFuture.supplyAsync(() -> {
+          try (GuestLocks.Held second = same.take(VM, Duration.ofMillis(50))) {
+            return second != null;
+          } catch (IOException | InterruptedException failed) {
+            throw new IllegalStateException(failed);
+          }
+        });
     assertThat(other.get()).isFalse();
     try (GuestLocks.Held another = locks.take(new VmId(101), Duration.ofMillis(50))) {
       assertThat(another).isNotNull();

@@ -57,25 +57,23 @@ public final class Bench extends BenchCommand {
   public static void main(String[] arguments) {
     System.exit(
         new CommandLine(new Bench())
-            .setExecutionExceptionHandler(
-                (e, line, parsed) -> {
-                  if (e instanceof LabFailure) {
-                    line.getErr().println("bench: " + e.getMessage());
-                  } else {
-                    line.getErr().println("bench: unexpected error: " + e);
-                    e.printStackTrace(line.getErr());
-                  }
-                  return FAILED;
-                })
-            .setParameterExceptionHandler(
-                (e, ignored) -> {
-                  CommandLine line = e.getCommandLine();
-                  line.getErr()
-                      .println(
-                          "bench: %s: see '%s --help'."
-                              .formatted(e.getMessage(), line.getCommandSpec().qualifiedName()));
-                  return USAGE;
-                })
+            .setExecutionExceptionHandler((e, line, parsed) -> {
+              if (e instanceof LabFailure) {
+                line.getErr().println("bench: " + e.getMessage());
+              } else {
+                line.getErr().println("bench: unexpected error: " + e);
+                e.printStackTrace(line.getErr());
+              }
+              return FAILED;
+            })
+            .setParameterExceptionHandler((e, ignored) -> {
+              CommandLine line = e.getCommandLine();
+              line.getErr()
+                  .println(
+                      "bench: %s: see '%s --help'."
+                          .formatted(e.getMessage(), line.getCommandSpec().qualifiedName()));
+              return USAGE;
+            })
             .execute(arguments));
   }
 

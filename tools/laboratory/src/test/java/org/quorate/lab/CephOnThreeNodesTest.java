@@ -220,11 +220,10 @@ class CephOnThreeNodesTest {
     assertThat(record().violations()).isZero();
     // With a second OSD down, the guest's I/O would block.
     assertThat(LAB.shell.command(NODE2, "pveceph", "stop", "--service", "osd").run())
-        .satisfies(
-            refused -> {
-              assertThat(refused.ok()).isFalse();
-              assertThat(refused.err()).contains("without blocking guest I/O");
-            });
+        .satisfies(refused -> {
+          assertThat(refused.ok()).isFalse();
+          assertThat(refused.err()).contains("without blocking guest I/O");
+        });
     LAB.run(NODE3, "pveceph", "start");
     awaitHealthyCeph();
   }

@@ -66,12 +66,11 @@ class CorosyncConfLabTest {
     String saved = sh(NODE1, "cat " + SHARED);
     NODES.forEach(node -> awaitOutput(node, "cat " + SHARED, saved));
     NODES.forEach(node -> sh(node, "systemctl stop corosync"));
-    NODES.forEach(
-        node ->
-            sh(
-                node,
-                "cat %s >%s; systemctl restart quorate-clusterfs quorate-api"
-                    .formatted(SHARED, LOCAL)));
+    NODES.forEach(node ->
+        sh(
+            node,
+            "cat %s >%s; systemctl restart quorate-clusterfs quorate-api"
+                .formatted(SHARED, LOCAL)));
   }
 
   @BeforeEach

@@ -208,12 +208,8 @@ class DiskMovesUnderFaultsTest {
     }
     assertThat(
             PAIR.stream()
-                .filter(
-                    node ->
-                        LAB.shell
-                            .command(node, "test", "-e", "/run/qemu-server/100.pid")
-                            .run()
-                            .ok()))
+                .filter(node ->
+                    LAB.shell.command(node, "test", "-e", "/run/qemu-server/100.pid").run().ok()))
         .containsExactly(owner());
     return stopped;
   }

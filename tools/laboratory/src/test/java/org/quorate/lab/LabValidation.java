@@ -43,12 +43,8 @@ record LabValidation(JsonNode status) {
         pgrep -c -f '^[^ ]*qemu-system.*quorate-validate'
         """;
     return lab.plan.nodes().stream()
-        .filter(
-            node ->
-                lab.hosts()
-                    .get(lab.plan.nodes().indexOf(node))
-                    .filter(ProcessId::alive)
-                    .isPresent())
+        .filter(node ->
+            lab.hosts().get(lab.plan.nodes().indexOf(node)).filter(ProcessId::alive).isPresent())
         .map(node -> lab.shell.command(node, "bash", "-c", script).run().out())
         .collect(Collectors.joining());
   }
@@ -66,14 +62,13 @@ record LabValidation(JsonNode status) {
         .path("results")
         .valueStream()
         .filter(result -> result.path("outcome").asString().equals(outcome))
-        .map(
-            result ->
-                "%s %s %s: %s"
-                    .formatted(
-                        result.path("check").asString(),
-                        result.path("subject").asString(),
-                        result.path("nodes").valueStream().map(JsonNode::asString).toList(),
-                        result.path("detail").asString()))
+        .map(result ->
+            "%s %s %s: %s"
+                .formatted(
+                    result.path("check").asString(),
+                    result.path("subject").asString(),
+                    result.path("nodes").valueStream().map(JsonNode::asString).toList(),
+                    result.path("detail").asString()))
         .toList();
   }
 
@@ -84,10 +79,8 @@ record LabValidation(JsonNode status) {
       assertThat(failures).as(pattern).anyMatch(Pattern.compile(pattern).asPredicate());
     }
     assertThat(failures)
-        .allMatch(
-            line ->
-                Stream.of(patterns)
-                    .anyMatch(pattern -> Pattern.compile(pattern).matcher(line).find()));
+        .allMatch(line ->
+            Stream.of(patterns).anyMatch(pattern -> Pattern.compile(pattern).matcher(line).find()));
   }
 
   void assertPassed(String... beginnings) {

@@ -147,10 +147,9 @@ class MonitoringLabTest {
     } finally {
       servers.received(MAILBOX).stream()
           .skip(earlier)
-          .forEach(
-              mail ->
-                  LAB.progress.say(
-                      mail.path("title").asString() + "\n" + mail.path("message").asString()));
+          .forEach(mail ->
+              LAB.progress.say(
+                  mail.path("title").asString() + "\n" + mail.path("message").asString()));
     }
   }
 
@@ -240,13 +239,12 @@ class MonitoringLabTest {
             Files.readString(MonitoringServers.SHIPPED.resolve("grafana-dashboard.json")));
     assertThat(dashboard.findValuesAsString("expr"))
         .hasSizeGreaterThan(5)
-        .allSatisfy(
-            query -> {
-              JsonNode result =
-                  servers.query(query.replace("$job", "quorate").replace("$__rate_interval", "1m"));
-              assertThat(result.isArray()).as(query).isTrue();
-              assertThat(result.size() > 0 || query.contains("quorate_finding")).as(query).isTrue();
-            });
+        .allSatisfy(query -> {
+          JsonNode result =
+              servers.query(query.replace("$job", "quorate").replace("$__rate_interval", "1m"));
+          assertThat(result.isArray()).as(query).isTrue();
+          assertThat(result.size() > 0 || query.contains("quorate_finding")).as(query).isTrue();
+        });
     // The join that dashboards for prometheus-pve-exporter use.
     LAB.waitFor(
         "the guest's state from every node, also from the one that has just booted",

@@ -152,10 +152,9 @@ final class OutageCluster {
         case NONE -> new FenceDevices(lab.plan, lab.paths).removeAll();
       }
       fencing = wanted;
-      before.forEach(
-          (node, count) ->
-              lab.waitFor(
-                  node.name() + " to read fence.cfg", node, () -> lab.logged(node, line) > count));
+      before.forEach((node, count) ->
+          lab.waitFor(
+              node.name() + " to read fence.cfg", node, () -> lab.logged(node, line) > count));
     }
     if (fencing != Fencing.NONE) {
       new FenceDevices(lab.plan, lab.paths).awaitVerified();

@@ -75,11 +75,10 @@ final class OutageEffects implements AutoCloseable {
   }
 
   void assertHostsUp() {
-    hosts.forEach(
-        (node, init) ->
-            assertThat(init.alive())
-                .withFailMessage("%s was reset or powered off; see supervisor.log", node.name())
-                .isTrue());
+    hosts.forEach((node, init) ->
+        assertThat(init.alive())
+            .withFailMessage("%s was reset or powered off; see supervisor.log", node.name())
+            .isTrue());
   }
 
   void expectPowerCut() {

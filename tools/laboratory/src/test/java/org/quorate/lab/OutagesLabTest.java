@@ -182,26 +182,24 @@ class OutagesLabTest {
   private void restartSlowly(OutageEffects effects, Map<String, LabNode> daemons) {
     Map<String, String> before = new HashMap<>();
     List<CompletableFuture<Command.Finished>> restarts = new ArrayList<>();
-    daemons.forEach(
-        (daemon, node) -> {
-          before.put(daemon, LAB.shell.pid(node, daemon).orElseThrow());
-          restarts.add(
-              CompletableFuture.supplyAsync(
-                  () -> type(node, "LAB_RESTART_SECONDS=55 systemctl restart " + daemon),
-                  Thread::startVirtualThread));
-        });
+    daemons.forEach((daemon, node) -> {
+      before.put(daemon, LAB.shell.pid(node, daemon).orElseThrow());
+      restarts.add(
+          CompletableFuture.supplyAsync(
+              () -> type(node, "LAB_RESTART_SECONDS=55 systemctl restart " + daemon),
+              Thread::startVirtualThread));
+    });
     List<Command.Finished> finished = restarts.stream().map(CompletableFuture::join).toList();
     effects.assertHostsUp();
     finished.forEach(one -> assertThat(one.ok()).withFailMessage(one::explanation).isTrue());
-    daemons.forEach(
-        (daemon, node) ->
-            effects.await(
-                "a new process of " + daemon,
-                () ->
-                    LAB.shell
-                        .pid(node, daemon)
-                        .filter(pid -> !pid.equals(before.get(daemon)))
-                        .isPresent()));
+    daemons.forEach((daemon, node) ->
+        effects.await(
+            "a new process of " + daemon,
+            () ->
+                LAB.shell
+                    .pid(node, daemon)
+                    .filter(pid -> !pid.equals(before.get(daemon)))
+                    .isPresent()));
     effects.assertRebootedOnly(List.of());
     cluster.members.forEach(effects::assertNeverHeld);
   }

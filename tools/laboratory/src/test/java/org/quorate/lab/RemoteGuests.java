@@ -86,11 +86,10 @@ record RemoteGuests(TestLab lab, GuestNetwork network) {
   void assertNotRunning(Guest guest, Site site) {
     if (lab.shell.on(new LabNode(1, site))) {
       find(guest, site)
-          .ifPresent(
-              node ->
-                  assertThat(lab.run(node, guest.command, "status", guest.id))
-                      .as("guest %s on %s", guest.id, node.name())
-                      .contains("stopped"));
+          .ifPresent(node ->
+              assertThat(lab.run(node, guest.command, "status", guest.id))
+                  .as("guest %s on %s", guest.id, node.name())
+                  .contains("stopped"));
     }
   }
 

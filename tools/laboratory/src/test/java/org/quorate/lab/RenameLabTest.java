@@ -106,13 +106,13 @@ class RenameLabTest {
             type(
                 NODE3,
                 """
-        pvesh create /nodes/localhost/quorate/rename --name node3 &
-        until grep -q 'name: node3' /etc/corosync/corosync.conf; do kill -0 $!; sleep 0.05; done
-        kill -STOP $(cat /run/lab/quorate-api.pid)
-        echo "interrupted as $(hostname)"
-        systemctl stop quorate-clusterfs corosync
-        kill -KILL $(cat /run/lab/quorate-api.pid)
-        """))
+                pvesh create /nodes/localhost/quorate/rename --name node3 &
+                until grep -q 'name: node3' /etc/corosync/corosync.conf; do kill -0 $!; sleep 0.05; done
+                kill -STOP $(cat /run/lab/quorate-api.pid)
+                echo "interrupted as $(hostname)"
+                systemctl stop quorate-clusterfs corosync
+                kill -KILL $(cat /run/lab/quorate-api.pid)
+                """))
         .contains("interrupted as berlin3");
     await(NODE3, "pvecm rename node3");
     awaitHa("ct:200 (node3");
@@ -153,12 +153,12 @@ class RenameLabTest {
             type(
                 NODE3,
                 """
-        ip address add 10.70.3.13/24 dev vmbr0
-        pvecm readdress --address 10.70.3.13
-        qm config 400
-        ls /etc/pve/nodes
-        pvesh get /cluster/status
-        """))
+                ip address add 10.70.3.13/24 dev vmbr0
+                pvecm readdress --address 10.70.3.13
+                qm config 400
+                ls /etc/pve/nodes
+                pvesh get /cluster/status
+                """))
         .contains("berlin3")
         .doesNotContain("node3", "10.70.3.3");
   }

@@ -46,13 +46,12 @@ class ShutdownPolicyTest {
   /** The status that any running, quorate node reports. */
   private static String status() {
     return new Waiting("the HA status of a quorate node", LAB.paths.nodes().toString(), LIMIT)
-        .forValue(
-            () ->
-                LAB.plan.nodes().stream()
-                    .filter(LAB.shell::on)
-                    .map(ShutdownPolicyTest::quorateStatus)
-                    .filter(text -> !text.isEmpty())
-                    .findFirst());
+        .forValue(() ->
+            LAB.plan.nodes().stream()
+                .filter(LAB.shell::on)
+                .map(ShutdownPolicyTest::quorateStatus)
+                .filter(text -> !text.isEmpty())
+                .findFirst());
   }
 
   private void policy(String word) {

@@ -285,14 +285,13 @@ public final class TestLab
   /** What the guest has recorded on its disk; while it writes there is nothing to read. */
   DiskRecord record(HeartbeatGuest guest) {
     return new Waiting("a record of the guest", "its disk", limit)
-        .forValue(
-            () -> {
-              try {
-                return DiskRecord.read(guest.disk());
-              } catch (IOException unreadable) {
-                throw new UncheckedIOException(unreadable);
-              }
-            });
+        .forValue(() -> {
+          try {
+            return DiskRecord.read(guest.disk());
+          } catch (IOException unreadable) {
+            throw new UncheckedIOException(unreadable);
+          }
+        });
   }
 
   /** Waits until the guest writes: it is up, and reacts to its power button. */

@@ -94,8 +94,7 @@ final class TypedLines {
       typed++;
     }
     assertThat(typed).isGreaterThanOrEqualTo(atLeast);
-    sections.forEach(
-        (name, tookNs) ->
-            lab.progress.say("%s, %s: %.1f s".formatted(page, name, tookNs / NS_PER_S)));
+    sections.forEach((name, tookNs) ->
+        lab.progress.say("%s, %s: %.1f s".formatted(page, name, tookNs / NS_PER_S)));
   }
 }

@@ -49,10 +49,8 @@ class UncoveredGuestLabTest {
         () ->
             LAB.run(survivor, "ha-manager", "status")
                 .lines()
-                .anyMatch(
-                    line ->
-                        line.matches("service vm:220 .*, started\\)")
-                            && !line.contains(host.name())));
+                .anyMatch(line ->
+                    line.matches("service vm:220 .*, started\\)") && !line.contains(host.name())));
     assertThat(FENCING.proof(survivor, host)).isEqualTo("fence-agent");
   }
 

@@ -313,9 +313,8 @@ class ValidationLabTest {
     await()
         .atMost(Duration.ofMinutes(10))
         .pollInterval(Duration.ofMillis(20))
-        .until(
-            () ->
-                LAB.hosts().getLast().filter(now -> !booted.equals(Optional.of(now))).isPresent());
+        .until(() ->
+            LAB.hosts().getLast().filter(now -> !booted.equals(Optional.of(now))).isPresent());
     var off = new SupervisorClient(LAB.paths).power(Request.Operation.OFF, NODE3);
     LAB.waitFor(
         "the failover",

@@ -207,12 +207,9 @@ final class Explore implements Callable<Integer> {
       try (var found = Files.find(below, DEPTH_MAX, (path, is) -> looksLikeEtcPve(path))) {
         return found
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new IOException(
-                        "'"
-                            + below
-                            + "' is not a copy of /etc/pve: the directory 'nodes' is missing"));
+            .orElseThrow(() ->
+                new IOException(
+                    "'" + below + "' is not a copy of /etc/pve: the directory 'nodes' is missing"));
       }
     }
 

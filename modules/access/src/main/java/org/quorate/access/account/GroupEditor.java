@@ -28,42 +28,36 @@ public final class GroupEditor {
   }
 
   public void create(String name, String comment) {
-    users.edit(
-        file -> {
-          if (file.group(name).isPresent()) {
-            throw new Refused(
-                Message.of("access.group-exists", "group '{group}' already exists", name));
-          }
-          return file.with(new UserEntry.Group(name, Set.of(), comment));
-        });
+    users.edit(file -> {
+      if (file.group(name).isPresent()) {
+        throw new Refused(
+            Message.of("access.group-exists", "group '{group}' already exists", name));
+      }
+      return file.with(new UserEntry.Group(name, Set.of(), comment));
+    });
   }
 
   /** Changes a group; an empty {@code comment} keeps the present one. */
   public void update(String name, Optional<String> comment) {
-    users.edit(
-        file -> {
-          UserEntry.Group group = group(file, name);
-          return file.with(
-              new UserEntry.Group(group.name(), group.members(), comment.orElse(group.comment())));
-        });
+    users.edit(file -> {
+      UserEntry.Group group = group(file, name);
+      return file.with(
+          new UserEntry.Group(group.name(), group.members(), comment.orElse(group.comment())));
+    });
   }
 
   /** Deletes a group with the permissions that it holds and those on it. */
   public void delete(String name) {
-    users.edit(
-        file -> {
-          UserEntry.Group group =
-              file.group(name)
-                  .orElseThrow(
-                      () ->
-                          ObjectKind.GROUP
-                              .missing(name)
-                              .prefixed(
-                                  Message.of(
-                                      "access.group-delete-failed", "delete group failed: ")));
-          return file.without(group)
-              .withoutHolder("@" + group.name())
-              .withoutObject("/access/groups/" + group.name());
-        });
+    users.edit(file -> {
+      UserEntry.Group group =
+          file.group(name)
+              .orElseThrow(() ->
+                  ObjectKind.GROUP
+                      .missing(name)
+                      .prefixed(Message.of("access.group-delete-failed", "delete group failed: ")));
+      return file.without(group)
+          .withoutHolder("@" + group.name())
+          .withoutObject("/access/groups/" + group.name());
+    });
   }
 }

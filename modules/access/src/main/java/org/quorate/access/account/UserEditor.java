@@ -58,17 +58,15 @@ public final class UserEditor {
     if (password.isPresent()) {
       users.requireRoom(SecretFile.PASSWORDS);
     }
-    users.edit(
-        file -> {
-          if (id.equals(UserId.ROOT) || file.user(id).isPresent()) {
-            throw new Refused(Message.of("access.user-exists", "user '{user}' already exists", id));
-          }
-          // Tokens may be left from a user of this name whose line was deleted by hand.
-          UserFile out =
-              file.changed(
-                  file.tokensOf(id), List.of(properties.apply(UserEntry.User.of(id, true))));
-          return grouped(out, id, groups, false);
-        });
+    users.edit(file -> {
+      if (id.equals(UserId.ROOT) || file.user(id).isPresent()) {
+        throw new Refused(Message.of("access.user-exists", "user '{user}' already exists", id));
+      }
+      // Tokens may be left from a user of this name whose line was deleted by hand.
+      UserFile out =
+          file.changed(file.tokensOf(id), List.of(properties.apply(UserEntry.User.of(id, true))));
+      return grouped(out, id, groups, false);
+    });
 
     if (kept) {
       passwords.set(id.name(), password.orElse(null));
@@ -87,17 +85,16 @@ public final class UserEditor {
       UnaryOperator<UserEntry.User> properties,
       Optional<List<String>> groups,
       boolean append) {
-    users.edit(
-        file -> {
-          UserEntry.User user = file.requireUser(id);
+    users.edit(file -> {
+      UserEntry.User user = file.requireUser(id);
 
-          UserFile out = file.with(properties.apply(user));
-          if (groups.isEmpty()) {
-            return out;
-          }
+      UserFile out = file.with(properties.apply(user));
+      if (groups.isEmpty()) {
+        return out;
+      }
 
-          return grouped(out, id, groups.get(), append);
-        });
+      return grouped(out, id, groups.get(), append);
+    });
   }
 
   private static UserFile grouped(UserFile file, UserId id, List<String> groups, boolean append) {
@@ -116,11 +113,10 @@ public final class UserEditor {
       throw new Refused(Message.of("access.root-not-deletable", "root@pam cannot be deleted"));
     }
 
-    users.edit(
-        file -> {
-          file.requireUser(id);
-          return file.withoutUsers(List.of(id)).withoutHolders(file.holdersOf(List.of(id)));
-        });
+    users.edit(file -> {
+      file.requireUser(id);
+      return file.withoutUsers(List.of(id)).withoutHolders(file.holdersOf(List.of(id)));
+    });
     RemovedUsers.revokeCredentials(users, List.of(id));
   }
 

@@ -38,12 +38,11 @@ public final class AclEditor {
   /** Grants the roles. Refuses unknown paths, roles and holders, and a grant beyond the limits. */
   public void grant(Assignment assignment, Grantor grantor) {
     String path = AccessPath.known(assignment.path());
-    users.edit(
-        file -> {
-          UserFile granted = file.grant(entry(path, assignment, file, false));
-          AclLimits.require(grantor, path, file, granted);
-          return granted;
-        });
+    users.edit(file -> {
+      UserFile granted = file.grant(entry(path, assignment, file, false));
+      AclLimits.require(grantor, path, file, granted);
+      return granted;
+    });
   }
 
   /** Revokes the roles, also when they or their holders no longer exist. */

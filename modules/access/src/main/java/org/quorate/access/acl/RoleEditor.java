@@ -30,37 +30,33 @@ public final class RoleEditor {
   public void create(String name, List<String> names) {
     refuseBuiltIn(name);
     UserEntry.Role role = new UserEntry.Role(name, known(names));
-    users.edit(
-        file -> {
-          if (file.role(name).isPresent()) {
-            throw new Refused(
-                Message.of("access.role-exists", "role '{role}' already exists", name));
-          }
-          return file.with(role);
-        });
+    users.edit(file -> {
+      if (file.role(name).isPresent()) {
+        throw new Refused(Message.of("access.role-exists", "role '{role}' already exists", name));
+      }
+      return file.with(role);
+    });
   }
 
   /** Sets the privileges of a role, or with {@code append} adds to them. */
   public void update(String name, List<String> names, boolean append) {
     Set<String> given = known(names);
-    users.edit(
-        file -> {
-          UserEntry.Role role = role(file, name);
-          Set<String> privileges = new TreeSet<>(given);
-          if (append) {
-            privileges.addAll(role.privileges());
-          }
-          return file.with(new UserEntry.Role(role.name(), privileges));
-        });
+    users.edit(file -> {
+      UserEntry.Role role = role(file, name);
+      Set<String> privileges = new TreeSet<>(given);
+      if (append) {
+        privileges.addAll(role.privileges());
+      }
+      return file.with(new UserEntry.Role(role.name(), privileges));
+    });
   }
 
   /** Deletes a role and revokes it everywhere. */
   public void delete(String name) {
-    users.edit(
-        file -> {
-          UserEntry.Role role = role(file, name);
-          return file.without(role).withoutGrantsOf(role.name());
-        });
+    users.edit(file -> {
+      UserEntry.Role role = role(file, name);
+      return file.without(role).withoutGrantsOf(role.name());
+    });
   }
 
   /** A custom role, which can be changed. */

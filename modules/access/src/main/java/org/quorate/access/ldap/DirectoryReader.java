@@ -202,13 +202,12 @@ public final class DirectoryReader {
       return;
     }
     Map<String, String> properties = new TreeMap<>();
-    wanted.forEach(
-        (property, from) ->
-            values(entry.getAttributes().get(from)).stream()
-                .findFirst()
-                .map(text -> text.replaceAll("\\p{Cntrl}+", " ").strip())
-                .filter(text -> !text.isEmpty())
-                .ifPresent(text -> properties.put(property, text)));
+    wanted.forEach((property, from) ->
+        values(entry.getAttributes().get(from)).stream()
+            .findFirst()
+            .map(text -> text.replaceAll("\\p{Cntrl}+", " ").strip())
+            .filter(text -> !text.isEmpty())
+            .ifPresent(text -> properties.put(property, text)));
     all.users().put(name, properties);
   }
 

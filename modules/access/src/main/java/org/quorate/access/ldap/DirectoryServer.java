@@ -45,13 +45,12 @@ record DirectoryServer(
     List<String> addresses = new ArrayList<>();
     for (String key : List.of("server1", "server2")) {
       Optional<String> host = realm.get(key).filter(one -> one.matches("[A-Za-z0-9.:_-]+"));
-      host.ifPresent(
-          name ->
-              addresses.add(
-                  (tls ? "ldaps://" : "ldap://")
-                      + (name.contains(":") ? "[" + name + "]" : name)
-                      + ":"
-                      + port));
+      host.ifPresent(name ->
+          addresses.add(
+              (tls ? "ldaps://" : "ldap://")
+                  + (name.contains(":") ? "[" + name + "]" : name)
+                  + ":"
+                  + port));
     }
     return new DirectoryServer(
         addresses,
@@ -60,11 +59,10 @@ record DirectoryServer(
         realm.get("capath").map(Path::of).orElse(HostTrust.USUAL),
         realm
             .get("cert")
-            .flatMap(
-                certificate ->
-                    realm
-                        .get("certkey")
-                        .map(key -> new ClientCertificate(Path.of(certificate), Path.of(key)))));
+            .flatMap(certificate ->
+                realm
+                    .get("certkey")
+                    .map(key -> new ClientCertificate(Path.of(certificate), Path.of(key)))));
   }
 
   SSLContext trust() throws IOException {

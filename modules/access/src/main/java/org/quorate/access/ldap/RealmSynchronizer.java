@@ -42,13 +42,12 @@ public final class RealmSynchronizer {
   Section directory(String name) {
     return realms
         .directory(name)
-        .orElseThrow(
-            () ->
-                new Refused(
-                    Message.of(
-                        "access.unknown-directory",
-                        "LDAP or Active Directory realm '{realm}' does not exist",
-                        Quoted.of(name))));
+        .orElseThrow(() ->
+            new Refused(
+                Message.of(
+                    "access.unknown-directory",
+                    "LDAP or Active Directory realm '{realm}' does not exist",
+                    Quoted.of(name))));
   }
 
   /**
@@ -70,11 +69,10 @@ public final class RealmSynchronizer {
     }
 
     RealmSync[] done = new RealmSync[1];
-    users.edit(
-        file -> {
-          done[0] = RealmSync.of(file, name, listing, wish);
-          return done[0].file();
-        });
+    users.edit(file -> {
+      done[0] = RealmSync.of(file, name, listing, wish);
+      return done[0].file();
+    });
     done[0].lines().forEach(log::line);
     RemovedUsers.revokeCredentials(users, done[0].gone());
   }

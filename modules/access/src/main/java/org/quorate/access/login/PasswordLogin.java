@@ -150,10 +150,8 @@ public final class PasswordLogin {
     return attempt
         .otp()
         .map(code -> code(user, code, Map.of()))
-        .orElseGet(
-            () ->
-                new Answer.Half(
-                    user, Secret.of(sessions.halfTicket(user, factors.challenge(own)))));
+        .orElseGet(() ->
+            new Answer.Half(user, Secret.of(sessions.halfTicket(user, factors.challenge(own)))));
   }
 
   private Answer code(UserId user, String code, Map<?, ?> asked) {

@@ -109,14 +109,11 @@ public final class OpenIdLogin {
         .realm(name)
         .filter(one -> one.type().equals(OpenIdRealm.TYPE))
         .map(OpenIdRealm::of)
-        .orElseThrow(
-            () ->
-                Refused.parameter(
-                    "realm",
-                    Message.of(
-                        "access.unknown-openid-realm",
-                        "OpenID realm '{realm}' does not exist",
-                        name)));
+        .orElseThrow(() ->
+            Refused.parameter(
+                "realm",
+                Message.of(
+                    "access.unknown-openid-realm", "OpenID realm '{realm}' does not exist", name)));
   }
 
   /** Only the log gets the reason, not the unauthenticated client. */

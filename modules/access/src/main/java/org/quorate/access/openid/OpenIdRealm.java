@@ -75,14 +75,13 @@ public record OpenIdRealm(
   private static String needed(Section realm, String key) {
     return realm
         .get(key)
-        .orElseThrow(
-            () ->
-                new Refused(
-                    Message.of(
-                        "access.realm-option-missing",
-                        "realm '{realm}' has no {key}",
-                        realm.id(),
-                        key)));
+        .orElseThrow(() ->
+            new Refused(
+                Message.of(
+                    "access.realm-option-missing",
+                    "realm '{realm}' has no {key}",
+                    realm.id(),
+                    key)));
   }
 
   /** Maps Proxmox VE's names to the standard claims (OpenID Connect Core, 5.1). */

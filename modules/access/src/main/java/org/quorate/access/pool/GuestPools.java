@@ -86,9 +86,8 @@ public final class GuestPools {
           UserFile file = users();
           UserEntry.Pool pool =
               find(file, name)
-                  .orElseThrow(
-                      () ->
-                          new Refused(Message.of("access.pool-gone", "the pool no longer exists")));
+                  .orElseThrow(() ->
+                      new Refused(Message.of("access.pool-gone", "the pool no longer exists")));
           // One that replaces another guest may have its place in another pool.
           for (UserEntry.Pool one : file.all(UserEntry.Pool.class)) {
             Set<String> guests = new TreeSet<>(one.guests());

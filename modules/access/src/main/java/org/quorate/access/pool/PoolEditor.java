@@ -52,54 +52,51 @@ public final class PoolEditor {
 
   /** Creates an empty pool; the parent of a nested one must exist. */
   public void create(String name, String comment) {
-    users.edit(
-        file -> {
-          if (file.pool(name).isPresent()) {
-            throw new Refused(
-                Message.of("access.pool-exists", "pool '{pool}' already exists", name));
-          }
-          int parent = name.lastIndexOf('/');
-          if (parent > 0) {
-            var unused = pool(file, name.substring(0, parent));
-          }
+    users.edit(file -> {
+      if (file.pool(name).isPresent()) {
+        throw new Refused(Message.of("access.pool-exists", "pool '{pool}' already exists", name));
+      }
+      int parent = name.lastIndexOf('/');
+      if (parent > 0) {
+        var unused = pool(file, name.substring(0, parent));
+      }
 
-          return file.with(new UserEntry.Pool(name, comment, Set.of(), Set.of()));
-        });
+      return file.with(new UserEntry.Pool(name, comment, Set.of(), Set.of()));
+    });
   }
 
   public void update(String name, Change change) {
     List<String> guests = change.guests().stream().map(VmId::toString).toList();
     List<String> storages = change.storages().stream().map(StorageId::value).toList();
     boolean out = change.remove();
-    users.edit(
-        file -> {
-          UserEntry.Pool pool = pool(file, name);
-          UserFile others = out ? file : freed(file, name, guests, change.allowMove());
-          return others.with(
-              new UserEntry.Pool(
-                  name,
-                  change.comment().orElse(pool.comment()),
-                  changed(
-                      pool.guests(),
-                      guests,
-                      out,
-                      id ->
-                          Message.of(
-                              "access.pool-lacks-guest",
-                              "VM {vmid} is not in pool '{pool}'",
-                              id,
-                              name)),
-                  changed(
-                      pool.storages(),
-                      storages,
-                      out,
-                      id ->
-                          Message.of(
-                              "access.pool-lacks-storage",
-                              "storage {storage} is not in pool '{pool}'",
-                              id,
-                              name))));
-        });
+    users.edit(file -> {
+      UserEntry.Pool pool = pool(file, name);
+      UserFile others = out ? file : freed(file, name, guests, change.allowMove());
+      return others.with(
+          new UserEntry.Pool(
+              name,
+              change.comment().orElse(pool.comment()),
+              changed(
+                  pool.guests(),
+                  guests,
+                  out,
+                  id ->
+                      Message.of(
+                          "access.pool-lacks-guest",
+                          "VM {vmid} is not in pool '{pool}'",
+                          id,
+                          name)),
+              changed(
+                  pool.storages(),
+                  storages,
+                  out,
+                  id ->
+                      Message.of(
+                          "access.pool-lacks-storage",
+                          "storage {storage} is not in pool '{pool}'",
+                          id,
+                          name))));
+    });
   }
 
   /** A guest is in one pool at most. */
@@ -143,23 +140,21 @@ public final class PoolEditor {
 
   /** Deletes an empty pool and the permissions on it. */
   public void delete(String name) {
-    users.edit(
-        file -> {
-          UserEntry.Pool pool =
-              file.pool(name)
-                  .orElseThrow(() -> ObjectKind.POOL.missing(name).prefixed(DELETE_FAILED));
-          boolean parent =
-              file.all(UserEntry.Pool.class).stream()
-                  .anyMatch(other -> other.name().startsWith(name + "/"));
-          if (parent || !pool.guests().isEmpty() || !pool.storages().isEmpty()) {
-            throw new Refused(
-                    Message.of(
-                        "access.pool-not-empty",
-                        "pool '{pool}' is not empty: remove its guests, storages and nested pools first",
-                        name))
-                .prefixed(DELETE_FAILED);
-          }
-          return file.without(pool).withoutObject("/pool/" + name);
-        });
+    users.edit(file -> {
+      UserEntry.Pool pool =
+          file.pool(name).orElseThrow(() -> ObjectKind.POOL.missing(name).prefixed(DELETE_FAILED));
+      boolean parent =
+          file.all(UserEntry.Pool.class).stream()
+              .anyMatch(other -> other.name().startsWith(name + "/"));
+      if (parent || !pool.guests().isEmpty() || !pool.storages().isEmpty()) {
+        throw new Refused(
+                Message.of(
+                    "access.pool-not-empty",
+                    "pool '{pool}' is not empty: remove its guests, storages and nested pools first",
+                    name))
+            .prefixed(DELETE_FAILED);
+      }
+      return file.without(pool).withoutObject("/pool/" + name);
+    });
   }
 }

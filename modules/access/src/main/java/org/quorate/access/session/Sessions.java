@@ -36,12 +36,10 @@ public final class Sessions {
   public UserId user(String ticket) {
     UserId user =
         holder(ticket)
-            .orElseThrow(
-                () ->
-                    new Refused(
-                        Refused.Reason.UNAUTHENTICATED,
-                        Message.of(
-                            "access.ticket-invalid", "permission denied - invalid PVE ticket")));
+            .orElseThrow(() ->
+                new Refused(
+                    Refused.Reason.UNAUTHENTICATED,
+                    Message.of("access.ticket-invalid", "permission denied - invalid PVE ticket")));
     requireActive(user);
     return user;
   }
@@ -65,11 +63,10 @@ public final class Sessions {
   public UserId token(String text) {
     return tokens
         .find(text)
-        .orElseThrow(
-            () ->
-                new Refused(
-                    Refused.Reason.UNAUTHENTICATED,
-                    Message.of("access.token-invalid", "permission denied - invalid API token")));
+        .orElseThrow(() ->
+            new Refused(
+                Refused.Reason.UNAUTHENTICATED,
+                Message.of("access.token-invalid", "permission denied - invalid API token")));
   }
 
   public Optional<UserId> find(String ticket) {

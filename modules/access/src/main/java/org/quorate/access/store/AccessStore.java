@@ -146,14 +146,13 @@ public final class AccessStore implements Privileges {
    * @throws Refused when the edit refuses, or the file cannot be written
    */
   public void edit(UnaryOperator<UserFile> edit) {
-    locked(
-        () -> {
-          UserFile before = UserFile.parse(tree.read(UserFile.PATH).orElse(""));
-          String after = edit.apply(before).text();
-          if (!after.equals(before.text())) {
-            FileReserve.write(tree, UserFile.PATH, before.text(), after);
-          }
-        });
+    locked(() -> {
+      UserFile before = UserFile.parse(tree.read(UserFile.PATH).orElse(""));
+      String after = edit.apply(before).text();
+      if (!after.equals(before.text())) {
+        FileReserve.write(tree, UserFile.PATH, before.text(), after);
+      }
+    });
   }
 
   /** Looks up a secret; empty if there is none. */
@@ -182,15 +181,14 @@ public final class AccessStore implements Privileges {
    * @param secret null removes it
    */
   public void keep(SecretFile file, String name, @Nullable String secret) {
-    locked(
-        () -> {
-          String before = tree.read(file.path()).orElse("");
-          String after = file.with(before, name, secret);
-          if (!after.equals(before)) {
-            tree.directories("priv");
-            FileReserve.write(tree, file.path(), before, after);
-          }
-        });
+    locked(() -> {
+      String before = tree.read(file.path()).orElse("");
+      String after = file.with(before, name, secret);
+      if (!after.equals(before)) {
+        tree.directories("priv");
+        FileReserve.write(tree, file.path(), before, after);
+      }
+    });
   }
 
   /** Removes the secrets that {@code which} selects by name and value, in one write. */
@@ -219,18 +217,17 @@ public final class AccessStore implements Privileges {
 
   /** Changes a file beside user.cfg, under the same lock. */
   public void editText(String path, UnaryOperator<String> edit) {
-    locked(
-        () -> {
-          String before = tree.read(path).orElse("");
-          String after = edit.apply(before);
-          if (!after.equals(before)) {
-            int name = path.lastIndexOf('/');
-            if (name > 0) {
-              tree.directories(path.substring(0, name));
-            }
-            FileReserve.write(tree, path, before, after);
-          }
-        });
+    locked(() -> {
+      String before = tree.read(path).orElse("");
+      String after = edit.apply(before);
+      if (!after.equals(before)) {
+        int name = path.lastIndexOf('/');
+        if (name > 0) {
+          tree.directories(path.substring(0, name));
+        }
+        FileReserve.write(tree, path, before, after);
+      }
+    });
   }
 
   /** One lock covers all files, because editing a user also changes the user's secrets. */

@@ -74,12 +74,11 @@ public final class FactorEditor {
           own.set(
               own.indexOf(old),
               old.changed(description.orElse(old.description()), enabled.orElse(old.enabled()))
-                  .orElseThrow(
-                      () ->
-                          new Refused(
-                              Message.of(
-                                  "access.factor-not-editable",
-                                  "only TOTP and WebAuthn entries can be updated: add a new entry instead"))));
+                  .orElseThrow(() ->
+                      new Refused(
+                          Message.of(
+                              "access.factor-not-editable",
+                              "only TOTP and WebAuthn entries can be updated: add a new entry instead"))));
           return own;
         });
   }

@@ -110,13 +110,10 @@ final class FactorOverrides {
     Map<String, Digests> all = new TreeMap<>();
     text.lines()
         .map(line -> line.split(" ", -1))
-        .forEach(
-            words ->
-                all.put(
-                    words[0],
-                    words.length == 3
-                        ? new Digests(words[1], words[2])
-                        : new Digests(ABSENT, ABSENT)));
+        .forEach(words ->
+            all.put(
+                words[0],
+                words.length == 3 ? new Digests(words[1], words[2]) : new Digests(ABSENT, ABSENT)));
     return all;
   }
 }

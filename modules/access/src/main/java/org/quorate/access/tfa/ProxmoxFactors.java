@@ -66,14 +66,13 @@ final class ProxmoxFactors {
 
   private static <T> void findUsers(
       Map<?, ?> map, Function<@Nullable Object, T> reader, Map<String, T> users) {
-    map.forEach(
-        (key, value) -> {
-          if (isUser(String.valueOf(key))) {
-            users.put(String.valueOf(key), reader.apply(value));
-          } else if (value instanceof Map<?, ?> inner) {
-            findUsers(inner, reader, users);
-          }
-        });
+    map.forEach((key, value) -> {
+      if (isUser(String.valueOf(key))) {
+        users.put(String.valueOf(key), reader.apply(value));
+      } else if (value instanceof Map<?, ?> inner) {
+        findUsers(inner, reader, users);
+      }
+    });
   }
 
   /** An entry that is not understood counts as a factor that cannot be checked, not as none. */
@@ -107,15 +106,14 @@ final class ProxmoxFactors {
       case String address when address.startsWith(APP) -> factors.add(app(address, about));
       case Collection<?> list -> list.forEach(one -> findFactors(one, about, factors));
       case Map<?, ?> map ->
-          map.forEach(
-              (key, value) -> {
-                String kind = "type".equals(key) ? String.valueOf(value) : String.valueOf(key);
-                if (KINDS.contains(kind) && !isNothing(value)) {
-                  factors.add(new Factor.Elsewhere(kind, kind));
-                } else {
-                  findFactors(value, map, factors);
-                }
-              });
+          map.forEach((key, value) -> {
+            String kind = "type".equals(key) ? String.valueOf(value) : String.valueOf(key);
+            if (KINDS.contains(kind) && !isNothing(value)) {
+              factors.add(new Factor.Elsewhere(kind, kind));
+            } else {
+              findFactors(value, map, factors);
+            }
+          });
       case null, default -> {}
     }
   }

@@ -111,9 +111,8 @@ public final class SecondFactors {
     Map<String, List<Factor>> all = foreign(files).orElseGet(TreeMap::new);
     FactorOverrides overrides = new FactorOverrides(files);
     own(files)
-        .forEach(
-            (user, own) ->
-                all.put(user, inEffect(user, own, all.getOrDefault(user, List.of()), overrides)));
+        .forEach((user, own) ->
+            all.put(user, inEffect(user, own, all.getOrDefault(user, List.of()), overrides)));
     return all;
   }
 
@@ -385,11 +384,10 @@ public final class SecondFactors {
     }
     OptionalLong uses =
         SecurityKeys.uses(key, answer, asked, seen.steps.getOrDefault(key.id(), 0L));
-    uses.ifPresent(
-        count -> {
-          seen.steps.put(key.id(), count);
-          seen.answered.put(asked, now());
-        });
+    uses.ifPresent(count -> {
+      seen.steps.put(key.id(), count);
+      seen.answered.put(asked, now());
+    });
     return uses.isPresent();
   }
 
@@ -400,15 +398,14 @@ public final class SecondFactors {
         user,
         factors ->
             factors.stream()
-                .map(
-                    one -> {
-                      if (!(one instanceof Factor.Recovery(long created, Set<String> hashes))) {
-                        return one;
-                      }
-                      Set<String> left = new LinkedHashSet<>(hashes);
-                      there[0] = left.remove(hash(code));
-                      return new Factor.Recovery(created, left);
-                    })
+                .map(one -> {
+                  if (!(one instanceof Factor.Recovery(long created, Set<String> hashes))) {
+                    return one;
+                  }
+                  Set<String> left = new LinkedHashSet<>(hashes);
+                  there[0] = left.remove(hash(code));
+                  return new Factor.Recovery(created, left);
+                })
                 .toList());
     return there[0];
   }

@@ -162,12 +162,11 @@ final class SecurityKeys {
   /** The accepted origins: HTTPS on any port of the domain or of a subdomain. */
   private static ServerProperty here(String domain, String challenge) {
     return ServerProperty.builder()
-        .originPredicate(
-            origin -> {
-              String host = String.valueOf(origin.getHost());
-              return "https".equals(origin.getScheme())
-                  && (host.equals(domain) || host.endsWith("." + domain));
-            })
+        .originPredicate(origin -> {
+          String host = String.valueOf(origin.getHost());
+          return "https".equals(origin.getScheme())
+              && (host.equals(domain) || host.endsWith("." + domain));
+        })
         .rpId(domain)
         .challenge(new DefaultChallenge(challenge))
         .build();

@@ -14,14 +14,12 @@ public final class UnusableFactors {
   /** Those who have no other factor, from the text of the file; empty if it is corrupt. */
   public static Optional<List<String>> users(String text) {
     return ProxmoxFactors.read(text)
-        .map(
-            all ->
-                all.entrySet().stream()
-                    .filter(
-                        user ->
-                            user.getValue().stream().anyMatch(Factor.Elsewhere.class::isInstance))
-                    .filter(user -> Factor.usable(user.getValue()).isEmpty())
-                    .map(Map.Entry::getKey)
-                    .toList());
+        .map(all ->
+            all.entrySet().stream()
+                .filter(
+                    user -> user.getValue().stream().anyMatch(Factor.Elsewhere.class::isInstance))
+                .filter(user -> Factor.usable(user.getValue()).isEmpty())
+                .map(Map.Entry::getKey)
+                .toList());
   }
 }

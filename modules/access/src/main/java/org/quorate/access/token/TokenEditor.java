@@ -41,19 +41,18 @@ public final class TokenEditor {
     UserEntry.Token fresh = properties.apply(new UserEntry.Token(id, 0, true, ""));
     users.requireRoom(SecretFile.TOKENS);
     users.requireRoom(SecretFile.TOKEN_HASHES);
-    users.edit(
-        file -> {
-          file.requireUser(owner);
-          if (file.token(id).isPresent()) {
-            throw new Refused(
-                Message.of(
-                    "access.token-exists",
-                    "token '{token}' of {user} already exists",
-                    id.token(),
-                    owner));
-          }
-          return TokenLimits.with(file, fresh, caller);
-        });
+    users.edit(file -> {
+      file.requireUser(owner);
+      if (file.token(id).isPresent()) {
+        throw new Refused(
+            Message.of(
+                "access.token-exists",
+                "token '{token}' of {user} already exists",
+                id.token(),
+                owner));
+      }
+      return TokenLimits.with(file, fresh, caller);
+    });
     return new Created(fresh, regenerate(id));
   }
 
@@ -71,11 +70,10 @@ public final class TokenEditor {
 
   /** Deletes a token with its permissions and its secret. */
   public void delete(UserId owner, String name) {
-    users.edit(
-        file -> {
-          UserEntry.Token token = token(file, owner, name);
-          return file.without(token).withoutHolder(token.id().toString());
-        });
+    users.edit(file -> {
+      UserEntry.Token token = token(file, owner, name);
+      return file.without(token).withoutHolder(token.id().toString());
+    });
     users.forgetToken(id(owner, name));
   }
 

@@ -147,13 +147,12 @@ public final class PrivilegeResolver {
       return owners;
     }
     privileges(roles(who, path))
-        .forEach(
-            (privilege, propagates) -> {
-              Boolean owner = owners.get(privilege);
-              if (owner != null) {
-                held.put(privilege, propagates && owner);
-              }
-            });
+        .forEach((privilege, propagates) -> {
+          Boolean owner = owners.get(privilege);
+          if (owner != null) {
+            held.put(privilege, propagates && owner);
+          }
+        });
     return held;
   }
 
@@ -201,11 +200,10 @@ public final class PrivilegeResolver {
     if (roles.containsKey(Roles.NO_ACCESS)) {
       return held;
     }
-    roles.forEach(
-        (role, propagates) ->
-            file.privilegesOf(role)
-                .orElse(Set.of())
-                .forEach(one -> held.merge(one, propagates, Boolean::logicalOr)));
+    roles.forEach((role, propagates) ->
+        file.privilegesOf(role)
+            .orElse(Set.of())
+            .forEach(one -> held.merge(one, propagates, Boolean::logicalOr)));
     return held;
   }
 

@@ -142,11 +142,8 @@ public final class UserFile {
    */
   public UserEntry.User requireUser(UserId id) {
     return user(id)
-        .or(
-            () ->
-                Optional.of(id)
-                    .filter(UserId.ROOT::equals)
-                    .map(root -> UserEntry.User.of(root, true)))
+        .or(() ->
+            Optional.of(id).filter(UserId.ROOT::equals).map(root -> UserEntry.User.of(root, true)))
         .orElseThrow(() -> ObjectKind.USER.missing(id));
   }
 

@@ -73,12 +73,11 @@ public final class Capabilities {
   /** The capabilities of a user who holds these privileges on any path. */
   public static Map<String, Map<String, Integer>> of(Set<String> privileges) {
     Map<String, Map<String, Integer>> out = new LinkedHashMap<>();
-    OF_ROOT.forEach(
-        (area, all) -> {
-          Map<String, Integer> some = new LinkedHashMap<>(all);
-          some.keySet().retainAll(privileges);
-          out.put(area, some);
-        });
+    OF_ROOT.forEach((area, all) -> {
+      Map<String, Integer> some = new LinkedHashMap<>(all);
+      some.keySet().retainAll(privileges);
+      out.put(area, some);
+    });
     return out;
   }
 

@@ -176,11 +176,10 @@ final class FactorMethods implements MethodSet {
     List<UserFactors> rows = new ArrayList<>();
     factors
         .all()
-        .forEach(
-            (name, own) -> {
-              long until = factors.lockedUntil(UserId.parse(name));
-              rows.add(new UserFactors(name, rows(own), until > 0 ? until : null));
-            });
+        .forEach((name, own) -> {
+          long until = factors.lockedUntil(UserId.parse(name));
+          rows.add(new UserFactors(name, rows(own), until > 0 ? until : null));
+        });
     return rows;
   }
 

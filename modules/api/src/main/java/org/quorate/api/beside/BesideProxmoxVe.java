@@ -159,13 +159,12 @@ public final class BesideProxmoxVe {
         .node(new NodeName(node))
         .map(ClusterNode::ip)
         .filter(ip -> !ip.isEmpty())
-        .orElseThrow(
-            () ->
-                new InvalidInput(
-                    Message.of(
-                        "proxmox-host.node-offline",
-                        "node '{node}' is offline or not in this cluster",
-                        node)));
+        .orElseThrow(() ->
+            new InvalidInput(
+                Message.of(
+                    "proxmox-host.node-offline",
+                    "node '{node}' is offline or not in this cluster",
+                    node)));
   }
 
   /** The file with another node's SSH key; empty where the cluster has one list of all keys. */

@@ -225,15 +225,14 @@ public final class ClusterBulkMethods implements MethodSet {
   private static SortedMap<NodeName, Map<String, String>> byNode(
       SortedMap<VmId, NodeName> guests, Map<String, String> wish, boolean named) {
     SortedMap<NodeName, Map<String, String>> wishes = new TreeMap<>();
-    guests.forEach(
-        (vmid, node) -> {
-          if (!node.value().equals(wish.get("target"))) {
-            Map<String, String> own = wishes.computeIfAbsent(node, _ -> new LinkedHashMap<>(wish));
-            if (named) {
-              own.merge("vms", vmid.toString(), (before, one) -> before + "," + one);
-            }
-          }
-        });
+    guests.forEach((vmid, node) -> {
+      if (!node.value().equals(wish.get("target"))) {
+        Map<String, String> own = wishes.computeIfAbsent(node, _ -> new LinkedHashMap<>(wish));
+        if (named) {
+          own.merge("vms", vmid.toString(), (before, one) -> before + "," + one);
+        }
+      }
+    });
     return wishes;
   }
 
@@ -242,13 +241,11 @@ public final class ClusterBulkMethods implements MethodSet {
       Caller caller, SortedMap<NodeName, Map<String, String>> wishes, String action, Progress log)
       throws InterruptedException, ExecutionException {
     List<Callable<Boolean>> works = new ArrayList<>();
-    wishes.forEach(
-        (node, wish) ->
-            works.add(
-                () -> {
-                  new RemoteTask(nodes, caller, node, log).run(action, wish);
-                  return true;
-                }));
+    wishes.forEach((node, wish) ->
+        works.add(() -> {
+          new RemoteTask(nodes, caller, node, log).run(action, wish);
+          return true;
+        }));
     try (ExecutorService each = Executors.newVirtualThreadPerTaskExecutor()) {
       for (Future<Boolean> work : each.invokeAll(works)) {
         var unused = work.get();

@@ -53,10 +53,8 @@ public record RootRequests(Function<Request, @Nullable Object> api) {
     Message status =
         JsonData.read(state, TaskState.class)
             .exitstatus()
-            .orElseGet(
-                () ->
-                    Message.of(
-                        "remote.task-unknown", "the result of task {upid} is unknown", upid));
+            .orElseGet(() ->
+                Message.of("remote.task-unknown", "the result of task {upid} is unknown", upid));
     if (!status.text().equals("OK") && !status.text().startsWith("WARNINGS:")) {
       throw new ExplainedIOException(status);
     }

@@ -134,10 +134,9 @@ public final class CephMethods implements MethodSet {
 
   private List<CephProblem> health() throws IOException {
     return Health.of(place.json("status")).stream()
-        .map(
-            one ->
-                new CephProblem(
-                    one.code(), one.severe() ? "error" : "warning", one.summary(), one.remedy()))
+        .map(one ->
+            new CephProblem(
+                one.code(), one.severe() ? "error" : "warning", one.summary(), one.remedy()))
         .toList();
   }
 

@@ -106,13 +106,12 @@ public final class ClusterConfigMethods implements MethodSet {
   private List<CorosyncNodeRow> nodes() throws IOException {
     return files.conf().stream()
         .flatMap(conf -> conf.nodes().stream())
-        .map(
-            node ->
-                new CorosyncNodeRow(
-                    node.name(),
-                    node.name(),
-                    Integer.toUnsignedString(node.nodeId()),
-                    Integer.toString(node.votes())))
+        .map(node ->
+            new CorosyncNodeRow(
+                node.name(),
+                node.name(),
+                Integer.toUnsignedString(node.nodeId()),
+                Integer.toString(node.votes())))
         .toList();
   }
 

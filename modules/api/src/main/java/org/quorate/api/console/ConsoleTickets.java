@@ -245,11 +245,9 @@ public final class ConsoleTickets {
         .map(Issued::console)
         .filter(console -> console.path().equals(path) && console.user().equals(user))
         .filter(console -> console.ticket().equals(Secret.of(ticket)))
-        .orElseThrow(
-            () ->
-                new ApiException(
-                    401,
-                    Message.of(
-                        "console.invalid-ticket", "invalid PVEVNC ticket: request a new one")));
+        .orElseThrow(() ->
+            new ApiException(
+                401,
+                Message.of("console.invalid-ticket", "invalid PVEVNC ticket: request a new one")));
   }
 }

@@ -61,19 +61,18 @@ final class ShellTerminal implements ConsoleBackend {
         Thread.ofPlatform()
             .daemon()
             .name("shell")
-            .start(
-                () -> {
-                  try {
-                    while (!closed && !greeted.await(LOOK_MS, TimeUnit.MILLISECONDS)) {
-                      // The client is not authenticated yet.
-                    }
-                    show(client);
-                  } catch (IOException | InterruptedException | RuntimeException over) {
-                    failure.set(new IOException("the client disconnected", over));
-                  } finally {
-                    release();
-                  }
-                });
+            .start(() -> {
+              try {
+                while (!closed && !greeted.await(LOOK_MS, TimeUnit.MILLISECONDS)) {
+                  // The client is not authenticated yet.
+                }
+                show(client);
+              } catch (IOException | InterruptedException | RuntimeException over) {
+                failure.set(new IOException("the client disconnected", over));
+              } finally {
+                release();
+              }
+            });
     reader.join();
     IOException gone = failure.get();
     if (gone != null) {

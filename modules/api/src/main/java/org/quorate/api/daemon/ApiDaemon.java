@@ -360,11 +360,10 @@ public final class ApiDaemon implements AutoCloseable {
   private static CommandLines commands() {
     return ServiceLoader.load(CommandLines.class)
         .findFirst()
-        .orElse(
-            (argv, session) -> {
-              session.err().println("quorate-api was started without its commands (cli.jar)");
-              return 255;
-            });
+        .orElse((argv, session) -> {
+          session.err().println("quorate-api was started without its commands (cli.jar)");
+          return 255;
+        });
   }
 
   @Override

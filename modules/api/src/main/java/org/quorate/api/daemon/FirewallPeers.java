@@ -78,13 +78,12 @@ final class FirewallPeers implements FirewallCluster {
           .node(node)
           .map(ClusterNode::ip)
           .flatMap(Address::parse)
-          .flatMap(
-              address ->
-                  node.equals(self)
-                      ? networks.of(address)
-                      : networks
-                          .of(address)
-                          .or(() -> Optional.of(AddressSet.of(List.of(AddressRange.of(address))))));
+          .flatMap(address ->
+              node.equals(self)
+                  ? networks.of(address)
+                  : networks
+                      .of(address)
+                      .or(() -> Optional.of(AddressSet.of(List.of(AddressRange.of(address))))));
     } catch (Refused unavailable) {
       return Optional.empty();
     }
@@ -110,11 +109,10 @@ final class FirewallPeers implements FirewallCluster {
     return cluster.info().nodes().stream()
         .map(ClusterNode::name)
         .filter(node -> !node.equals(self))
-        .anyMatch(
-            node ->
-                report(node)
-                    .map(FirewallReport::upgraded)
-                    .orElseGet(() -> NodeFeature.FIREWALL.isMissingOn(cluster, node)));
+        .anyMatch(node ->
+            report(node)
+                .map(FirewallReport::upgraded)
+                .orElseGet(() -> NodeFeature.FIREWALL.isMissingOn(cluster, node)));
   }
 
   @Override

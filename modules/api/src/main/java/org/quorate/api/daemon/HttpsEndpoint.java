@@ -181,9 +181,8 @@ final class HttpsEndpoint implements NodeForwarder, AutoCloseable {
   private NodeTls identity() {
     loadIfMissing();
     return Optional.ofNullable(tls)
-        .orElseThrow(
-            () ->
-                new Refused(Message.of("certificate.not-yet", "this node has no certificate yet")));
+        .orElseThrow(() ->
+            new Refused(Message.of("certificate.not-yet", "this node has no certificate yet")));
   }
 
   /** The CAs that this node trusts and its own issuer; empty while it has no certificate. */

@@ -30,14 +30,13 @@ record LocalGuestStates(List<GuestDriver> drivers, MetricStore history) implemen
         guest
             .lock()
             .flatMap(lock -> LockOwners.task(guest.vmid(), lock))
-            .ifPresent(
-                task -> {
-                  Map<String, Object> row =
-                      new LinkedHashMap<>(
-                          out.getOrDefault(guest.vmid(), Map.of("status", guest.word())));
-                  row.put(GuestState.LOCK_TASK, task.type());
-                  out.put(guest.vmid(), row);
-                });
+            .ifPresent(task -> {
+              Map<String, Object> row =
+                  new LinkedHashMap<>(
+                      out.getOrDefault(guest.vmid(), Map.of("status", guest.word())));
+              row.put(GuestState.LOCK_TASK, task.type());
+              out.put(guest.vmid(), row);
+            });
       }
       // The node that owns their configuration must not start them while they run here.
       driver.misplaced().keySet().forEach(vmid -> out.put(vmid, Map.of("status", "running")));
@@ -82,11 +81,10 @@ record LocalGuestStates(List<GuestDriver> drivers, MetricStore history) implemen
     out.put("netout", run.netOutBytes());
     run.usedDiskBytes().ifPresent(bytes -> out.put("disk", bytes));
     run.disks()
-        .ifPresent(
-            disks -> {
-              out.put("diskread", disks.readBytes());
-              out.put("diskwrite", disks.writtenBytes());
-            });
+        .ifPresent(disks -> {
+          out.put("diskread", disks.readBytes());
+          out.put("diskwrite", disks.writtenBytes());
+        });
     return out;
   }
 

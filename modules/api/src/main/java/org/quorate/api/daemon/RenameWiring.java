@@ -94,10 +94,9 @@ record RenameWiring(NodeContext node, GuestModulesWiring guests) implements Node
     List<String> tasks = new ArrayList<>();
     node.tasks().active().stream()
         .map(TaskRow::upid)
-        .filter(
-            task ->
-                !CurrentTask.upid().equals(Optional.of(task))
-                    && !task.type().matches(".*(shell|proxy)"))
+        .filter(task ->
+            !CurrentTask.upid().equals(Optional.of(task))
+                && !task.type().matches(".*(shell|proxy)"))
         .forEach(task -> tasks.add("task " + task));
     new RunFile(node.tree(), node.lock())
         .read()

@@ -73,14 +73,13 @@ public enum OptionView {
   /** The options as the caller sees them, in their order. */
   public Map<String, String> shown(Call call, Map<String, String> options) {
     Map<String, String> shown = new LinkedHashMap<>();
-    options.forEach(
-        (key, value) -> {
-          if (lists(key)) {
-            shown.put(key, redacted(key, value));
-          } else if (!Redaction.isSecretName(key)) {
-            shown.put(key, call.isRoot() ? redacted(key, value) : Secret.MASK);
-          }
-        });
+    options.forEach((key, value) -> {
+      if (lists(key)) {
+        shown.put(key, redacted(key, value));
+      } else if (!Redaction.isSecretName(key)) {
+        shown.put(key, call.isRoot() ? redacted(key, value) : Secret.MASK);
+      }
+    });
     return shown;
   }
 
@@ -97,14 +96,13 @@ public enum OptionView {
     }
     return stored
         .filter(value -> sent.equals(Secret.MASK) || sent.equals(redacted(key, value)))
-        .orElseThrow(
-            () ->
-                Refused.parameter(
-                    key,
-                    Message.of(
-                        "parameter.masked",
-                        "the value contains the mask '{mask}' but differs from the stored value. Enter the password in place of the mask.",
-                        Secret.MASK)));
+        .orElseThrow(() ->
+            Refused.parameter(
+                key,
+                Message.of(
+                    "parameter.masked",
+                    "the value contains the mask '{mask}' but differs from the stored value. Enter the password in place of the mask.",
+                    Secret.MASK)));
   }
 
   private String redacted(String key, String value) {

@@ -69,9 +69,8 @@ public record FileMethods(FirewallStore store, Guards guards) implements MethodS
             FirewallMacro.class,
             _ ->
                 Macro.all().stream()
-                    .map(
-                        macro ->
-                            new FirewallMacro(macro.name(), macro.description(), macro.written()))
+                    .map(macro ->
+                        new FirewallMacro(macro.name(), macro.description(), macro.written()))
                     .toList()));
   }
 
@@ -86,11 +85,8 @@ public record FileMethods(FirewallStore store, Guards guards) implements MethodS
             FirewallReference.class,
             call ->
                 FirewallReference.usableIn(store, scope.file().of(call)).stream()
-                    .filter(
-                        row ->
-                            call.optional("type")
-                                .map(row.type().name()::equalsIgnoreCase)
-                                .orElse(true))
+                    .filter(row ->
+                        call.optional("type").map(row.type().name()::equalsIgnoreCase).orElse(true))
                     .toList()));
   }
 }

@@ -41,14 +41,12 @@ final class FirewallRights {
   /** Whether the caller may list the rules of a file below /etc/pve, or read another file there. */
   static boolean mayRead(Call call, String file) {
     return FirewallPath.of(file)
-        .map(
-            path ->
-                switch (path.kind()) {
-                  case CLUSTER -> call.may("/", "Sys.Audit");
-                  case HOST ->
-                      call.may("/" + file.substring(0, file.lastIndexOf('/')), "Sys.Audit");
-                  case GUEST -> call.may("/vms/" + file.replaceAll("[^0-9]", ""), "VM.Audit");
-                })
+        .map(path ->
+            switch (path.kind()) {
+              case CLUSTER -> call.may("/", "Sys.Audit");
+              case HOST -> call.may("/" + file.substring(0, file.lastIndexOf('/')), "Sys.Audit");
+              case GUEST -> call.may("/vms/" + file.replaceAll("[^0-9]", ""), "VM.Audit");
+            })
         .orElseGet(() -> ClusterFileView.mayAudit(call, file));
   }
 }

@@ -67,24 +67,21 @@ public record RemoteFirewalls(ClusterView cluster, NodeForwarder others) impleme
             .orElse(List.of())) {
       device
           .addresses()
-          .forEach(
-              own ->
-                  Address.parse(own.text())
-                      .ifPresent(
-                          address ->
-                              all.add(new HostAddress(device.name(), address, own.prefix()))));
+          .forEach(own ->
+              Address.parse(own.text())
+                  .ifPresent(
+                      address -> all.add(new HostAddress(device.name(), address, own.prefix()))));
     }
     cluster
         .info()
         .node(node)
         .flatMap(known -> Address.parse(known.ip()))
-        .ifPresent(
-            main ->
-                all.addFirst(
-                    all.stream()
-                        .filter(own -> own.address().equals(main))
-                        .findFirst()
-                        .orElse(new HostAddress("", main, main.family().bits()))));
+        .ifPresent(main ->
+            all.addFirst(
+                all.stream()
+                    .filter(own -> own.address().equals(main))
+                    .findFirst()
+                    .orElse(new HostAddress("", main, main.family().bits()))));
     return all;
   }
 }

@@ -120,13 +120,12 @@ public final class HttpsNodes implements NodeForwarder {
     Address address =
         addresses
             .apply(node)
-            .orElseThrow(
-                () ->
-                    ApiException.failed(
-                        Message.of(
-                            "forward.unknown-node",
-                            "hostname lookup '{node}' failed: no such cluster node, see 'pvecm nodes'",
-                            node)));
+            .orElseThrow(() ->
+                ApiException.failed(
+                    Message.of(
+                        "forward.unknown-node",
+                        "hostname lookup '{node}' failed: no such cluster node, see 'pvecm nodes'",
+                        node)));
     HttpResponse<Object> response = send(node, address, request);
     if (response.body() instanceof DownloadAnswer download) {
       return download;
@@ -281,15 +280,14 @@ public final class HttpsNodes implements NodeForwarder {
             .mapToLong(value -> 1 + value.chars().filter(c -> c == 0).count())
             .sum();
     boolean repeat = items <= JsonParameters.MAX_PARAMETERS;
-    parameters.forEach(
-        (name, value) -> {
-          for (String item : repeat ? value.split("\0", -1) : new String[] {value}) {
-            pairs.add(
-                URLEncoder.encode(name, StandardCharsets.UTF_8)
-                    + "="
-                    + URLEncoder.encode(item, StandardCharsets.UTF_8));
-          }
-        });
+    parameters.forEach((name, value) -> {
+      for (String item : repeat ? value.split("\0", -1) : new String[] {value}) {
+        pairs.add(
+            URLEncoder.encode(name, StandardCharsets.UTF_8)
+                + "="
+                + URLEncoder.encode(item, StandardCharsets.UTF_8));
+      }
+    });
     return String.join("&", pairs);
   }
 

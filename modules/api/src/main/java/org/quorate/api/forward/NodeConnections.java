@@ -43,12 +43,11 @@ final class NodeConnections {
   synchronized void membershipChanged(Collection<NodeName> absent) {
     requests.clear();
     consoles.keySet().removeAll(absent);
-    all.forEach(
-        (client, node) -> {
-          if (absent.contains(node)) {
-            client.shutdownNow();
-          }
-        });
+    all.forEach((client, node) -> {
+      if (absent.contains(node)) {
+        client.shutdownNow();
+      }
+    });
     all.values().removeAll(absent);
   }
 

@@ -102,13 +102,12 @@ public record BelongingWarnings(Tree tree, NodeName node, List<GuestDriver> driv
         if (config(driver.type(), vmid).isPresent() && !driver.running(vmid)) {
           return driver.startObstacles(vmid).stream()
               .filter(obstacle -> REFERENCES.contains(obstacle.kind()))
-              .map(
-                  obstacle ->
-                      Message.of(
-                          "restore.cannot-start",
-                          "{guest} cannot start: {reason}",
-                          driver.type().label(vmid),
-                          obstacle.message()))
+              .map(obstacle ->
+                  Message.of(
+                      "restore.cannot-start",
+                      "{guest} cannot start: {reason}",
+                      driver.type().label(vmid),
+                      obstacle.message()))
               .toList();
         }
       }

@@ -67,12 +67,11 @@ public final class ConfigParameters {
     // A value can be empty in its stored form only, such as tags=";".
     Map<String, String> set = new LinkedHashMap<>(options);
     Set<String> delete = new LinkedHashSet<>(call.list("delete"));
-    options.forEach(
-        (key, value) -> {
-          if (set.remove(key, "")) {
-            delete.add(key);
-          }
-        });
+    options.forEach((key, value) -> {
+      if (set.remove(key, "")) {
+        delete.add(key);
+      }
+    });
     ConfigChange wanted =
         new ConfigChange(
             set,

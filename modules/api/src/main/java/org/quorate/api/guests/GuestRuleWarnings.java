@@ -69,13 +69,12 @@ record GuestRuleWarnings(Tree tree) {
         .check(file, ports).stream()
             .filter(FileProblem::isError)
             .limit(1)
-            .map(
-                error ->
-                    Message.of(
-                        "guest.firewall-invalid",
-                        "the firewall rules of {guest} are invalid, which can prevent its start: {error}",
-                        guest.type().label(guest.id()),
-                        error.located()))
+            .map(error ->
+                Message.of(
+                    "guest.firewall-invalid",
+                    "the firewall rules of {guest} are invalid, which can prevent its start: {error}",
+                    guest.type().label(guest.id()),
+                    error.located()))
             .toList();
   }
 }

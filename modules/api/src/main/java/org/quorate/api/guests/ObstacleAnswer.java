@@ -51,10 +51,9 @@ public record ObstacleAnswer(List<StartObstacleRow> obstacles, @Nullable Long ti
       throws IOException {
     if (answer instanceof Map<?, ?> map && map.get("obstacles") instanceof List<?> rows) {
       return rows.stream()
-          .map(
-              row ->
-                  JsonData.read(row instanceof Map<?, ?> ? row : Map.of(), StartObstacleRow.class)
-                      .obstacle())
+          .map(row ->
+              JsonData.read(row instanceof Map<?, ?> ? row : Map.of(), StartObstacleRow.class)
+                  .obstacle())
           .toList();
     }
     throw new ExplainedIOException(

@@ -150,15 +150,14 @@ public final class CrmCommandMethods implements MethodSet {
     if (enable && !call.flag("force", false)) {
       disks
           .obstacle(node)
-          .ifPresent(
-              why -> {
-                throw ApiException.failed(
-                    Message.of(
-                        "ha.ceph-needs-node",
-                        "Ceph cannot tolerate the downtime of node '{node}' now, and guest I/O would block: {why}. See 'pveceph health', or use --force 1 to enter maintenance mode anyway",
-                        node,
-                        why));
-              });
+          .ifPresent(why -> {
+            throw ApiException.failed(
+                Message.of(
+                    "ha.ceph-needs-node",
+                    "Ceph cannot tolerate the downtime of node '{node}' now, and guest I/O would block: {why}. See 'pveceph health', or use --force 1 to enter maintenance mode anyway",
+                    node,
+                    why));
+          });
     }
     List<Evacuation.Guest> staying = commands.maintenance(node, enable);
     return staying.isEmpty()

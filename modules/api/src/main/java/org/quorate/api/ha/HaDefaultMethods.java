@@ -85,23 +85,21 @@ public record HaDefaultMethods(HaResources resources, ClusterView cluster, Insta
     return new HaDefaultListing(
         file.covers(Optional.empty()) ? 1 : 0,
         file.pools().stream()
-            .map(
-                pool ->
-                    new HaDefaultPoolRow(
-                        pool,
-                        file.covers(Optional.of(pool)) ? 1 : 0,
-                        users.pool(pool).isPresent()
-                            ? Message.EMPTY
-                            : Message.of("enrolment.pool-missing", "the pool does not exist")))
+            .map(pool ->
+                new HaDefaultPoolRow(
+                    pool,
+                    file.covers(Optional.of(pool)) ? 1 : 0,
+                    users.pool(pool).isPresent()
+                        ? Message.EMPTY
+                        : Message.of("enrolment.pool-missing", "the pool does not exist")))
             .toList(),
         survey().of(resources.files().homes()).stream()
-            .map(
-                guest ->
-                    new HaDefaultGuestRow(
-                        guest.sid().toString(),
-                        guest.node().value(),
-                        guest.state().text(),
-                        guest.reason()))
+            .map(guest ->
+                new HaDefaultGuestRow(
+                    guest.sid().toString(),
+                    guest.node().value(),
+                    guest.state().text(),
+                    guest.reason()))
             .toList());
   }
 
@@ -116,14 +114,13 @@ public record HaDefaultMethods(HaResources resources, ClusterView cluster, Insta
         : survey().of(Map.of(sid, node)).stream()
             .filter(guest -> guest.state() != Standing.State.MANUAL)
             .findFirst()
-            .map(
-                guest ->
-                    guest.state() == Standing.State.ENROLLED
-                        ? Message.of("why.enrolled", "HA by default has added it")
-                        : Message.of(
-                            "why.not-enrolled",
-                            "HA by default has not added it: {why}",
-                            guest.reason()));
+            .map(guest ->
+                guest.state() == Standing.State.ENROLLED
+                    ? Message.of("why.enrolled", "HA by default has added it")
+                    : Message.of(
+                        "why.not-enrolled",
+                        "HA by default has not added it: {why}",
+                        guest.reason()));
   }
 
   private EnrolmentSurvey survey() throws IOException {

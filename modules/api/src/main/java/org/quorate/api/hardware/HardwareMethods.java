@@ -77,11 +77,10 @@ public final class HardwareMethods implements MethodSet {
   private List<? extends PciListing> pci(Call call) throws IOException {
     List<String> except = call.optional(EXCEPT).isPresent() ? call.list(EXCEPT) : UNFIT;
     List<HostPciDevice> rows = new ArrayList<>(devices.pci());
-    rows.removeIf(
-        device -> {
-          String number = device.deviceClass().replaceFirst("^0x", "");
-          return except.stream().anyMatch(one -> number.startsWith(one.replaceFirst("^0x", "")));
-        });
+    rows.removeIf(device -> {
+      String number = device.deviceClass().replaceFirst("^0x", "");
+      return except.stream().anyMatch(one -> number.startsWith(one.replaceFirst("^0x", "")));
+    });
     return call.flag("verbose", true)
         ? rows
         : rows.stream().map(device -> new PciListing.HostPciAddress(device.id())).toList();

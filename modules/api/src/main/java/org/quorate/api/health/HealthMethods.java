@@ -81,14 +81,13 @@ public final class HealthMethods implements MethodSet {
                     rows(call, number -> Integer.toString(number).equals(call.path("number")))
                         .stream()
                         .findFirst()
-                        .orElseThrow(
-                            () ->
-                                new Refused(
-                                    Refused.Reason.NOT_FOUND,
-                                    Message.of(
-                                        "incident.missing",
-                                        "incident '{number}' does not exist: see 'quorate incidents'",
-                                        Quoted.of(call.path("number"))))))),
+                        .orElseThrow(() ->
+                            new Refused(
+                                Refused.Reason.NOT_FOUND,
+                                Message.of(
+                                    "incident.missing",
+                                    "incident '{number}' does not exist: see 'quorate incidents'",
+                                    Quoted.of(call.path("number"))))))),
         read(
             "/cluster/quorate/metrics",
             "Get the cluster's metrics in the text format of Prometheus; also served as /metrics.",

@@ -122,17 +122,14 @@ public final class NotificationMethods implements MethodSet {
   private List<MatcherFieldValue> values(Call call) throws Exception {
     List<MatcherFieldValue> rows = new ArrayList<>();
     Stream.of(EventType.values())
-        .forEach(
-            type ->
-                rows.add(
-                    new MatcherFieldValue(Notification.TYPE, type.word(), type.description())));
+        .forEach(type ->
+            rows.add(new MatcherFieldValue(Notification.TYPE, type.word(), type.description())));
     new TreeMap<>(fieldValues.call())
-        .forEach(
-            (field, values) -> {
-              if (!field.equals(Notification.JOB_ID) || call.may("/", "Sys.Audit")) {
-                values.forEach(value -> rows.add(new MatcherFieldValue(field, value, null)));
-              }
-            });
+        .forEach((field, values) -> {
+          if (!field.equals(Notification.JOB_ID) || call.may("/", "Sys.Audit")) {
+            values.forEach(value -> rows.add(new MatcherFieldValue(field, value, null)));
+          }
+        });
     return rows;
   }
 

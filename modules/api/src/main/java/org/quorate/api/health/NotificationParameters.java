@@ -107,16 +107,15 @@ final class NotificationParameters {
   static NotificationEditor.Change change(NotificationEntryType type, Call call) {
     Map<String, List<String>> values = new LinkedHashMap<>();
     call.all()
-        .forEach(
-            (key, text) -> {
-              if (!Set.of("name", "delete", "digest").contains(key)) {
-                List<String> items =
-                    VERBATIM_LISTS.contains(key)
-                        ? List.of(text.split("\0", -1))
-                        : type.listKeys().contains(key) ? call.list(key) : List.of(text);
-                values.put(key, items.stream().filter(item -> !item.isBlank()).toList());
-              }
-            });
+        .forEach((key, text) -> {
+          if (!Set.of("name", "delete", "digest").contains(key)) {
+            List<String> items =
+                VERBATIM_LISTS.contains(key)
+                    ? List.of(text.split("\0", -1))
+                    : type.listKeys().contains(key) ? call.list(key) : List.of(text);
+            values.put(key, items.stream().filter(item -> !item.isBlank()).toList());
+          }
+        });
     return new NotificationEditor.Change(values, call.list("delete"));
   }
 }

@@ -119,19 +119,17 @@ public record ProtectionMethods(
               : List.of(GuestLoss.HOST);
     }
     return call.list("for").stream()
-        .map(
-            word ->
-                Stream.of(GuestLoss.values())
-                    .filter(loss -> loss.word().equals(word))
-                    .findAny()
-                    .orElseThrow(
-                        () ->
-                            Refused.parameter(
-                                "for",
-                                Message.of(
-                                    "protection.unknown-loss",
-                                    "'{value}' is not one of host, site, deletion",
-                                    Quoted.of(word)))))
+        .map(word ->
+            Stream.of(GuestLoss.values())
+                .filter(loss -> loss.word().equals(word))
+                .findAny()
+                .orElseThrow(() ->
+                    Refused.parameter(
+                        "for",
+                        Message.of(
+                            "protection.unknown-loss",
+                            "'{value}' is not one of host, site, deletion",
+                            Quoted.of(word)))))
         .toList();
   }
 

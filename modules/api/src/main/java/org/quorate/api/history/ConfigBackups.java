@@ -63,14 +63,13 @@ public record ConfigBackups(ConfigCopies copies, Storages storages) {
             .datastores()
             .backup(volume)
             .filter(found -> found.file(INDEX).isPresent())
-            .orElseThrow(
-                () ->
-                    new InvalidInput(
-                        Message.of(
-                            "config-backup.other-type",
-                            "'{volume}' is not a backup of a cluster's configuration: choose one with the format cluster-config in 'pvesm list {storage}'",
-                            volume,
-                            volume.storage())));
+            .orElseThrow(() ->
+                new InvalidInput(
+                    Message.of(
+                        "config-backup.other-type",
+                        "'{volume}' is not a backup of a cluster's configuration: choose one with the format cluster-config in 'pvesm list {storage}'",
+                        volume,
+                        volume.storage())));
     try (IndexReader reader = backup.reader(backup.index(INDEX))) {
       return ConfigStream.decode(reader.stream(0, reader.index().bytes()), volume.storage());
     }

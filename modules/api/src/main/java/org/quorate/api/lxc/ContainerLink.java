@@ -20,10 +20,8 @@ record ContainerLink(
   static ContainerLink of(ContainerInterfaces.Interface link) {
     List<ContainerAddress> addresses =
         link.addresses().stream()
-            .map(
-                one ->
-                    new ContainerAddress(
-                        one.address(), one.ipv6() ? "inet6" : "inet", one.prefix()))
+            .map(one ->
+                new ContainerAddress(one.address(), one.ipv6() ? "inet6" : "inet", one.prefix()))
             .toList();
     return new ContainerLink(
         link.name(),

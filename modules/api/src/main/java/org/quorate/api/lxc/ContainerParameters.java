@@ -149,19 +149,18 @@ final class ContainerParameters {
     Map<String, String> options = new LinkedHashMap<>();
     Map<String, Message> errors = new LinkedHashMap<>();
     call.all()
-        .forEach(
-            (key, value) -> {
-              if (call.extra().containsKey(key) || ContainerOption.of(key).isPresent()) {
-                try {
-                  options.put(
-                      key,
-                      ContainerOption.normal(
-                          key, OptionValidator.entered(key, expanded.apply(key, value))));
-                } catch (InvalidInput refused) {
-                  errors.put(key, withoutKey(key, ErrorText.message(refused)));
-                }
-              }
-            });
+        .forEach((key, value) -> {
+          if (call.extra().containsKey(key) || ContainerOption.of(key).isPresent()) {
+            try {
+              options.put(
+                  key,
+                  ContainerOption.normal(
+                      key, OptionValidator.entered(key, expanded.apply(key, value))));
+            } catch (InvalidInput refused) {
+              errors.put(key, withoutKey(key, ErrorText.message(refused)));
+            }
+          }
+        });
     if (!errors.isEmpty()) {
       throw ApiException.parameters(errors);
     }
@@ -201,10 +200,8 @@ final class ContainerParameters {
     }
     List<List<String>> raw =
         config.rawLines().stream()
-            .filter(
-                line ->
-                    !line.key().equals(Environment.RAW_KEY)
-                        || !Environment.isVariable(line.value()))
+            .filter(line ->
+                !line.key().equals(Environment.RAW_KEY) || !Environment.isVariable(line.value()))
             .map(line -> List.of(line.key(), line.value()))
             .toList();
     if (!raw.isEmpty()) {

@@ -67,18 +67,17 @@ record OptionRights(Call call, VmId vmid, String path) {
    */
   void requireOwnImages(ContainerConfig present, Map<String, String> options) {
     ContainerConfig.volumesIn(options)
-        .forEach(
-            (key, volume) -> {
-              if (!volume.isSubvolume() && present.volumes().stream().noneMatch(volume::isSameAs)) {
-                throw new ApiException(
-                    403,
-                    Message.of(
-                        "container.foreign-image-root-only",
-                        "{key}: only root@pam may attach '{volume}', an image that the container does not have: use STORAGE:SIZE for a new one",
-                        key,
-                        volume));
-              }
-            });
+        .forEach((key, volume) -> {
+          if (!volume.isSubvolume() && present.volumes().stream().noneMatch(volume::isSameAs)) {
+            throw new ApiException(
+                403,
+                Message.of(
+                    "container.foreign-image-root-only",
+                    "{key}: only root@pam may attach '{volume}', an image that the container does not have: use STORAGE:SIZE for a new one",
+                    key,
+                    volume));
+          }
+        });
   }
 
   /** For an operation on the volume of an option. */
@@ -155,16 +154,12 @@ record OptionRights(Call call, VmId vmid, String path) {
     if (present.isUnprivileged() != saved.isUnprivileged()) {
       refuse(List.of(PRIVILEGED));
     }
-    changed.forEach(
-        (key, value) -> {
-          if (ContainerNet.isKey(key)
-              && !present
-                  .get(key)
-                  .map(now -> reach(key, now))
-                  .equals(Optional.of(reach(key, value)))) {
-            requireNetwork(key, value);
-          }
-        });
+    changed.forEach((key, value) -> {
+      if (ContainerNet.isKey(key)
+          && !present.get(key).map(now -> reach(key, now)).equals(Optional.of(reach(key, value)))) {
+        requireNetwork(key, value);
+      }
+    });
   }
 
   private static List<RawLine> reserved(List<RawLine> lines) {

@@ -178,15 +178,14 @@ record VolumeMethods(ContainerStore configs, ContainerDisks disks, BandwidthLimi
 
   private List<MountUsage> df(Call call) throws IOException, InterruptedException {
     return disks.df(call.vmid()).stream()
-        .map(
-            one ->
-                new MountUsage(
-                    one.mount().key(),
-                    one.mount().source(),
-                    one.mount().path(),
-                    one.size(),
-                    one.used(),
-                    one.available()))
+        .map(one ->
+            new MountUsage(
+                one.mount().key(),
+                one.mount().source(),
+                one.mount().path(),
+                one.size(),
+                one.used(),
+                one.available()))
         .toList();
   }
 

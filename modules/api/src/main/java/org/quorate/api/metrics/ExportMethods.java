@@ -62,11 +62,9 @@ public final class ExportMethods implements MethodSet {
     }
     Map<String, Boolean> known = new HashMap<>();
     return points.stream()
-        .filter(
-            point ->
-                point instanceof Map<?, ?> row
-                    && known.computeIfAbsent(
-                        String.valueOf(row.get("id")), id -> mayAudit(call, id)))
+        .filter(point ->
+            point instanceof Map<?, ?> row
+                && known.computeIfAbsent(String.valueOf(row.get("id")), id -> mayAudit(call, id)))
         .toList();
   }
 

@@ -161,10 +161,9 @@ final class OptionParameters {
     if (option == null) {
       familyCheck
           .apply(name, value)
-          .ifPresent(
-              why -> {
-                throw ApiException.parameter(name, why);
-              });
+          .ifPresent(why -> {
+            throw ApiException.parameter(name, why);
+          });
       return;
     }
     if (option.parts().isEmpty()) {

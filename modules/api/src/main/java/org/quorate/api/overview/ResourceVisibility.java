@@ -25,9 +25,8 @@ public final class ResourceVisibility {
 
   static List<ReportedStorage> storages(Call call, List<ReportedStorage> rows) {
     return rows.stream()
-        .filter(
-            row ->
-                call.may("/storage/" + row.storage(), "Datastore.Audit", "Datastore.AllocateSpace"))
+        .filter(row ->
+            call.may("/storage/" + row.storage(), "Datastore.Audit", "Datastore.AllocateSpace"))
         .toList();
   }
 

@@ -209,13 +209,12 @@ final class AgentCommands {
     Map<String, Object> answer = new LinkedHashMap<>();
     agent(call)
         .readFile(call.string("file"), offset, call.integer("count", MAX_FILE))
-        .ifPresent(
-            part -> {
-              answer.put("content", call.flag("decode", true) ? part.text() : part.base64());
-              if (part.truncated()) {
-                answer.put("truncated", 1);
-              }
-            });
+        .ifPresent(part -> {
+          answer.put("content", call.flag("decode", true) ? part.text() : part.base64());
+          if (part.truncated()) {
+            answer.put("truncated", 1);
+          }
+        });
     return answer;
   }
 

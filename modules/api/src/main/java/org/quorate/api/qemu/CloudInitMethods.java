@@ -66,13 +66,12 @@ final class CloudInitMethods {
 
   private List<PendingOption> pending(Call call) throws IOException {
     return cloudInit.rows(call.vmid()).stream()
-        .map(
-            row ->
-                new PendingOption(
-                    row.key(),
-                    row.value().map(value -> GuestOptions.json(row.key(), value)),
-                    row.pending().map(value -> GuestOptions.json(row.key(), value)),
-                    row.deleted() ? 1 : 0))
+        .map(row ->
+            new PendingOption(
+                row.key(),
+                row.value().map(value -> GuestOptions.json(row.key(), value)),
+                row.pending().map(value -> GuestOptions.json(row.key(), value)),
+                row.deleted() ? 1 : 0))
         .toList();
   }
 

@@ -47,18 +47,17 @@ final class GuestOptions {
     Map<String, String> options = new LinkedHashMap<>();
     Map<String, Message> errors = new LinkedHashMap<>();
     call.all()
-        .forEach(
-            (key, value) -> {
-              boolean family = call.extra().containsKey(key);
-              boolean option = family || key.equals(CDROM) || VmOption.of(key).isPresent();
-              if (option && !GuestView.isMask(key, value)) {
-                try {
-                  options.put(key, checked(key, value));
-                } catch (InvalidInput refused) {
-                  errors.put(key, ErrorText.message(refused));
-                }
-              }
-            });
+        .forEach((key, value) -> {
+          boolean family = call.extra().containsKey(key);
+          boolean option = family || key.equals(CDROM) || VmOption.of(key).isPresent();
+          if (option && !GuestView.isMask(key, value)) {
+            try {
+              options.put(key, checked(key, value));
+            } catch (InvalidInput refused) {
+              errors.put(key, ErrorText.message(refused));
+            }
+          }
+        });
     if (!errors.isEmpty()) {
       throw ApiException.parameters(errors);
     }

@@ -36,12 +36,11 @@ final class HardwareParameters {
         call.flag("kvm", false),
         call.optional("memory")
             .map(Long::parseLong)
-            .orElseThrow(
-                () ->
-                    ApiException.parameter(
-                        "memory",
-                        Message.of(
-                            "migration.required-with-machine", "It is required with 'machine'."))),
+            .orElseThrow(() ->
+                ApiException.parameter(
+                    "memory",
+                    Message.of(
+                        "migration.required-with-machine", "It is required with 'machine'."))),
         MigrationTargetMethods.mtus(call.optional("mtus").orElse("")),
         call.optional("arrangement").map(DeviceTopology::parse).orElse(DeviceTopology.FIRST),
         keys(call, MigrationTargetMethods.EJECTED));

@@ -253,18 +253,17 @@ record MigrateMethods(
     boolean insecure = MigrationOptions.isInsecure(datacenter.get());
     Map<String, String> encryption =
         Map.of(TYPE, insecure ? "insecure" : "secure", "migration_network", "");
-    encryption.forEach(
-        (option, usual) -> {
-          if (insecure && call.differs(option, usual)) {
-            throw ApiException.parameter(
-                option,
-                Message.of(
-                    "migration.insecure-under-ha",
-                    "{reason}, which disable encryption: omit this option.",
-                    reason));
-          }
-          call.ignore(option, usual, reason.text());
-        });
+    encryption.forEach((option, usual) -> {
+      if (insecure && call.differs(option, usual)) {
+        throw ApiException.parameter(
+            option,
+            Message.of(
+                "migration.insecure-under-ha",
+                "{reason}, which disable encryption: omit this option.",
+                reason));
+      }
+      call.ignore(option, usual, reason.text());
+    });
     call.ignore("bwlimit", "0", reason.text());
     call.ignore("compressed", "0", reason.text());
     call.ignore("auto-converge", "1", reason.text());

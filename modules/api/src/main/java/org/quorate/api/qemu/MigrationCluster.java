@@ -99,13 +99,12 @@ public final class MigrationCluster implements ClusterPeers {
       throws InterruptedException {
     return transfers
         .admit(node, network, purpose == TransferRoute.Purpose.MIGRATION, log)
-        .map(
-            to ->
-                new TransferRoute(
-                    Optional.of(TransferNetworks.parse(to.network().hostOnly().toString())),
-                    to.configured(),
-                    to.bytesPerSecond(),
-                    to.release()))
+        .map(to ->
+            new TransferRoute(
+                Optional.of(TransferNetworks.parse(to.network().hostOnly().toString())),
+                to.configured(),
+                to.bytesPerSecond(),
+                to.release()))
         .orElse(TransferRoute.USUAL);
   }
 

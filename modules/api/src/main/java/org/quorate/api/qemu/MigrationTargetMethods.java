@@ -203,19 +203,16 @@ final class MigrationTargetMethods {
     Map<String, String> storages = byDisk("storages", call.optional("storages").orElse(""));
     TreeMap<String, DiskRequest> rooms = new TreeMap<>();
     byDisk("disks", call.string("disks"))
-        .forEach(
-            (disk, bytes) -> {
-              if (!bytes.matches("[0-9]{1,15}")) {
-                throw ApiException.parameter(
-                    "disks",
-                    Message.of(
-                        "migration.invalid-size",
-                        "'{bytes}' is not a valid size in bytes.",
-                        bytes));
-              }
-              Optional<StorageId> to = Optional.ofNullable(storages.get(disk)).map(StorageId::new);
-              rooms.put(disk, new DiskRequest(Long.parseLong(bytes), to));
-            });
+        .forEach((disk, bytes) -> {
+          if (!bytes.matches("[0-9]{1,15}")) {
+            throw ApiException.parameter(
+                "disks",
+                Message.of(
+                    "migration.invalid-size", "'{bytes}' is not a valid size in bytes.", bytes));
+          }
+          Optional<StorageId> to = Optional.ofNullable(storages.get(disk)).map(StorageId::new);
+          rooms.put(disk, new DiskRequest(Long.parseLong(bytes), to));
+        });
     migrations.allocateDisks(migration(call), rooms, call.flag(CONFIRMS, false));
     return null;
   }

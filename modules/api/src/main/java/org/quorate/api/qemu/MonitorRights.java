@@ -32,7 +32,8 @@ final class MonitorRights {
           replay_seek ringbuf_read ringbuf_write s savevm sendkey set_link set_password
           set_vcpu_dirty_limit snapshot_blkdev_internal snapshot_delete_blkdev_internal stop sum
           sync-profile system_powerdown system_reset system_wakeup trace-event x
-          x_colo_lost_heartbeat xp"""
+          x_colo_lost_heartbeat xp\
+          """
               .split("\\s+"));
 
   private MonitorRights() {}

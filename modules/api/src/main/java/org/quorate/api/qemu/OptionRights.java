@@ -148,15 +148,14 @@ final class OptionRights {
    * bridge.
    */
   static void requireCopy(Call call, Map<String, String> values, boolean template) {
-    values.forEach(
-        (key, value) -> {
-          if (!template || !key.matches("affinity|args|hookscript")) {
-            HostRights.require(call, key, value);
-          }
-          card(key, value)
-              .filter(card -> card.bridge().isPresent())
-              .ifPresent(card -> NetworkRights.require(call, card));
-        });
+    values.forEach((key, value) -> {
+      if (!template || !key.matches("affinity|args|hookscript")) {
+        HostRights.require(call, key, value);
+      }
+      card(key, value)
+          .filter(card -> card.bridge().isPresent())
+          .ifPresent(card -> NetworkRights.require(call, card));
+    });
   }
 
   /**

@@ -318,13 +318,12 @@ final class RemoteTargetNode implements TargetNode {
   public boolean drop(Migration migration) throws IOException {
     Object gone = ask(Verb.DELETE, "", migration, Map.of()).get("gone");
     return Flag.parse(String.valueOf(gone))
-        .orElseThrow(
-            () ->
-                new ExplainedIOException(
-                    Message.of(
-                        "migration.unexpected-response",
-                        "unexpected response from node '{node}'",
-                        node)));
+        .orElseThrow(() ->
+            new ExplainedIOException(
+                Message.of(
+                    "migration.unexpected-response",
+                    "unexpected response from node '{node}'",
+                    node)));
   }
 
   private Map<?, ?> ask(Verb verb, String path, Migration migration, Map<String, String> more)

@@ -28,10 +28,9 @@ record VmMigrationTargets(
   static VmMigrationTargets of(MigrationTargets targets, List<Drive> drives, List<String> devices) {
     List<LocalDrive> local =
         drives.stream()
-            .map(
-                drive ->
-                    new LocalDrive(
-                        drive.volume().map(String::valueOf).orElse(""), drive.key(), drive.cdrom()))
+            .map(drive ->
+                new LocalDrive(
+                    drive.volume().map(String::valueOf).orElse(""), drive.key(), drive.cdrom()))
             .toList();
     return new VmMigrationTargets(
         targets.running(),

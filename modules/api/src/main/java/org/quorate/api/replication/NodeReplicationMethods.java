@@ -110,14 +110,13 @@ public final class NodeReplicationMethods implements MethodSet {
     return jobs.here().stream()
         .filter(job -> job.id().equals(id))
         .findFirst()
-        .orElseThrow(
-            () ->
-                ApiException.failed(
-                    Message.of(
-                        "replication.job-not-on-node",
-                        "no such replication job '{id}' for a guest of node '{node}'",
-                        id,
-                        call.node())));
+        .orElseThrow(() ->
+            ApiException.failed(
+                Message.of(
+                    "replication.job-not-on-node",
+                    "no such replication job '{id}' for a guest of node '{node}'",
+                    id,
+                    call.node())));
   }
 
   private ReplicationStatusRow status(Call call) throws IOException {

@@ -119,14 +119,13 @@ public final class RestServer implements AutoCloseable {
                     .addUpgrader(
                         new TunnelUpgrade(dispatcher, identification, connections, tunnels))
                     .build())
-            .routing(
-                (HttpRouting.Builder routing) ->
-                    routing
-                        .get("/", console)
-                        .get(WebConsoleFiles.BASE + "*", console)
-                        .get(ManualFiles.BASE, manual)
-                        .get(ManualFiles.BASE + "/*", manual)
-                        .any(handler))
+            .routing((HttpRouting.Builder routing) ->
+                routing
+                    .get("/", console)
+                    .get(WebConsoleFiles.BASE + "*", console)
+                    .get(ManualFiles.BASE, manual)
+                    .get(ManualFiles.BASE + "/*", manual)
+                    .any(handler))
             .build();
     server.start();
     if (!server.isRunning()) {

@@ -116,16 +116,15 @@ public record ConfigurationBackupRights(Storages storages, Tree tree) {
     List<String> changed = new ArrayList<>(call.list("delete"));
     changed.removeIf(key -> storage.option(key).isEmpty() && !key.equals("password"));
     call.all()
-        .forEach(
-            (key, value) -> {
-              Optional<String> stored = storage.option(key);
-              if (key.equals("password")
-                  || !OptionView.STORAGE
-                      .toStore(key, value.strip(), stored)
-                      .equals(stored.orElse(DEFAULTS.getOrDefault(key, "")))) {
-                changed.add(key);
-              }
-            });
+        .forEach((key, value) -> {
+          Optional<String> stored = storage.option(key);
+          if (key.equals("password")
+              || !OptionView.STORAGE
+                  .toStore(key, value.strip(), stored)
+                  .equals(stored.orElse(DEFAULTS.getOrDefault(key, "")))) {
+            changed.add(key);
+          }
+        });
     return !HARMLESS.containsAll(changed);
   }
 

@@ -66,14 +66,13 @@ public final class ApiPage {
       }
     }
     StringBuilder page = new StringBuilder(HEAD);
-    parts.forEach(
-        (part, methods) -> {
-          page.append("\n### ").append(part).append("\n\n");
-          page.append(
-              "| method | description | parameters | permissions |\n| --- | --- | --- | --- |\n");
-          methods.sort(Comparator.comparing(Method::path).thenComparing(Method::verb));
-          methods.forEach(method -> page.append(row(method)));
-        });
+    parts.forEach((part, methods) -> {
+      page.append("\n### ").append(part).append("\n\n");
+      page.append(
+          "| method | description | parameters | permissions |\n| --- | --- | --- | --- |\n");
+      methods.sort(Comparator.comparing(Method::path).thenComparing(Method::verb));
+      methods.forEach(method -> page.append(row(method)));
+    });
     return page.toString();
   }
 

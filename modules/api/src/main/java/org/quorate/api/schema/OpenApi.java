@@ -161,9 +161,8 @@ public final class OpenApi {
       Map<String, List<String>> needs = new LinkedHashMap<>();
       schema
           .needs()
-          .forEach(
-              need ->
-                  needs.computeIfAbsent(need.name(), n -> new ArrayList<>()).add(need.needed()));
+          .forEach(need ->
+              needs.computeIfAbsent(need.name(), n -> new ArrayList<>()).add(need.needed()));
       fields.put("dependentRequired", needs);
     }
     fields.put("additionalProperties", false);

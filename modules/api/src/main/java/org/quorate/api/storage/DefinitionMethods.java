@@ -241,13 +241,12 @@ final class DefinitionMethods implements MethodSet {
 
   private static void warnOfKeptKey(Call call, StorageDefinition storage) {
     KeyRing.fingerprint(storage)
-        .ifPresent(
-            fingerprint ->
-                call.warn(
-                    Message.of(
-                        "datastore.key.kept",
-                        "the backups of storage '{storage}' still need its key, which is kept in /etc/pve/{file}",
-                        storage.id(),
-                        KeyRing.keyFile(fingerprint))));
+        .ifPresent(fingerprint ->
+            call.warn(
+                Message.of(
+                    "datastore.key.kept",
+                    "the backups of storage '{storage}' still need its key, which is kept in /etc/pve/{file}",
+                    storage.id(),
+                    KeyRing.keyFile(fingerprint))));
   }
 }

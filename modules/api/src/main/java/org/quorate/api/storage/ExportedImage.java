@@ -20,10 +20,8 @@ public final class ExportedImage {
   public static void requireAlone(String format, byte[] head, String what) {
     if (format.equals("qcow2")) {
       QcowHeader.parse(head)
-          .orElseThrow(
-              () ->
-                  new InvalidInput(
-                      Message.of("image.not-qcow2", "{image} is not a qcow2 image", what)))
+          .orElseThrow(() ->
+              new InvalidInput(Message.of("image.not-qcow2", "{image} is not a qcow2 image", what)))
           .requireAlone(what);
     }
   }

@@ -70,13 +70,12 @@ final class PruneMethods implements MethodSet {
     String text =
         call.optional("prune-backups")
             .or(() -> option(call))
-            .orElseThrow(
-                () ->
-                    ApiException.parameter(
-                        "prune-backups",
-                        Message.of(
-                            "backup.no-retention",
-                            "The storage has no retention options: specify them, such as keep-last=3.")));
+            .orElseThrow(() ->
+                ApiException.parameter(
+                    "prune-backups",
+                    Message.of(
+                        "backup.no-retention",
+                        "The storage has no retention options: specify them, such as keep-last=3.")));
     return Retention.parse(text);
   }
 

@@ -162,11 +162,10 @@ public final class StorageMethods implements MethodSet {
         .filter(storage -> kinds.isEmpty() || kinds.stream().anyMatch(storage.content()::contains))
         .filter(storage -> !call.flag("enabled", false) || !storage.disabled())
         .filter(storage -> call.optional("storage").map(storage.id().value()::equals).orElse(true))
-        .filter(
-            storage ->
-                call.optional("target")
-                    .map(to -> status.isSharedWith(storage, new NodeName(to)))
-                    .orElse(true))
+        .filter(storage ->
+            call.optional("target")
+                .map(to -> status.isSharedWith(storage, new NodeName(to)))
+                .orElse(true))
         .map(storage -> row(storage, call))
         .toList();
   }

@@ -152,13 +152,12 @@ final class TransferMethods implements MethodSet {
   private Object upload(Call call) throws IOException {
     InputStream file =
         call.file()
-            .orElseThrow(
-                () ->
-                    ApiException.parameter(
-                        "filename",
-                        Message.of(
-                            "storage.upload-not-multipart",
-                            "Send the file as a part of a multipart form.")));
+            .orElseThrow(() ->
+                ApiException.parameter(
+                    "filename",
+                    Message.of(
+                        "storage.upload-not-multipart",
+                        "Send the file as a part of a multipart form.")));
     FileTransfers.Stored stored = transfers.upload(file, target(call), checksum(call));
     String told = "'" + stored.id() + "' was uploaded, " + stored.bytes() + " bytes";
     return call.tasks().start("imgcopy", "", call.user(), log -> log.line(told)).toString();

@@ -51,17 +51,16 @@ class BackupInfoMethodsTest {
                 new Tree(directory, Tree.LIMIT), (file, edit) -> edit.call(), "jobs.cfg"),
             call ->
                 IntStream.of(100, 101, 102)
-                    .<Map<String, Object>>mapToObj(
-                        vmid ->
-                            Map.of(
-                                "type",
-                                vmid == 102 ? "lxc" : "qemu",
-                                "vmid",
-                                vmid,
-                                "name",
-                                "a",
-                                "node",
-                                "node" + vmid))
+                    .<Map<String, Object>>mapToObj(vmid ->
+                        Map.of(
+                            "type",
+                            vmid == 102 ? "lxc" : "qemu",
+                            "vmid",
+                            vmid,
+                            "name",
+                            "a",
+                            "node",
+                            "node" + vmid))
                     .<ClusterResource>map(row -> JsonData.read(row, ReportedGuest.class))
                     .toList(),
             vmid ->

@@ -385,12 +385,12 @@ class ScheduledRunsTest {
             log ->
                 log.line(
                     """
-        INFO: job 'a'
-        INFO: Finished Backup of VM 100 (00:00:01)
-        INFO: INFO: Finished Backup of VM 101 (00:00:01)
-        INFO: job 'b'
-        INFO: Finished Backup of VM 101 (00:00:01)
-        """)));
+                    INFO: job 'a'
+                    INFO: Finished Backup of VM 100 (00:00:01)
+                    INFO: INFO: Finished Backup of VM 101 (00:00:01)
+                    INFO: job 'b'
+                    INFO: Finished Backup of VM 101 (00:00:01)
+                    """)));
     move(VM, one, two);
     move(CT, one, two);
     finish(two);
@@ -569,11 +569,10 @@ class ScheduledRunsTest {
     assertThat(saved).containsExactly("100 node2", "101 node2");
     assertThat(four.tasks.archive()).hasSize(1);
     assertThat(three.tasks.archive())
-        .anySatisfy(
-            task ->
-                assertThat(three.tasks.log(task.upid()))
-                    .content()
-                    .contains("VM 100 has moved", "CT 101 has moved"));
+        .anySatisfy(task ->
+            assertThat(three.tasks.log(task.upid()))
+                .content()
+                .contains("VM 100 has moved", "CT 101 has moved"));
   }
 
   @Test
@@ -611,11 +610,10 @@ class ScheduledRunsTest {
   void aNodeWithoutJobsStopsAskingForQuorumUntilOneIsAdded() throws IOException {
     settingsVersion = Optional.of(1L);
     await()
-        .until(
-            () -> {
-              one.look();
-              return quorumQueries.getAndSet(0) == 0;
-            });
+        .until(() -> {
+          one.look();
+          return quorumQueries.getAndSet(0) == 0;
+        });
     settingsVersion = Optional.of(2L);
     due("vmid 100", one);
     finish(one);

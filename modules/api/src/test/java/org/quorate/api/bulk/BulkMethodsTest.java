@@ -633,11 +633,10 @@ class BulkMethodsTest {
     try {
       await()
           .atMost(LIMIT)
-          .until(
-              () ->
-                  log.contains(
-                      "VM 100 is locked: waiting up to %d min for %s"
-                          .formatted(action.equals("stopall") ? 3 : 180, holder.phrase())));
+          .until(() ->
+              log.contains(
+                  "VM 100 is locked: waiting up to %d min for %s"
+                      .formatted(action.equals("stopall") ? 3 : 180, holder.phrase())));
       step.run(Progress.SILENT);
     } finally {
       tasks.stop(holder);

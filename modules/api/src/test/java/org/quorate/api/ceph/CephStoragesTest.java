@@ -216,13 +216,12 @@ class CephStoragesTest {
          "RECENT_CRASH":{"severity":"HEALTH_WARN","summary":{"message":"1 crash"},"muted":true}}}}
         """;
     CheckOutcome outcome =
-        check(
-            (node, request) -> {
-              if (node.value().equals("node2")) {
-                throw ApiException.remote(500, Message.verbatim("timed out"), Map.of());
-              }
-              return table.answer(request.verb(), request.path(), request.parameters(), tasks());
-            });
+        check((node, request) -> {
+          if (node.value().equals("node2")) {
+            throw ApiException.remote(500, Message.verbatim("timed out"), Map.of());
+          }
+          return table.answer(request.verb(), request.path(), request.parameters(), tasks());
+        });
     assertThat(outcome.findings()).extracting(Finding::id).containsExactly("ceph/OSD_DOWN");
   }
 
@@ -244,13 +243,12 @@ class CephStoragesTest {
     Semaphore over = new Semaphore(0);
     try {
       CheckOutcome outcome =
-          check(
-              (node, _) -> {
-                if (node.value().equals("node2")) {
-                  over.acquireUninterruptibly();
-                }
-                return Map.of("health", Map.of("status", "HEALTH_OK", "checks", Map.of()));
-              });
+          check((node, _) -> {
+            if (node.value().equals("node2")) {
+              over.acquireUninterruptibly();
+            }
+            return Map.of("health", Map.of("status", "HEALTH_OK", "checks", Map.of()));
+          });
       assertThat(outcome.findings()).isEmpty();
     } finally {
       over.release();

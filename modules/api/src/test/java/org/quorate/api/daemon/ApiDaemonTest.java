@@ -87,13 +87,12 @@ class ApiDaemonTest {
     Files.createFile(etcPve.resolve(".version"));
     new ClusterKeys(etcPve).ensure(new NodeName("node1"), List.of("127.0.0.1"), Instant.now());
     try (ApiDaemon daemon = new ApiDaemon(settings(0))) {
-      assertThatThrownBy(
-              () ->
-                  daemon
-                      .https()
-                      .ask(
-                          new NodeName("node2"),
-                          new Request(Verb.GET, "/version", Map.of(), Caller.LOCAL_ROOT)))
+      assertThatThrownBy(() ->
+              daemon
+                  .https()
+                  .ask(
+                      new NodeName("node2"),
+                      new Request(Verb.GET, "/version", Map.of(), Caller.LOCAL_ROOT)))
           .hasMessageContaining("quorate-clusterfs") // which knows the address
           .hasMessageNotContaining("certificate");
       assertThat(daemon.port()).isEmpty();
@@ -120,15 +119,14 @@ class ApiDaemonTest {
       MethodTable table = daemon.table();
       Caller anna = new Caller(UserId.parse("anna@pve"), "127.0.0.1", null, null, false);
 
-      assertThatThrownBy(
-              () ->
-                  table.answer(
-                      table.find(Verb.POST, "/nodes/node1/qemu"),
-                      anna,
-                      Map.of("vmid", "100", "pool", "shop"),
-                      (type, id, user, body) -> {
-                        throw new AssertionError("a task was started");
-                      }))
+      assertThatThrownBy(() ->
+              table.answer(
+                  table.find(Verb.POST, "/nodes/node1/qemu"),
+                  anna,
+                  Map.of("vmid", "100", "pool", "shop"),
+                  (type, id, user, body) -> {
+                    throw new AssertionError("a task was started");
+                  }))
           .hasMessageContaining("user.cfg would exceed 960 KiB");
     }
   }
@@ -143,16 +141,15 @@ class ApiDaemonTest {
     MethodSet deaf =
         () ->
             methods.stream()
-                .map(
-                    one ->
-                        new Method(
-                            one.verb(),
-                            one.path(),
-                            one.description(),
-                            one.parameters(),
-                            one.permission(),
-                            one.target(),
-                            call -> null))
+                .map(one ->
+                    new Method(
+                        one.verb(),
+                        one.path(),
+                        one.description(),
+                        one.parameters(),
+                        one.permission(),
+                        one.target(),
+                        call -> null))
                 .toList();
     MethodTable table =
         new MethodTable(List.of(deaf), user -> Optional.of((path, privilege) -> false));

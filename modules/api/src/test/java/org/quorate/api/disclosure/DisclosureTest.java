@@ -440,12 +440,11 @@ class DisclosureTest {
             "/nodes/node1/config", OptionView.NODE,
             "/storage/nas", OptionView.STORAGE,
             "/cluster/metrics/server/flux", OptionView.METRIC_SERVER)
-        .forEach(
-            (path, view) ->
-                assertThat(table.find(Verb.PUT, path).method().parameters().declared())
-                    .extracting(Parameters.Declared::name)
-                    .filteredOn(name -> !others.contains(name) && !name.equals("otel-headers"))
-                    .isNotEmpty()
-                    .allMatch(name -> view.lists(name) || Redaction.isSecretName(name)));
+        .forEach((path, view) ->
+            assertThat(table.find(Verb.PUT, path).method().parameters().declared())
+                .extracting(Parameters.Declared::name)
+                .filteredOn(name -> !others.contains(name) && !name.equals("otel-headers"))
+                .isNotEmpty()
+                .allMatch(name -> view.lists(name) || Redaction.isSecretName(name)));
   }
 }

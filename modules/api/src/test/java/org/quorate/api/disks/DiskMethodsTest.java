@@ -170,21 +170,17 @@ class DiskMethodsTest {
             "/dev/sdd", "'/dev/sdd' is in use: it belongs to volume group 'data'",
             "/dev/nosuch", "is not a disk of this node",
             "/dev/mapper/ceph--a-b", "is not a disk of this node");
-    used.forEach(
-        (disk, why) -> {
-          assertThatThrownBy(() -> call(Verb.PUT, "wipedisk", "disk", disk))
-              .hasMessageContaining(why);
-          assertThatThrownBy(() -> call(Verb.POST, "initgpt", "disk", disk))
-              .hasMessageContaining(why);
-          for (String kind : List.of("lvm", "lvmthin", "directory")) {
-            assertThatThrownBy(() -> call(Verb.POST, kind, "name", "new", "device", disk))
-                .hasMessageContaining(why);
-          }
-          assertThatThrownBy(
-                  () ->
-                      call(Verb.POST, "zfs", "name", "new", "raidlevel", "single", "devices", disk))
-              .hasMessageContaining(why);
-        });
+    used.forEach((disk, why) -> {
+      assertThatThrownBy(() -> call(Verb.PUT, "wipedisk", "disk", disk)).hasMessageContaining(why);
+      assertThatThrownBy(() -> call(Verb.POST, "initgpt", "disk", disk)).hasMessageContaining(why);
+      for (String kind : List.of("lvm", "lvmthin", "directory")) {
+        assertThatThrownBy(() -> call(Verb.POST, kind, "name", "new", "device", disk))
+            .hasMessageContaining(why);
+      }
+      assertThatThrownBy(
+              () -> call(Verb.POST, "zfs", "name", "new", "raidlevel", "single", "devices", disk))
+          .hasMessageContaining(why);
+    });
     says.put("wipefs --noheadings", "ext4\n");
     assertThatThrownBy(() -> call(Verb.POST, "lvm", "name", "new", "device", "/dev/sdb"))
         .hasMessageContaining("is not empty, it contains ext4");

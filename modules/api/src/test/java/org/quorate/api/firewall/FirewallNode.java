@@ -146,10 +146,9 @@ final class FirewallNode implements AutoCloseable {
                                     firewall.status(), true, List.of(), 0, List.of())),
                         Duration.ofSeconds(20)))),
             user ->
-                Optional.of(
-                    (path, _) ->
-                        user.equals(UserId.ROOT)
-                            || (user.equals(TENANT.user()) && path.equals("/vms/100"))));
+                Optional.of((path, _) ->
+                    user.equals(UserId.ROOT)
+                        || (user.equals(TENANT.user()) && path.equals("/vms/100"))));
   }
 
   void write(String file, String text) throws IOException {

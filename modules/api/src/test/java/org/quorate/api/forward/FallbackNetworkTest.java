@@ -101,15 +101,13 @@ class FallbackNetworkTest implements Progress {
 
   private static List<LinkInterface> interfaces(int host) {
     return Stream.of(1, 2, 3)
-        .map(
-            net ->
-                new LinkInterface(
-                    new Cidr("127.0." + net + "." + host, 24),
-                    Set.of("eno" + net),
-                    net == 2 ? Set.of(0) : Set.of()))
-        .map(
-            one ->
-                CompressedJson.read(CompressedJson.bytes(one), LinkInterface.class).orElseThrow())
+        .map(net ->
+            new LinkInterface(
+                new Cidr("127.0." + net + "." + host, 24),
+                Set.of("eno" + net),
+                net == 2 ? Set.of(0) : Set.of()))
+        .map(one ->
+            CompressedJson.read(CompressedJson.bytes(one), LinkInterface.class).orElseThrow())
         .toList();
   }
 

@@ -161,13 +161,12 @@ class HaFenceMethodsTest extends HaStory {
     Files.setPosixFilePermissions(agent, PosixFilePermissions.fromString("rwx------"));
     assertThat((List<?>) call(Verb.POST, BMC + "/test", Map.of()))
         .singleElement()
-        .satisfies(
-            answer ->
-                assertThat(row(answer))
-                    .containsEntry("node", "node1")
-                    .containsEntry("power", "on")
-                    .containsEntry("state", "verified")
-                    .containsKey("detail"));
+        .satisfies(answer ->
+            assertThat(row(answer))
+                .containsEntry("node", "node1")
+                .containsEntry("power", "on")
+                .containsEntry("state", "verified")
+                .containsKey("detail"));
   }
 
   private void add() {

@@ -114,24 +114,22 @@ class HaInsightMethodsTest extends HaStory {
     assertThat(rows)
         .filteredOn(row -> "order".equals(row.get("type")))
         .singleElement()
-        .satisfies(
-            row ->
-                assertThat(row)
-                    .containsEntry("node", "node1")
-                    .containsEntry("rule", "web")
-                    .containsEntry("after", List.of("vm:101"))
-                    .extractingByKey("status")
-                    .asString()
-                    .startsWith("vm:100 (node1, waits for vm:101 to be ready"));
+        .satisfies(row ->
+            assertThat(row)
+                .containsEntry("node", "node1")
+                .containsEntry("rule", "web")
+                .containsEntry("after", List.of("vm:101"))
+                .extractingByKey("status")
+                .asString()
+                .startsWith("vm:100 (node1, waits for vm:101 to be ready"));
     assertThat(rows)
         .filteredOn(row -> "probe".equals(row.get("type")))
         .singleElement()
-        .satisfies(
-            row ->
-                assertThat(row)
-                    .containsEntry("strikes", 2)
-                    .containsEntry("healthy", 0)
-                    .containsEntry("failure", "no answer"));
+        .satisfies(row ->
+            assertThat(row)
+                .containsEntry("strikes", 2)
+                .containsEntry("healthy", 0)
+                .containsEntry("failure", "no answer"));
   }
 
   @Test
@@ -157,10 +155,9 @@ class HaInsightMethodsTest extends HaStory {
         .map(HaStory::row)
         .filteredOn(row -> "capacity".equals(row.get("type")))
         .singleElement()
-        .satisfies(
-            row ->
-                assertThat(row.get("status").toString())
-                    .startsWith("the cluster tolerates 1 node failure"));
+        .satisfies(row ->
+            assertThat(row.get("status").toString())
+                .startsWith("the cluster tolerates 1 node failure"));
   }
 
   @Test

@@ -391,12 +391,11 @@ class HaMethodsTest extends HaStory {
         .containsEntry("disable", 1L)
         .containsEntry("resources", "vm:100,vm:101,vm:999")
         .containsEntry("nodes", "node1,node9");
-    assertThatThrownBy(
-            () ->
-                call(
-                    Verb.PUT,
-                    RULES + "/web",
-                    Map.of("type", "node-affinity", "resources", "vm:100,vm:102")))
+    assertThatThrownBy(() ->
+            call(
+                Verb.PUT,
+                RULES + "/web",
+                Map.of("type", "node-affinity", "resources", "vm:100,vm:102")))
         .isInstanceOfSatisfying(
             ApiException.class,
             refusal ->

@@ -81,7 +81,8 @@ class HaOfflineMoveTest extends HaStory {
         """
         {"node_status":{"node1":"online","node2":"online"},"service_status":{\
         "vm:100":{"node":"node1","state":"stopped","uid":"a"},\
-        "vm:101":{"node":"node1","state":"stopped","uid":"b"}}}""");
+        "vm:101":{"node":"node1","state":"stopped","uid":"b"}}}\
+        """);
     String rules =
         "node-affinity: licence\n\tnodes node1\n\tresources "
             + ruled

@@ -20,9 +20,8 @@ public final class LocalRestore {
         () ->
             new ClusterInfo(
                 new NodeName("node1"), 0, false, true, true, false, "", 0, 1, List.of()),
-        new RemoteGuestNodes(
-            request -> {
-              throw new ApiException(501, Message.verbatim("not implemented"));
-            }));
+        new RemoteGuestNodes(request -> {
+          throw new ApiException(501, Message.verbatim("not implemented"));
+        }));
   }
 }

@@ -63,14 +63,12 @@ class HostAnswersTest {
     Map<String, String> answers = sections("answers.txt");
     assertThat(answers).isNotEmpty();
 
-    SoftAssertions.assertSoftly(
-        softly ->
-            answers.forEach(
-                (request, expected) ->
-                    softly
-                        .assertThatObject(JSON.readTree(get(table, request)))
-                        .as(request)
-                        .isEqualTo(JSON.readTree(expected))));
+    SoftAssertions.assertSoftly(softly ->
+        answers.forEach((request, expected) ->
+            softly
+                .assertThatObject(JSON.readTree(get(table, request)))
+                .as(request)
+                .isEqualTo(JSON.readTree(expected))));
   }
 
   private String get(MethodTable table, String request) {

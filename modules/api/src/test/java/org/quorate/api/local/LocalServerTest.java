@@ -67,22 +67,21 @@ class LocalServerTest {
   private void connect(int uid, CommandLines commands) throws IOException {
     MethodTable table =
         new MethodTable(
-            List.of(
-                () ->
-                    List.of(
-                        new Method(
-                            Verb.GET,
-                            "/echo",
-                            "Test.",
-                            Parameters.builder().required("n", Type.integer(1, 9), "n").build(),
-                            Permission.rootOnly(),
-                            Target.ANY_NODE,
-                            call ->
-                                call.user()
-                                    + call.string("n")
-                                    + call.connection()
-                                        .map(ssh -> " to " + ssh.server())
-                                        .orElse("")))));
+            List.of(() ->
+                List.of(
+                    new Method(
+                        Verb.GET,
+                        "/echo",
+                        "Test.",
+                        Parameters.builder().required("n", Type.integer(1, 9), "n").build(),
+                        Permission.rootOnly(),
+                        Target.ANY_NODE,
+                        call ->
+                            call.user()
+                                + call.string("n")
+                                + call.connection()
+                                    .map(ssh -> " to " + ssh.server())
+                                    .orElse("")))));
     Dispatcher dispatcher =
         new Dispatcher(
             NODE,

@@ -235,11 +235,10 @@ unprivileged: 1
   void noCallIsADefect() throws IOException {
     MethodTable reading =
         new MethodTable(
-            List.of(
-                () ->
-                    node.table.methods().stream()
-                        .filter(method -> method.verb() == Verb.GET)
-                        .toList()));
+            List.of(() ->
+                node.table.methods().stream()
+                    .filter(method -> method.verb() == Verb.GET)
+                    .toList()));
     assertThat(AnyCalls.defects(reading, node.pve, Seeds.ofRun(), 10))
         .as(Seeds.replay(getClass()))
         .isEmpty();
@@ -313,15 +312,15 @@ unprivileged: 1
       delimiter = '|',
       textBlock =
           """
-    lxc.hook.pre-start: /bin/true | lxc.hook.pre-start
-    lxc.mount.auto = sys:rw       | lxc.mount.auto
-    mp0: /etc,mp=/host            | mp0 (a bind mount)
-    mp0: /dev/sda,mp=/host        | mp0 (a device mount)
-    dev0: /dev/kvm                | dev0
-    hookscript: local:snippets/a  | hookscript
-    features: mount=nfs           | features
-    unprivileged: 0               | a privileged container
-    """)
+          lxc.hook.pre-start: /bin/true | lxc.hook.pre-start
+          lxc.mount.auto = sys:rw       | lxc.mount.auto
+          mp0: /etc,mp=/host            | mp0 (a bind mount)
+          mp0: /dev/sda,mp=/host        | mp0 (a device mount)
+          dev0: /dev/kvm                | dev0
+          hookscript: local:snippets/a  | hookscript
+          features: mount=nfs           | features
+          unprivileged: 0               | a privileged container
+          """)
   void onlyRootRestoresWhatReachesTheHost(String line, String named) throws Exception {
     String unprivileged = line.startsWith("unprivileged") ? "" : "unprivileged: 1\n";
     String backup =

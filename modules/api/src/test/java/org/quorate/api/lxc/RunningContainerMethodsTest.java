@@ -124,21 +124,19 @@ class RunningContainerMethodsTest {
             (other, request) -> {
               throw new IOException("no other node");
             });
-    assertThatThrownBy(
-            () ->
-                consoles.open(
-                    new Request(Verb.GET, "/nodes/node1/qemu/100/vncwebsocket", ticket, caller)))
+    assertThatThrownBy(() ->
+            consoles.open(
+                new Request(Verb.GET, "/nodes/node1/qemu/100/vncwebsocket", ticket, caller)))
         .isInstanceOf(ApiException.class);
 
     ByteArrayOutputStream shown = new ByteArrayOutputStream();
     try (ConsoleBackend terminal =
         consoles.open(new Request(Verb.GET, "/nodes/node1/lxc/100/vncwebsocket", ticket, caller))) {
       FutureTask<Boolean> session =
-          new FutureTask<>(
-              () -> {
-                terminal.receive(shown::writeBytes);
-                return true;
-              });
+          new FutureTask<>(() -> {
+            terminal.receive(shown::writeBytes);
+            return true;
+          });
       Thread.ofPlatform().daemon().start(session);
       terminal.send(
           (ADMIN + ":" + offer.get("ticket") + "\n").getBytes(StandardCharsets.UTF_8),

@@ -77,9 +77,8 @@ class RemoteContainerTargetTest {
 
   @Test
   void anEarlierReleaseIsNamedAsTheObstacle() {
-    assertThatThrownBy(
-            () ->
-                answering(new ApiException(501, Message.verbatim("no such method"))).obstacles(CT))
+    assertThatThrownBy(() ->
+            answering(new ApiException(501, Message.verbatim("no such method"))).obstacles(CT))
         .isInstanceOf(Refused.class)
         .hasMessageContaining("upgrade that node");
   }

@@ -113,10 +113,9 @@ class GuestHistoryTest {
         (vmid, option) -> {
           throw new IOException("VM " + vmid + " does not exist");
         };
-    assertThatThrownBy(
-            () ->
-                new GuestHistory(history, none, new RemoteMetrics(() -> OTHERS, NODES))
-                    .everywhere(GUEST, Timeframe.HOUR, false))
+    assertThatThrownBy(() ->
+            new GuestHistory(history, none, new RemoteMetrics(() -> OTHERS, NODES))
+                .everywhere(GUEST, Timeframe.HOUR, false))
         .hasMessage("VM 100 does not exist");
   }
 }

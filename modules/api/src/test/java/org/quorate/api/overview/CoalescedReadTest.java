@@ -20,14 +20,13 @@ class CoalescedReadTest {
     CountDownLatch begun = new CountDownLatch(1);
     Semaphore goOn = new Semaphore(0);
     CoalescedRead<Integer> shared =
-        new CoalescedRead<>(
-            () -> {
-              int seen = world.get();
-              looks.incrementAndGet();
-              begun.countDown();
-              goOn.acquireUninterruptibly();
-              return seen;
-            });
+        new CoalescedRead<>(() -> {
+          int seen = world.get();
+          looks.incrementAndGet();
+          begun.countDown();
+          goOn.acquireUninterruptibly();
+          return seen;
+        });
     CompletableFuture<Integer> first = asking(shared);
     await(begun);
 
@@ -46,13 +45,12 @@ class CoalescedReadTest {
   void aLookThatFailsIsNotTheLast() {
     AtomicInteger looks = new AtomicInteger();
     CoalescedRead<Integer> shared =
-        new CoalescedRead<>(
-            () -> {
-              if (looks.incrementAndGet() == 1) {
-                throw new IllegalStateException("away");
-              }
-              return looks.get();
-            });
+        new CoalescedRead<>(() -> {
+          if (looks.incrementAndGet() == 1) {
+            throw new IllegalStateException("away");
+          }
+          return looks.get();
+        });
     assertThatThrownBy(shared::get).hasMessageContaining("away");
     assertThat(shared.get()).isEqualTo(2);
   }

@@ -46,9 +46,9 @@ class OptionRightsTest {
           new VmId(200),
           VmConfig.parse(
               """
-          cicustom: user=shared:snippets/theirs.yml,vendor=shared:snippets/common.yml
-          hookscript: shared:snippets/hook.sh
-          """
+              cicustom: user=shared:snippets/theirs.yml,vendor=shared:snippets/common.yml
+              hookscript: shared:snippets/hook.sh
+              """
                   .getBytes(StandardCharsets.UTF_8)));
 
   private static final Privileges GIVEN =
@@ -82,24 +82,23 @@ class OptionRightsTest {
 
   private static final MethodTable TABLE =
       new MethodTable(
-          List.of(
-              () ->
-                  List.of(
-                      new Method(
-                          Verb.PUT,
-                          "/guests/{vmid}",
-                          "Checks.",
-                          GuestOptions.declare(
-                                  Parameters.builder()
-                                      .optional("delete", Type.LIST, "Away")
-                                      .optional("revert", Type.LIST, "Back"))
-                              .build(),
-                          Permission.guarded(
-                              "options",
-                              call ->
-                                  new OptionRights(call, call.vmid(), "/vms/100", () -> OTHERS)
-                                      .requireChange(PRESENT)),
-                          call -> null))),
+          List.of(() ->
+              List.of(
+                  new Method(
+                      Verb.PUT,
+                      "/guests/{vmid}",
+                      "Checks.",
+                      GuestOptions.declare(
+                              Parameters.builder()
+                                  .optional("delete", Type.LIST, "Away")
+                                  .optional("revert", Type.LIST, "Back"))
+                          .build(),
+                      Permission.guarded(
+                          "options",
+                          call ->
+                              new OptionRights(call, call.vmid(), "/vms/100", () -> OTHERS)
+                                  .requireChange(PRESENT)),
+                      call -> null))),
           GIVEN);
 
   @ParameterizedTest(name = "{0} {1}: {2}")

@@ -400,12 +400,11 @@ class QemuMethodsTest {
 
   @Test
   void wrongParametersAreNamedOneByOne() {
-    assertThatThrownBy(
-            () ->
-                call(
-                    Verb.POST,
-                    GUESTS,
-                    Map.of("vmid", "100", "cores", "x", "net0", "vmbr0", "coers", "1")))
+    assertThatThrownBy(() ->
+            call(
+                Verb.POST,
+                GUESTS,
+                Map.of("vmid", "100", "cores", "x", "net0", "vmbr0", "coers", "1")))
         .isInstanceOfSatisfying(
             ApiException.class,
             error -> {

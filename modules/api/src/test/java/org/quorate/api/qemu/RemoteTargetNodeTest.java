@@ -40,11 +40,10 @@ class RemoteTargetNodeTest {
   private final List<String> calls = new ArrayList<>();
 
   private TargetNode answering(@Nullable Object answer) {
-    return target(
-        (node, request) -> {
-          calls.add(request.verb() + " " + request.path() + " " + request.parameters());
-          return answer;
-        });
+    return target((node, request) -> {
+      calls.add(request.verb() + " " + request.path() + " " + request.parameters());
+      return answer;
+    });
   }
 
   private static TargetNode target(NodeForwarder others) {
@@ -72,17 +71,16 @@ class RemoteTargetNodeTest {
   @Test
   void aTargetOfAnEarlierReleaseGetsItsDisksWithoutAConfirmation() throws IOException {
     TargetNode earlier =
-        target(
-            (node, request) -> {
-              if (request.parameters().containsKey("confirms")) {
-                throw ApiException.parameter("confirms", Message.verbatim("unknown property"));
-              }
-              if (request.path().endsWith("/confirm")) {
-                throw new ApiException(501, Message.verbatim("not implemented"));
-              }
-              calls.add(request.path() + " " + request.parameters());
-              return null;
-            });
+        target((node, request) -> {
+          if (request.parameters().containsKey("confirms")) {
+            throw ApiException.parameter("confirms", Message.verbatim("unknown property"));
+          }
+          if (request.path().endsWith("/confirm")) {
+            throw new ApiException(501, Message.verbatim("not implemented"));
+          }
+          calls.add(request.path() + " " + request.parameters());
+          return null;
+        });
 
     earlier.allocateDisks(
         MIGRATION, new TreeMap<>(Map.of("scsi0", new DiskRequest(512, Optional.empty()))));
@@ -92,10 +90,9 @@ class RemoteTargetNodeTest {
         .containsExactly(
             "/nodes/node2/qemu/100/incoming/disks {source=node1, disks=scsi0=512, id=0000000000000001}");
     TargetNode refusing =
-        target(
-            (node, request) -> {
-              throw ApiException.failed(Message.verbatim("not all volumes have arrived"));
-            });
+        target((node, request) -> {
+          throw ApiException.failed(Message.verbatim("not all volumes have arrived"));
+        });
     assertThatThrownBy(() -> refusing.confirmDisks(MIGRATION))
         .hasMessageContaining("not all volumes");
   }
@@ -143,21 +140,19 @@ class RemoteTargetNodeTest {
             "GET /nodes/node2/qemu/100/quorate/obstacles {machine=pc-i440fx-7.2, kvm=0,"
                 + " memory=98312, copied=scsi0}");
     TargetNode earlier =
-        target(
-            (node, request) -> {
-              if (request.parameters().containsKey("kvm")) {
-                throw ApiException.parameter(
-                    "kvm", Message.verbatim("property is not defined in schema"));
-              }
-              return List.of(Map.of("id", "pc-q35-7.2"));
-            });
+        target((node, request) -> {
+          if (request.parameters().containsKey("kvm")) {
+            throw ApiException.parameter(
+                "kvm", Message.verbatim("property is not defined in schema"));
+          }
+          return List.of(Map.of("id", "pc-q35-7.2"));
+        });
     assertThat(earlier.arrivalObstacles(vmid, arrival)).isEmpty();
     assertThat(earlier.machineTypes()).containsExactly("pc-q35-7.2");
     TargetNode broken =
-        target(
-            (node, request) -> {
-              throw ApiException.failed(Message.verbatim("QEMU is missing"));
-            });
+        target((node, request) -> {
+          throw ApiException.failed(Message.verbatim("QEMU is missing"));
+        });
     assertThatThrownBy(() -> broken.arrivalObstacles(vmid, arrival)).hasMessage("QEMU is missing");
   }
 
@@ -165,10 +160,9 @@ class RemoteTargetNodeTest {
   @Test
   void aTargetsFailureIsNotTakenForLackingNothing() throws IOException {
     TargetNode broken =
-        target(
-            (node, request) -> {
-              throw ApiException.failed(Message.verbatim("the storage hangs"));
-            });
+        target((node, request) -> {
+          throw ApiException.failed(Message.verbatim("the storage hangs"));
+        });
     assertThatThrownBy(() -> broken.obstacles(MIGRATION.vmid(), false))
         .isInstanceOf(IOException.class)
         .hasMessage("the storage hangs");
@@ -199,15 +193,14 @@ class RemoteTargetNodeTest {
   @Test
   void aNodeOfAnEarlierReleaseEncryptsWhatNeedNotBe() throws IOException {
     TargetNode earlier =
-        target(
-            (node, request) -> {
-              calls.add(request.parameters().getOrDefault("encrypted", "unsaid"));
-              if (request.parameters().containsKey("encrypted")) {
-                throw ApiException.parameter(
-                    "encrypted", Message.verbatim("property is not defined in schema"));
-              }
-              return Map.of("address", "10.0.0.2", "port", 60_000);
-            });
+        target((node, request) -> {
+          calls.add(request.parameters().getOrDefault("encrypted", "unsaid"));
+          if (request.parameters().containsKey("encrypted")) {
+            throw ApiException.parameter(
+                "encrypted", Message.verbatim("property is not defined in schema"));
+          }
+          return Map.of("address", "10.0.0.2", "port", 60_000);
+        });
     StreamOptions plain = new StreamOptions(Optional.empty(), false, false, false);
     assertThat(earlier.prepare(MIGRATION, HARDWARE, plain).encrypted()).isTrue();
     assertThat(calls).containsExactly("0", "unsaid");
@@ -218,16 +211,15 @@ class RemoteTargetNodeTest {
   @Test
   void multifdIsUsedOnlyIfTheTargetAcceptsIt() throws IOException {
     TargetNode earlier =
-        target(
-            (node, request) -> {
-              for (String unknown : List.of("multifd", "encrypted")) {
-                if (request.parameters().containsKey(unknown)) {
-                  throw ApiException.parameter(
-                      unknown, Message.verbatim("property is not defined in schema"));
-                }
-              }
-              return Map.of("address", "10.0.0.2", "port", 60_000);
-            });
+        target((node, request) -> {
+          for (String unknown : List.of("multifd", "encrypted")) {
+            if (request.parameters().containsKey(unknown)) {
+              throw ApiException.parameter(
+                  unknown, Message.verbatim("property is not defined in schema"));
+            }
+          }
+          return Map.of("address", "10.0.0.2", "port", 60_000);
+        });
     StreamOptions offer = new StreamOptions(Optional.empty(), false, false, false, true, false);
     assertThat(earlier.prepare(MIGRATION, HARDWARE, offer))
         .isEqualTo(new StreamAddress("10.0.0.2", 60_000, true, false));
@@ -242,19 +234,16 @@ class RemoteTargetNodeTest {
   @Test
   void aRefusalIsSurelyNotDoneAndSilenceIsUnknown() {
     TargetNode no =
-        target(
-            (node, request) -> {
-              throw ApiException.failed(
-                  Message.verbatim("bridge 'vmbr1' does not exist on this node"));
-            });
+        target((node, request) -> {
+          throw ApiException.failed(Message.verbatim("bridge 'vmbr1' does not exist on this node"));
+        });
     assertThatThrownBy(() -> no.prepare(MIGRATION, HARDWARE, StreamOptions.USUAL))
         .isInstanceOf(Refused.class)
         .hasMessage("bridge 'vmbr1' does not exist on this node");
     TargetNode silent =
-        target(
-            (node, request) -> {
-              throw new ApiException(596, Message.verbatim("node2: Connection timed out"));
-            });
+        target((node, request) -> {
+          throw new ApiException(596, Message.verbatim("node2: Connection timed out"));
+        });
     assertThatThrownBy(() -> silent.drop(MIGRATION)).isInstanceOf(IOException.class);
   }
 }

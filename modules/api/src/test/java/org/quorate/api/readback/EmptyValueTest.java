@@ -150,12 +150,11 @@ class EmptyValueTest {
         "ide2: local:101/vm-101-disk-1.raw,size=1M\nscsi0: local:101/vm-101-disk-0.raw,size=1M\n");
 
     Map.of("scsi0", "delete=scsi0", "cdrom", "delete=ide2")
-        .forEach(
-            (key, remedy) ->
-                assertThatThrownBy(() -> node.call(Verb.PUT, VM, Map.of(key, "", "force", "1")))
-                    .isInstanceOfSatisfying(
-                        ApiException.class,
-                        error -> assertThat(error.errors().get(key)).contains(remedy)));
+        .forEach((key, remedy) ->
+            assertThatThrownBy(() -> node.call(Verb.PUT, VM, Map.of(key, "", "force", "1")))
+                .isInstanceOfSatisfying(
+                    ApiException.class,
+                    error -> assertThat(error.errors().get(key)).contains(remedy)));
     assertThat(first).hasContent("data");
 
     node.call(Verb.PUT, VM, Map.of("scsi0", "", "tags", "", "delete", "scsi0", "force", "1"));
@@ -193,10 +192,9 @@ class EmptyValueTest {
 
   @Test
   void anActionDoesNotTakeAnEmptyValueForAnOmittedOne() {
-    assertThatThrownBy(
-            () ->
-                node.call(
-                    Verb.POST, "/nodes/node1/qemu/101/clone", Map.of("newid", "102", "target", "")))
+    assertThatThrownBy(() ->
+            node.call(
+                Verb.POST, "/nodes/node1/qemu/101/clone", Map.of("newid", "102", "target", "")))
         .isInstanceOfSatisfying(
             ApiException.class, error -> assertThat(error.errors()).containsKey("target"));
   }

@@ -134,18 +134,17 @@ class GuestTextTest {
         .isInstanceOfSatisfying(
             ApiException.class,
             error -> assertThat(error.errors().get("sshkeys")).startsWith("line 1 of sshkeys"));
-    assertThatThrownBy(
-            () ->
-                node.call(
-                    Verb.POST,
-                    "/nodes/node1/lxc",
-                    Map.of(
-                        "vmid",
-                        "401",
-                        "ostemplate",
-                        "local:vztmpl/a.tar.zst",
-                        "ssh-public-keys",
-                        WRAPPED)))
+    assertThatThrownBy(() ->
+            node.call(
+                Verb.POST,
+                "/nodes/node1/lxc",
+                Map.of(
+                    "vmid",
+                    "401",
+                    "ostemplate",
+                    "local:vztmpl/a.tar.zst",
+                    "ssh-public-keys",
+                    WRAPPED)))
         .isInstanceOfSatisfying(
             ApiException.class, error -> assertThat(error.status()).isEqualTo(400))
         .hasMessageContaining("line 1 of ssh-public-keys");

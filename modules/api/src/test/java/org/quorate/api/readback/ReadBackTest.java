@@ -46,9 +46,8 @@ class ReadBackTest {
     for (WrittenObject object : WrittenObject.all()) {
       object
           .address("create")
-          .ifPresent(
-              create ->
-                  covered.add(name(MethodTable.find(methods, Verb.POST, create.path()).method())));
+          .ifPresent(create ->
+              covered.add(name(MethodTable.find(methods, Verb.POST, create.path()).method())));
       for (WrittenObject.Address update : object.addresses("update")) {
         Method method = MethodTable.find(methods, Verb.PUT, update.path()).method();
         covered.add(name(method));

@@ -86,14 +86,13 @@ final class RoundTrip {
     }
     Map<String, String> fields = fields(object, schema(Verb.PUT, update.get()));
     create.ifPresent(address -> createWithEmptyValues(address, fields.keySet()));
-    fields.forEach(
-        (field, value) -> {
-          try {
-            writeAndClear(update.get(), field, value);
-          } catch (ApiException refused) {
-            faults.add(field + ": " + refused.getMessage() + " " + refused.errors());
-          }
-        });
+    fields.forEach((field, value) -> {
+      try {
+        writeAndClear(update.get(), field, value);
+      } catch (ApiException refused) {
+        faults.add(field + ": " + refused.getMessage() + " " + refused.errors());
+      }
+    });
     if (create.isPresent()) {
       Address item = object.address("delete").orElse(new Address(update.get().path(), Map.of()));
       node.call(Verb.DELETE, item.path(), item.parameters());

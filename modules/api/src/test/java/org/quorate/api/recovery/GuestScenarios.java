@@ -189,11 +189,10 @@ final class GuestScenarios {
                 }
               };
           FutureTask<Boolean> task =
-              new FutureTask<>(
-                  () -> {
-                    command.run(node, phase);
-                    return true;
-                  });
+              new FutureTask<>(() -> {
+                command.run(node, phase);
+                return true;
+              });
           CurrentTask.run(TASK, task);
           assertThat(task.get()).isTrue();
           assertThat(node.journal.list(kind)).as("after the command has ended").isEmpty();

@@ -92,11 +92,10 @@ class PlacementRecoveryTest {
   private GuestNode recovered(String type, Map<String, String> options) throws Exception {
     Path crashed = directory.resolve("crash");
     var registrations =
-        node.registrations(
-            (file, edit) -> {
-              GuestScenarios.copy(node.root, crashed);
-              edit.call();
-            });
+        node.registrations((file, edit) -> {
+          GuestScenarios.copy(node.root, crashed);
+          edit.call();
+        });
     HaRequests unmanaged =
         (HaRequests)
             Proxy.newProxyInstance(

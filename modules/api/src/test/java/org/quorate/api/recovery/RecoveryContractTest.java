@@ -58,10 +58,9 @@ class RecoveryContractTest {
 
   static Stream<Arguments> phases() {
     return SCENARIOS.stream()
-        .flatMap(
-            scenario ->
-                scenario.kind().phases().stream()
-                    .map(phase -> Arguments.of(Named.of(scenario.kind().name(), scenario), phase)));
+        .flatMap(scenario ->
+            scenario.kind().phases().stream()
+                .map(phase -> Arguments.of(Named.of(scenario.kind().name(), scenario), phase)));
   }
 
   @ParameterizedTest

@@ -167,11 +167,10 @@ class UpgradeRecoveryTest {
     assertThat(node.journal.pending())
         .filteredOn(pending -> !pending.operation().id().equals(UNVERIFIED))
         .singleElement()
-        .satisfies(
-            pending -> {
-              assertThat(pending.operation().id()).isEqualTo("replica-update/900208");
-              assertThat(pending.lastError()).isPresent();
-            });
+        .satisfies(pending -> {
+          assertThat(pending.operation().id()).isEqualTo("replica-update/900208");
+          assertThat(pending.lastError()).isPresent();
+        });
     Files.delete(record);
     node.journal.recoverNow(LocalReplicas.KIND);
     assertRecovered(node);

@@ -473,19 +473,16 @@ class ReleasedRecordsTest {
             tuple(0, "", 0L, Set.of()));
     assertThat(backup)
         .extracting(Delivery::notification)
-        .allSatisfy(
-            one -> {
-              assertThat(one.time()).isEqualTo(1_798_580_525);
-              assertThat(one.severity()).isEqualTo(Severity.INFO);
-              assertThat(one.fields())
-                  .containsOnly(
-                      entry("job-id", "weekly"),
-                      entry("hostname", "node1"),
-                      entry("type", "vzdump"));
-              assertThat(one.text()).contains("Total size: 324.0 KiB");
-              assertThat(one.data()).containsEntry("status-text", "backup successful");
-              assertThat(sender.targets(one)).extracting(Section::id).contains("hook", "relay");
-            });
+        .allSatisfy(one -> {
+          assertThat(one.time()).isEqualTo(1_798_580_525);
+          assertThat(one.severity()).isEqualTo(Severity.INFO);
+          assertThat(one.fields())
+              .containsOnly(
+                  entry("job-id", "weekly"), entry("hostname", "node1"), entry("type", "vzdump"));
+          assertThat(one.text()).contains("Total size: 324.0 KiB");
+          assertThat(one.data()).containsEntry("status-text", "backup successful");
+          assertThat(sender.targets(one)).extracting(Section::id).contains("hook", "relay");
+        });
 
     TargetSender laterSender =
         new TargetSender(NODE2, preview, user -> Optional.empty(), directory.resolve("sendmail"));
@@ -501,12 +498,11 @@ class ReleasedRecordsTest {
                 .pending())
         .extracting(Delivery::notification)
         .singleElement()
-        .satisfies(
-            one -> {
-              assertThat(one.title()).isEqualTo("node node3 is back online");
-              assertThat(one.data()).containsEntry("correlation-id", "incident-2");
-              assertThat(laterSender.targets(one)).extracting(Section::id).containsExactly("hook");
-            });
+        .satisfies(one -> {
+          assertThat(one.title()).isEqualTo("node node3 is back online");
+          assertThat(one.data()).containsEntry("correlation-id", "incident-2");
+          assertThat(laterSender.targets(one)).extracting(Section::id).containsExactly("hook");
+        });
   }
 
   @Test

@@ -280,13 +280,12 @@ class ReleasedStateTest {
     try (TestNode node = new TestNode(name, files.etcPve(), taskLogs(files))) {
       String path = "/nodes/" + name + "/tasks";
       assertThat(get(node, path + "?limit=100").values())
-          .extracting(
-              task ->
-                  "%s %08X %s"
-                      .formatted(
-                          task.path("upid").asString(),
-                          task.path("endtime").asInt(),
-                          task.path("status").asString()))
+          .extracting(task ->
+              "%s %08X %s"
+                  .formatted(
+                      task.path("upid").asString(),
+                      task.path("endtime").asInt(),
+                      task.path("status").asString()))
           .hasSize(tasks)
           .containsExactlyInAnyOrderElementsOf(index);
       assertThat(withLog).hasSize(logs);

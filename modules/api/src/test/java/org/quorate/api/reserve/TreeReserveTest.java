@@ -64,16 +64,15 @@ class TreeReserveTest {
       methods =
           daemon.methods().stream()
               .filter(one -> one.verb() != Verb.GET)
-              .map(
-                  one ->
-                      new Method(
-                              one.verb(),
-                              one.path(),
-                              one.description(),
-                              one.parameters(),
-                              Permission.anyUser(),
-                              call -> "done")
-                          .growing(one.growth()))
+              .map(one ->
+                  new Method(
+                          one.verb(),
+                          one.path(),
+                          one.description(),
+                          one.parameters(),
+                          Permission.anyUser(),
+                          call -> "done")
+                      .growing(one.growth()))
               .toList();
     }
   }

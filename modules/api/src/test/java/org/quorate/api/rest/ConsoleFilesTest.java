@@ -84,18 +84,17 @@ class ConsoleFilesTest {
               .toList();
       assertThat(served)
           .contains("index.html", "licences.txt", "assets/index-Cr6X_-gz.js")
-          .allSatisfy(
-              name -> {
-                RawHttps.Reply reply = browser.get("/console/" + name);
-                assertThat(reply.status()).isEqualTo(200);
-                assertThat(reply.headers())
-                    .containsEntry("content-type", TYPES.get(name.replaceFirst(".*\\.", "")))
-                    .containsEntry("x-content-type-options", "nosniff");
-                assertThat(reply.headers().get("content-security-policy"))
-                    .contains("default-src 'none'", "script-src 'self'", "style-src 'self'")
-                    .doesNotContain("unsafe", "http", "*");
-                assertThat(reply.body()).isEqualTo(Files.readString(root.resolve(name)));
-              });
+          .allSatisfy(name -> {
+            RawHttps.Reply reply = browser.get("/console/" + name);
+            assertThat(reply.status()).isEqualTo(200);
+            assertThat(reply.headers())
+                .containsEntry("content-type", TYPES.get(name.replaceFirst(".*\\.", "")))
+                .containsEntry("x-content-type-options", "nosniff");
+            assertThat(reply.headers().get("content-security-policy"))
+                .contains("default-src 'none'", "script-src 'self'", "style-src 'self'")
+                .doesNotContain("unsafe", "http", "*");
+            assertThat(reply.body()).isEqualTo(Files.readString(root.resolve(name)));
+          });
     }
   }
 

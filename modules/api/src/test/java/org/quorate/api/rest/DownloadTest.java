@@ -197,15 +197,14 @@ class DownloadTest {
             "Permission check failed",
             "other:backup/vm/100",
             "not a backup on this storage")
-        .forEach(
-            (group, answer) -> {
-              String volume = "volume=" + group + "/2026-01-01T00:00:00Z";
-              assertThat(
-                      List.of(
-                          anna.get(storage + "file-restore/list?filepath=/&" + volume),
-                          anna.get(storage + "file-restore/download?filepath=/&" + volume),
-                          anna.send("POST", storage + "boot-test", volume)))
-                  .allSatisfy(reply -> assertThat(reply.body()).contains(answer));
-            });
+        .forEach((group, answer) -> {
+          String volume = "volume=" + group + "/2026-01-01T00:00:00Z";
+          assertThat(
+                  List.of(
+                      anna.get(storage + "file-restore/list?filepath=/&" + volume),
+                      anna.get(storage + "file-restore/download?filepath=/&" + volume),
+                      anna.send("POST", storage + "boot-test", volume)))
+              .allSatisfy(reply -> assertThat(reply.body()).contains(answer));
+        });
   }
 }

@@ -144,30 +144,28 @@ class ErrorWordsTest {
           .filter(one -> !isIndex(one))
           .forEach(one -> methods.put(one.verb() + " " + one.path(), one));
       MethodTable table = new MethodTable(List.of(() -> List.copyOf(methods.values())));
-      methods.forEach(
-          (name, method) -> {
-            if (!method.path().replace("{node}", "").contains("{")
-                || isIndex(method)
-                || method.permission() instanceof Permission.NodesOnly) {
-              return;
-            }
-            Optional<String> row =
-                rows.keySet().stream().filter(one -> name.matches("(\\w+ )?" + one)).findFirst();
-            String expected = row.map(rows::get).orElse("a row in the table");
-            row.ifPresent(used::add);
-            if (expected.startsWith("#")) {
-              return;
-            }
-            String answer =
-                row.isEmpty() ? "" : answer(table, method.verb(), missing(method), samples(method));
-            // The samples need not make a valid change.
-            boolean invalid =
-                answer.startsWith("400 ")
-                    && (method.verb() == Verb.POST || method.verb() == Verb.PUT);
-            if (!invalid && !(answer.startsWith(expected) && GONE.matcher(answer).find())) {
-              wrong.add(name + ": '" + answer + "' instead of '" + expected + "'\n");
-            }
-          });
+      methods.forEach((name, method) -> {
+        if (!method.path().replace("{node}", "").contains("{")
+            || isIndex(method)
+            || method.permission() instanceof Permission.NodesOnly) {
+          return;
+        }
+        Optional<String> row =
+            rows.keySet().stream().filter(one -> name.matches("(\\w+ )?" + one)).findFirst();
+        String expected = row.map(rows::get).orElse("a row in the table");
+        row.ifPresent(used::add);
+        if (expected.startsWith("#")) {
+          return;
+        }
+        String answer =
+            row.isEmpty() ? "" : answer(table, method.verb(), missing(method), samples(method));
+        // The samples need not make a valid change.
+        boolean invalid =
+            answer.startsWith("400 ") && (method.verb() == Verb.POST || method.verb() == Verb.PUT);
+        if (!invalid && !(answer.startsWith(expected) && GONE.matcher(answer).find())) {
+          wrong.add(name + ": '" + answer + "' instead of '" + expected + "'\n");
+        }
+      });
     }
     assertThat(wrong).isEmpty();
     assertThat(used).containsAll(rows.keySet());

@@ -68,10 +68,9 @@ record ExpectedRule(Object check) {
         yield ((List<?>) rest.getFirst())
             .stream()
                 .map(Object::toString)
-                .anyMatch(
-                    one ->
-                        holds.test("/access/groups", one)
-                            || (grouped && holds.test("/access/groups/staff", one)));
+                .anyMatch(one ->
+                    holds.test("/access/groups", one)
+                        || (grouped && holds.test("/access/groups/staff", one)));
       }
       case "perm-modify" -> {
         String path = filled(rest.getFirst().toString(), values);

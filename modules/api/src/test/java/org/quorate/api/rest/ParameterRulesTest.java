@@ -231,11 +231,8 @@ class ParameterRulesTest {
     // What an empty value means in a creation depends on the object's update method.
     List<Method> table = new ArrayList<>(List.of(idle));
     cluster.methods.stream()
-        .filter(
-            one ->
-                one.verb() == Verb.PUT
-                    && !one.equals(method)
-                    && one.path().startsWith(method.path()))
+        .filter(one ->
+            one.verb() == Verb.PUT && !one.equals(method) && one.path().startsWith(method.path()))
         .forEach(table::add);
     Map<String, String> given = new HashMap<>();
     Map<String, String> variables = new HashMap<>();

@@ -17,12 +17,11 @@ class ParsersTest {
   @Property(tries = 300)
   void encodedFormsSurviveTheRoundTrip(@ForAll Map<String, String> given) {
     StringBuilder form = new StringBuilder();
-    given.forEach(
-        (name, value) ->
-            form.append(URLEncoder.encode(name, StandardCharsets.UTF_8))
-                .append('=')
-                .append(URLEncoder.encode(value, StandardCharsets.UTF_8))
-                .append('&'));
+    given.forEach((name, value) ->
+        form.append(URLEncoder.encode(name, StandardCharsets.UTF_8))
+            .append('=')
+            .append(URLEncoder.encode(value, StandardCharsets.UTF_8))
+            .append('&'));
     boolean encodable =
         given.entrySet().stream()
             .allMatch(e -> isEncodable(e.getKey()) && isEncodable(e.getValue()));

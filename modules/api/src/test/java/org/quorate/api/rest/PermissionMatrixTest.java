@@ -117,12 +117,11 @@ class PermissionMatrixTest {
   void restGivesTheSameAnswers(int server) throws Exception {
     List<Account> accounts =
         MatrixAccounts.all().stream()
-            .filter(
-                one ->
-                    one.scope() == Scope.NOWHERE
-                        || one.scope() == Scope.OTHER_OBJECTS
-                        || (one.role().equals("Administrator")
-                            && Set.of(Scope.POOL, Scope.EVERYWHERE).contains(one.scope())))
+            .filter(one ->
+                one.scope() == Scope.NOWHERE
+                    || one.scope() == Scope.OTHER_OBJECTS
+                    || (one.role().equals("Administrator")
+                        && Set.of(Scope.POOL, Scope.EVERYWHERE).contains(one.scope())))
             .toList();
     Map<Account, String> tickets =
         accounts.stream().collect(Collectors.toMap(a -> a, a -> cluster.sessions.ticket(a.id())));
@@ -152,9 +151,8 @@ class PermissionMatrixTest {
   @Test
   void withoutALoginOnlyOpenMethodsAnswer() {
     assertThat(rows)
-        .allMatch(
-            row ->
-                dispatched(row, Caller.nobody("192.0.2.9")).equals(ALLOWED) == row.rule().isOpen());
+        .allMatch(row ->
+            dispatched(row, Caller.nobody("192.0.2.9")).equals(ALLOWED) == row.rule().isOpen());
   }
 
   @Test

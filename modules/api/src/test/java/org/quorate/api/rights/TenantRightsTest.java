@@ -647,10 +647,8 @@ class TenantRightsTest {
     call(BERT, create + "id=d all=1 storage=ds");
 
     assertThat(List.of("a", "b", "c", "d"))
-        .filteredOn(
-            id ->
-                String.valueOf(call(ROOT, "GET /cluster/backup/" + id))
-                    .contains("cluster-config=1"))
+        .filteredOn(id ->
+            String.valueOf(call(ROOT, "GET /cluster/backup/" + id)).contains("cluster-config=1"))
         .containsExactly("a");
     assertThatThrownBy(() -> call(ROOT, create + "storage=ds")).hasMessageContaining("no guests");
   }

@@ -101,7 +101,8 @@ class ImportMethodsTest {
         """
         <Envelope><File href="my%20disk.raw" id="f"/><Disk diskId="d" fileRef="f"/><VirtualSystem>
         <Item><HostResource>/disk/d</HostResource><ResourceType>17</ResourceType></Item>
-        </VirtualSystem></Envelope>""");
+        </VirtualSystem></Envelope>\
+        """);
     String ova = Files.createDirectories(dir.resolve("a/import")).resolve("web.ova").toString();
     List<String> tar = List.of("tar", "-cf", ova, "-C", dir.toString(), "web.ovf", "my disk.raw");
     assertThat(Program.run(tar, Duration.ofSeconds(30)).exitCode()).isZero();

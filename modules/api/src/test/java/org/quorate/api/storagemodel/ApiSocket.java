@@ -124,15 +124,14 @@ final class ApiSocket implements AutoCloseable {
     tasks.put(Upid.pathSegment(upid), exit);
     Thread.ofPlatform()
         .daemon()
-        .start(
-            () -> {
-              try {
-                daemon.answer(request);
-                exit.complete("OK");
-              } catch (RuntimeException failed) {
-                exit.complete(failed.toString());
-              }
-            });
+        .start(() -> {
+          try {
+            daemon.answer(request);
+            exit.complete("OK");
+          } catch (RuntimeException failed) {
+            exit.complete(failed.toString());
+          }
+        });
     return upid;
   }
 

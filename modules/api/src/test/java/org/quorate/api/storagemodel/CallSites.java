@@ -110,14 +110,13 @@ final class CallSites {
             boolean cgroup = name.equals(CGROUP) && CGROUP_METHODS.contains(caller);
             type.transformMethod(
                 method,
-                MethodTransform.transformingCode(
-                    (code, element) -> {
-                      if (cgroup) {
-                        renameCgroup(code, element, caller);
-                      } else {
-                        insertHooks(code, element, caller);
-                      }
-                    }));
+                MethodTransform.transformingCode((code, element) -> {
+                  if (cgroup) {
+                    renameCgroup(code, element, caller);
+                  } else {
+                    insertHooks(code, element, caller);
+                  }
+                }));
           } else {
             type.with(member);
           }

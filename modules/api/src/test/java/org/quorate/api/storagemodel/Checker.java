@@ -45,29 +45,28 @@ record Checker(Model model, Observation seen, Statistics statistics) {
         seen.backups().keySet(),
         model.backups.keySet());
     seen.backups()
-        .forEach(
-            (name, backup) -> {
-              statistics.require(
-                  Invariant.BACKUP_CONTENT,
-                  model.damagedChunks.keySet().containsAll(backup.damaged()),
-                  "%s needs %s, which is damaged or missing",
-                  name,
-                  backup.damaged());
-              statistics.require(
-                  Invariant.BACKUP_CONTENT,
-                  backup.has(model.backups.get(name)),
-                  "%s has %s, expected %s",
-                  name,
-                  backup.disks(),
-                  model.backups.get(name));
-              // On disks this small, the sample repairs every missed write, and would hide it.
-              statistics.require(
-                  Invariant.BITMAP_RIGHT,
-                  !backup.manifest().contains("bitmap-mismatch"),
-                  "a bitmap missed a write before %s: %s",
-                  name,
-                  backup.manifest());
-            });
+        .forEach((name, backup) -> {
+          statistics.require(
+              Invariant.BACKUP_CONTENT,
+              model.damagedChunks.keySet().containsAll(backup.damaged()),
+              "%s needs %s, which is damaged or missing",
+              name,
+              backup.damaged());
+          statistics.require(
+              Invariant.BACKUP_CONTENT,
+              backup.has(model.backups.get(name)),
+              "%s has %s, expected %s",
+              name,
+              backup.disks(),
+              model.backups.get(name));
+          // On disks this small, the sample repairs every missed write, and would hide it.
+          statistics.require(
+              Invariant.BITMAP_RIGHT,
+              !backup.manifest().contains("bitmap-mismatch"),
+              "a bitmap missed a write before %s: %s",
+              name,
+              backup.manifest());
+        });
   }
 
   private void checkGuest(Model.Guest guest, GuestFile file) {
@@ -89,21 +88,20 @@ record Checker(Model model, Observation seen, Statistics statistics) {
         guest.snapshots.keySet(),
         guest.hibernated ? "saved memory" : "no lock");
     file.disks()
-        .forEach(
-            (key, volume) -> {
-              Content expected = guest.disks.get(key).content();
-              Optional<Content> actual = seen.content(guest.node, volume);
-              statistics.require(
-                  Invariant.DISK_CONTENT,
-                  actual.equals(Optional.of(expected)),
-                  "%s of VM %d (%s on %s) is %s, expected %s",
-                  key,
-                  file.vmid(),
-                  volume,
-                  guest.node,
-                  describe(actual),
-                  expected);
-            });
+        .forEach((key, volume) -> {
+          Content expected = guest.disks.get(key).content();
+          Optional<Content> actual = seen.content(guest.node, volume);
+          statistics.require(
+              Invariant.DISK_CONTENT,
+              actual.equals(Optional.of(expected)),
+              "%s of VM %d (%s on %s) is %s, expected %s",
+              key,
+              file.vmid(),
+              volume,
+              guest.node,
+              describe(actual),
+              expected);
+        });
     Map<String, Instance> instances = seen.instances().get(file.vmid());
     Map<String, String> states = new TreeMap<>();
     instances.forEach((node, instance) -> states.put(node, instance.status()));
@@ -128,11 +126,9 @@ record Checker(Model model, Observation seen, Statistics statistics) {
         guest.memory);
     Map<String, String> configured = new TreeMap<>();
     file.disks()
-        .forEach(
-            (key, volume) ->
-                configured.put(
-                    key,
-                    seen.cluster().pool(guest.node, volume.storage()).location(volume.name())));
+        .forEach((key, volume) ->
+            configured.put(
+                key, seen.cluster().pool(guest.node, volume.storage()).location(volume.name())));
     statistics.require(
         Invariant.OPEN_FILES,
         instance.files().keySet().equals(configured.keySet())
@@ -201,17 +197,16 @@ record Checker(Model model, Observation seen, Statistics statistics) {
     Map<List<Object>, String> users = new HashMap<>();
     for (GuestFile file : seen.guests().values()) {
       file.volumes()
-          .forEach(
-              (key, volume) -> {
-                String user = "%s of VM %d (%s)".formatted(key, file.vmid(), volume);
-                String other = users.put(place(file.node(), volume), user);
-                statistics.require(
-                    Invariant.NO_SHARED_VOLUME,
-                    other == null,
-                    "%s and %s are the same volume",
-                    other,
-                    user);
-              });
+          .forEach((key, volume) -> {
+            String user = "%s of VM %d (%s)".formatted(key, file.vmid(), volume);
+            String other = users.put(place(file.node(), volume), user);
+            statistics.require(
+                Invariant.NO_SHARED_VOLUME,
+                other == null,
+                "%s and %s are the same volume",
+                other,
+                user);
+          });
     }
   }
 
@@ -256,22 +251,21 @@ record Checker(Model model, Observation seen, Statistics statistics) {
     Model.Guest guest = model.guests.get(vmid);
     Map<String, Content> there = new TreeMap<>();
     seen.localDisks(seen.guests().get(vmid))
-        .forEach(
-            (key, volume) -> {
-              Optional<Content> content = seen.content(node, volume);
-              Content own = guest.disks.get(key).content();
-              statistics.require(
-                  invariant,
-                  content.isPresent() && content.get().size() == own.size(),
-                  "%s, but %s (%s) on %s is %s; the guest has %s",
-                  claim,
-                  key,
-                  volume,
-                  node,
-                  describe(content),
-                  own);
-              there.put(key, content.orElseThrow());
-            });
+        .forEach((key, volume) -> {
+          Optional<Content> content = seen.content(node, volume);
+          Content own = guest.disks.get(key).content();
+          statistics.require(
+              invariant,
+              content.isPresent() && content.get().size() == own.size(),
+              "%s, but %s (%s) on %s is %s; the guest has %s",
+              claim,
+              key,
+              volume,
+              node,
+              describe(content),
+              own);
+          there.put(key, content.orElseThrow());
+        });
     statistics.require(
         invariant,
         guest.had(there),

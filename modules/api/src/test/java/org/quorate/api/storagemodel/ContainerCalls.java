@@ -29,15 +29,14 @@ final class ContainerCalls {
   private static Map<String, String> translated(
       Context c, String path, Map<String, String> options) {
     Map<String, String> own = new LinkedHashMap<>();
-    options.forEach(
-        (name, value) -> {
-          String key = name.equals("disk") && path.equals("/move_disk") ? "volume" : key(name);
-          own.put(
-              RENAMED.getOrDefault(key, key),
-              key.matches("mp[0-9]")
-                  ? value + ",mp=/" + key + "-" + c.command().index() + ",backup=1"
-                  : key(value));
-        });
+    options.forEach((name, value) -> {
+      String key = name.equals("disk") && path.equals("/move_disk") ? "volume" : key(name);
+      own.put(
+          RENAMED.getOrDefault(key, key),
+          key.matches("mp[0-9]")
+              ? value + ",mp=/" + key + "-" + c.command().index() + ",backup=1"
+              : key(value));
+    });
     own.remove("format");
     own.remove("force");
     return own;

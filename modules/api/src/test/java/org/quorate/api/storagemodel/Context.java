@@ -110,12 +110,11 @@ record Context(Command command, TestCluster cluster, Model model, Observation se
   /** Plans a call of the API, during which the node's daemon may be killed. */
   Plan call(String node, String line, Verb verb, String path, Map<String, String> options) {
     StringBuilder text = new StringBuilder(line);
-    options.forEach(
-        (name, value) -> {
-          if (!GuestOperations.BOILERPLATE.contains(name)) {
-            text.append(" --").append(name).append(' ').append(value);
-          }
-        });
+    options.forEach((name, value) -> {
+      if (!GuestOperations.BOILERPLATE.contains(name)) {
+        text.append(" --").append(name).append(' ').append(value);
+      }
+    });
     return new Plan(node, text.toString(), () -> cluster.call(node, verb, path, options))
         .under(Fault.KILLED_DAEMON);
   }

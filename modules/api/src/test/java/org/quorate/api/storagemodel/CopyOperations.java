@@ -29,14 +29,12 @@ final class CopyOperations {
     }
     boolean capable =
         c.file().disks().values().stream()
-            .allMatch(
-                volume ->
-                    volume.name().endsWith(".qcow2")
-                        || volume.storage() == Storage.TANK
-                            && c.cluster().kind() == StorageKind.BTRFS
-                        || !c.isContainer()
-                            && !volume.name().endsWith(".raw")
-                            && c.cluster().kind() != StorageKind.LVM);
+            .allMatch(volume ->
+                volume.name().endsWith(".qcow2")
+                    || volume.storage() == Storage.TANK && c.cluster().kind() == StorageKind.BTRFS
+                    || !c.isContainer()
+                        && !volume.name().endsWith(".raw")
+                        && c.cluster().kind() != StorageKind.LVM);
     if (!capable && c.command().chance("pointless", 90)) {
       return Optional.empty();
     }
@@ -45,14 +43,13 @@ final class CopyOperations {
         c.isContainer() ? options("snapname", name) : options("snapname", name, "vmstate", memory);
     return c.qm("snapshot", Verb.POST, "/snapshot", options)
         .effect(
-            c.change(
-                guest -> {
-                  guest.snapshots.remove(name);
-                  guest.snapshots.put(
-                      name,
-                      new Model.Snapshot(
-                          Map.copyOf(guest.disks), memory, memory ? guest.memory : 0, false));
-                }))
+            c.change(guest -> {
+              guest.snapshots.remove(name);
+              guest.snapshots.put(
+                  name,
+                  new Model.Snapshot(
+                      Map.copyOf(guest.disks), memory, memory ? guest.memory : 0, false));
+            }))
         .variant(c.guest().running ? "live" : "stopped")
         .mustSucceedIf(capable)
         .planned();
@@ -82,15 +79,14 @@ final class CopyOperations {
             start ? options("start", true) : options())
         .onAttempt(c.invalidateReplicas())
         .effect(
-            c.change(
-                guest -> {
-                  guest.running = snapshot.memory() || start || (guest.managed && guest.running);
-                  guest.memory = snapshot.remembered();
-                  guest.unused.addAll(guest.disks.values());
-                  guest.unused.removeIf(disk -> restored.contains(disk.id()));
-                  guest.disks.clear();
-                  guest.disks.putAll(snapshot.disks());
-                }))
+            c.change(guest -> {
+              guest.running = snapshot.memory() || start || (guest.managed && guest.running);
+              guest.memory = snapshot.remembered();
+              guest.unused.addAll(guest.disks.values());
+              guest.unused.removeIf(disk -> restored.contains(disk.id()));
+              guest.disks.clear();
+              guest.disks.putAll(snapshot.disks());
+            }))
         .mustSucceedIf(
             !snapshot.mayBeLost()
                 && !c.file().isTemplate()
@@ -101,11 +97,10 @@ final class CopyOperations {
 
   static Optional<Plan> deleteSnapshot(Context c) {
     return existingSnapshot(c)
-        .map(
-            name ->
-                c.qm("delsnapshot %d " + name, Verb.DELETE, "/snapshot/" + name, options())
-                    .effect(c.change(guest -> guest.snapshots.remove(name)))
-                    .mustSucceedIf(!c.file().isTemplate()));
+        .map(name ->
+            c.qm("delsnapshot %d " + name, Verb.DELETE, "/snapshot/" + name, options())
+                .effect(c.change(guest -> guest.snapshots.remove(name)))
+                .mustSucceedIf(!c.file().isTemplate()));
   }
 
   static Optional<Plan> cloneGuest(Context c) {
@@ -141,9 +136,8 @@ final class CopyOperations {
   static Optional<Plan> backupInModeStop(Context c) {
     return backup(c, options("mode", "stop"))
         .filter(_ -> c.guest().running)
-        .map(
-            plan ->
-                plan.effect(c.change(guest -> guest.memory = guest.managed ? guest.memory : 0)));
+        .map(plan ->
+            plan.effect(c.change(guest -> guest.memory = guest.managed ? guest.memory : 0)));
   }
 
   private static Optional<Plan> backup(Context c, Map<String, String> options) {
@@ -168,11 +162,10 @@ final class CopyOperations {
     Map<String, Model.Disk> disks = Map.copyOf(c.guest().disks);
     return new Plan(node, call.text, action)
         // An archive that a failed backup leaves under its final name must be restorable, too.
-        .onAttempt(
-            model ->
-                archives(c).stream()
-                    .filter(file -> !before.contains(file))
-                    .forEach(file -> model.archives.add(new Model.Archive(file, disks, false))))
+        .onAttempt(model ->
+            archives(c).stream()
+                .filter(file -> !before.contains(file))
+                .forEach(file -> model.archives.add(new Model.Archive(file, disks, false))))
         .variant(c.guest().running ? "live" : "stopped")
         .under(Fault.KILLED_DAEMON)
         .writesTo(c.cluster().pool(node, Storage.NAS))
@@ -212,9 +205,8 @@ final class CopyOperations {
         };
     String text = "# overwrite 512 bytes at %d %% of ARCHIVE%d".formatted(percent, index);
     return new Plan(c.cluster().nodesOn().getFirst(), text, damage)
-        .effect(
-            model ->
-                model.archives.set(index, new Model.Archive(archive.file(), archive.disks(), true)))
+        .effect(model ->
+            model.archives.set(index, new Model.Archive(archive.file(), archive.disks(), true)))
         .planned();
   }
 
@@ -222,10 +214,8 @@ final class CopyOperations {
   static Optional<String> restoringNode(Context c) {
     boolean replace = c.guest() != null;
     return Optional.of(replace ? c.guest().node : c.command().node())
-        .filter(
-            node ->
-                c.cluster().isOn(node)
-                    && !(replace && (c.guest().running || c.guest().hibernated)));
+        .filter(node ->
+            c.cluster().isOn(node) && !(replace && (c.guest().running || c.guest().hibernated)));
   }
 
   /** A damaged archive may be restored only if the damage missed everything that matters. */

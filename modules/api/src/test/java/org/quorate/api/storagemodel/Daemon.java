@@ -100,35 +100,32 @@ final class Daemon implements NodeForwarder, InstantSource {
 
   /** Recovers from what the previous daemon left, as every daemon does when it starts. */
   void adopt() {
-    execute(
-        () -> {
-          VmRecovery recovery = api.guests().vmRecovery;
-          Journal journal = recovery.journal();
-          // The loops start on a virtual thread, so that they are not in the group that drain()
-          // awaits.
-          Uninterruptible.run(
-              () ->
-                  recovery.start(
-                      background, (vmid, what) -> cluster.log(node, "VM " + vmid + ": " + what)));
-          if (cluster.allowsContainers()) {
-            Uninterruptible.run(() -> api.guests().superviseContainers(background));
-          }
-          Uninterruptible.run(
-              () ->
-                  api.guests()
-                      .vms
-                      .configuration
-                      .deviceWatch
-                      .start(background, what -> cluster.log(node, what)));
-          api.registerRecoveries();
-          journal.recoverNow(VmOperationKinds.REATTACH);
-          journal.recoverNow(StorageDaemon.KIND);
-          journal.recoverNow(Allocation.KIND);
-          journal.recoverNow(ReassignmentRecord.KIND);
-          journal.recoverNow(LocalReplicas.KIND);
-          Uninterruptible.run(() -> journal.start(background));
-          return null;
-        });
+    execute(() -> {
+      VmRecovery recovery = api.guests().vmRecovery;
+      Journal journal = recovery.journal();
+      // The loops start on a virtual thread, so that they are not in the group that drain()
+      // awaits.
+      Uninterruptible.run(() ->
+          recovery.start(
+              background, (vmid, what) -> cluster.log(node, "VM " + vmid + ": " + what)));
+      if (cluster.allowsContainers()) {
+        Uninterruptible.run(() -> api.guests().superviseContainers(background));
+      }
+      Uninterruptible.run(() ->
+          api.guests()
+              .vms
+              .configuration
+              .deviceWatch
+              .start(background, what -> cluster.log(node, what)));
+      api.registerRecoveries();
+      journal.recoverNow(VmOperationKinds.REATTACH);
+      journal.recoverNow(StorageDaemon.KIND);
+      journal.recoverNow(Allocation.KIND);
+      journal.recoverNow(ReassignmentRecord.KIND);
+      journal.recoverNow(LocalReplicas.KIND);
+      Uninterruptible.run(() -> journal.start(background));
+      return null;
+    });
   }
 
   /**
@@ -137,16 +134,15 @@ final class Daemon implements NodeForwarder, InstantSource {
   boolean recover() {
     Journal journal = api.guests().shared.journal;
     return (Boolean)
-        execute(
-            () -> {
-              List<PendingOperation> pending = journal.pending();
-              for (PendingOperation one : pending) {
-                journal.recoverNow(one.operation().kind());
-              }
-              return pending.isEmpty()
-                  || journal.pending().stream()
-                      .noneMatch(one -> one.state() == PendingOperation.State.RECOVERING);
-            });
+        execute(() -> {
+          List<PendingOperation> pending = journal.pending();
+          for (PendingOperation one : pending) {
+            journal.recoverNow(one.operation().kind());
+          }
+          return pending.isEmpty()
+              || journal.pending().stream()
+                  .noneMatch(one -> one.state() == PendingOperation.State.RECOVERING);
+        });
   }
 
   String node() {
@@ -228,14 +224,13 @@ final class Daemon implements NodeForwarder, InstantSource {
         Thread.ofPlatform()
             .group(threads)
             .daemon()
-            .start(
-                () -> {
-                  try {
-                    result.complete(process.inside(work::call));
-                  } catch (Throwable failed) {
-                    result.completeExceptionally(failed);
-                  }
-                });
+            .start(() -> {
+              try {
+                result.complete(process.inside(work::call));
+              } catch (Throwable failed) {
+                result.completeExceptionally(failed);
+              }
+            });
     try {
       return CompletableFuture.anyOf(result, death).get(Host.LIMIT.toSeconds(), TimeUnit.SECONDS);
     } catch (ExecutionException failed) {
@@ -281,11 +276,10 @@ final class Daemon implements NodeForwarder, InstantSource {
     Daemon peer = cluster.daemon(name);
     if (peer.isDead() && peer.callsWhileDead.incrementAndGet() > CALLS_UNTIL_RESTART) {
       try {
-        DaemonProcess.outside(
-            () -> {
-              cluster.restartIfKilled(name);
-              return null;
-            });
+        DaemonProcess.outside(() -> {
+          cluster.restartIfKilled(name);
+          return null;
+        });
       } catch (Exception failed) {
         throw new IllegalStateException(failed);
       }
@@ -306,15 +300,14 @@ final class Daemon implements NodeForwarder, InstantSource {
   }
 
   private void reach(String point) {
-    DaemonProcess.outside(
-        () -> {
-          // A container's start ends with a write.
-          if (point.startsWith("run:") || point.startsWith("qmp:") || point.startsWith("write:")) {
-            cluster.ha().ifPresent(ha -> ha.checker.noteStarts(node));
-          }
-          cluster.faults().checkpoint(this, point);
-          return null;
-        });
+    DaemonProcess.outside(() -> {
+      // A container's start ends with a write.
+      if (point.startsWith("run:") || point.startsWith("qmp:") || point.startsWith("write:")) {
+        cluster.ha().ifPresent(ha -> ha.checker.noteStarts(node));
+      }
+      cluster.faults().checkpoint(this, point);
+      return null;
+    });
   }
 
   void stopIfDead() {

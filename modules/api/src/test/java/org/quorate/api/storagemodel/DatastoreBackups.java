@@ -31,18 +31,17 @@ final class DatastoreBackups {
 
   /** Forgets the bitmaps that the product may rightly distrust after a command. */
   static void note(Model model, Command command, boolean disturbed) {
-    model.guests.forEach(
-        (vmid, guest) -> {
-          boolean concerned = vmid == command.vmid();
-          if (!guest.running
-              || disturbed
-              || command.operation() == Operation.FAIL_OVER
-              || (concerned && !KEEP_BITMAPS.contains(command.operation()))) {
-            guest.bases.clear();
-          } else if (concerned && command.operation() == Operation.MIGRATE) {
-            guest.bases.replaceAll((_, base) -> new Model.Base(base.backup(), true));
-          }
-        });
+    model.guests.forEach((vmid, guest) -> {
+      boolean concerned = vmid == command.vmid();
+      if (!guest.running
+          || disturbed
+          || command.operation() == Operation.FAIL_OVER
+          || (concerned && !KEEP_BITMAPS.contains(command.operation()))) {
+        guest.bases.clear();
+      } else if (concerned && command.operation() == Operation.MIGRATE) {
+        guest.bases.replaceAll((_, base) -> new Model.Base(base.backup(), true));
+      }
+    });
   }
 
   static Optional<Plan> backup(Context c) {
@@ -74,33 +73,30 @@ final class DatastoreBackups {
             })
         .onAttempt(model -> removed.forEach(model.backups::remove))
         .onAttempt(model -> added.addAll(addNew(c, model)))
-        .ensures(
-            (seen, statistics) -> {
-              statistics.require(
-                  Invariant.BACKUPS_LISTED, added.size() == 1, "the backup has added %s", added);
-              if (earlier.stream()
-                  .anyMatch(
-                      one ->
-                          !removed.contains(one)
-                              && seen.backups().get(one).damaged().size()
-                                  < c.seen().backups().get(one).damaged().size())) {
-                statistics.count("STORE/repair", "done");
-              }
-              if (!c.isContainer() && !stop && removed.isEmpty()) {
-                checkIncremental(c, store, earlier, statistics);
-              }
-            });
+        .ensures((seen, statistics) -> {
+          statistics.require(
+              Invariant.BACKUPS_LISTED, added.size() == 1, "the backup has added %s", added);
+          if (earlier.stream()
+              .anyMatch(one ->
+                  !removed.contains(one)
+                      && seen.backups().get(one).damaged().size()
+                          < c.seen().backups().get(one).damaged().size())) {
+            statistics.count("STORE/repair", "done");
+          }
+          if (!c.isContainer() && !stop && removed.isEmpty()) {
+            checkIncremental(c, store, earlier, statistics);
+          }
+        });
     if (stop) {
       plan.effect(c.change(guest -> guest.memory = 0))
           .effect(c.change(guest -> guest.bases.clear()));
     } else if (c.guest().running) {
       plan.under(Fault.CONCURRENT_WRITE)
           .effect(
-              c.change(
-                  guest ->
-                      added.stream()
-                          .filter(_ -> c.command().fault() != Fault.KILLED_DAEMON)
-                          .forEach(one -> guest.bases.put(store, new Model.Base(one, false)))));
+              c.change(guest ->
+                  added.stream()
+                      .filter(_ -> c.command().fault() != Fault.KILLED_DAEMON)
+                      .forEach(one -> guest.bases.put(store, new Model.Base(one, false)))));
     }
     return plan.variant(
             c.isContainer()
@@ -119,11 +115,10 @@ final class DatastoreBackups {
     Map<Store.Backup, DatastoreFiles.Backup> added = Observation.backups(c.cluster());
     added.keySet().removeAll(model.backups.keySet());
     Map<String, Model.Disk> written = model.guests.get(c.vmid()).disks;
-    added.forEach(
-        (name, backup) -> {
-          model.backups.put(name, Map.copyOf(backup.has(written) ? written : c.guest().disks));
-          backup.chunks().forEach(chunk -> model.damagedChunks.remove(chunk, true));
-        });
+    added.forEach((name, backup) -> {
+      model.backups.put(name, Map.copyOf(backup.has(written) ? written : c.guest().disks));
+      backup.chunks().forEach(chunk -> model.damagedChunks.remove(chunk, true));
+    });
     return added.keySet();
   }
 

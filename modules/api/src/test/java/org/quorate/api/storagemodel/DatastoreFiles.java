@@ -234,10 +234,8 @@ final class DatastoreFiles implements Space {
   private String text(Path file) {
     Blobs.Payload blob =
         blob(file)
-            .orElseThrow(
-                () ->
-                    new Invariant.Violation(
-                        Invariant.BACKUP_CONTENT, file + " is damaged or missing"));
+            .orElseThrow(() ->
+                new Invariant.Violation(Invariant.BACKUP_CONTENT, file + " is damaged or missing"));
     return texts.computeIfAbsent(blob, _ -> new String(blob.content(), StandardCharsets.UTF_8));
   }
 

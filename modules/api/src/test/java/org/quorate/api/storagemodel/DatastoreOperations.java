@@ -123,13 +123,12 @@ final class DatastoreOperations {
     return pvesm(c, "gc " + store, store, Verb.POST, "/quorate/gc", options())
         .variant(garbage ? "garbage" : "clean")
         .mustSucceedIf(true)
-        .ensures(
-            (_, statistics) ->
-                statistics.require(
-                    Invariant.NO_GARBAGE,
-                    files.unusedChunks().isEmpty(),
-                    "no backup uses %s",
-                    files.unusedChunks()))
+        .ensures((_, statistics) ->
+            statistics.require(
+                Invariant.NO_GARBAGE,
+                files.unusedChunks().isEmpty(),
+                "no backup uses %s",
+                files.unusedChunks()))
         .planned();
   }
 
@@ -169,32 +168,29 @@ final class DatastoreOperations {
     return call.variant(damaged.isEmpty() ? "intact" : "damaged")
         .mustBeRefusedIf(!damaged.isEmpty())
         .mustSucceedIf(true)
-        .onAttempt(
-            model -> {
-              if (c.command().fault() == Fault.NONE || !call.faults.contains(c.command().fault())) {
-                damaged.forEach(
-                    one ->
-                        c.seen()
-                            .backups()
-                            .get(one)
-                            .damaged()
-                            .forEach(chunk -> model.damagedChunks.put(chunk, true)));
-              }
-            })
-        .ensures(
-            (seen, statistics) -> {
-              for (Store.Backup backup : backups) {
-                String state = verification(seen, backup);
-                String expected = damaged.contains(backup) ? "failed" : "ok";
-                statistics.require(
-                    Invariant.DAMAGE_REPORTED,
-                    state.equals(expected),
-                    "the verification state of %s is '%s', expected '%s'",
-                    backup,
-                    state,
-                    expected);
-              }
-            })
+        .onAttempt(model -> {
+          if (c.command().fault() == Fault.NONE || !call.faults.contains(c.command().fault())) {
+            damaged.forEach(one ->
+                c.seen()
+                    .backups()
+                    .get(one)
+                    .damaged()
+                    .forEach(chunk -> model.damagedChunks.put(chunk, true)));
+          }
+        })
+        .ensures((seen, statistics) -> {
+          for (Store.Backup backup : backups) {
+            String state = verification(seen, backup);
+            String expected = damaged.contains(backup) ? "failed" : "ok";
+            statistics.require(
+                Invariant.DAMAGE_REPORTED,
+                state.equals(expected),
+                "the verification state of %s is '%s', expected '%s'",
+                backup,
+                state,
+                expected);
+          }
+        })
         .planned();
   }
 
@@ -221,32 +217,27 @@ final class DatastoreOperations {
             options("target", Store.OFFSITE))
         .writesTo(c.cluster().datastores().get(Store.OFFSITE))
         .underCollection(() -> collectElsewhere(c, Store.OFFSITE, List.of()))
-        .onAttempt(
-            model -> {
-              // A second copy of one backup stays out of the model, and so breaks BACKUPS_LISTED.
-              Map<String, Store.Backup> awaited = new HashMap<>(absent);
-              Observation.backups(c.cluster())
-                  .forEach(
-                      (name, copy) -> {
-                        if (name.store() == Store.OFFSITE && awaited.containsKey(copy.manifest())) {
-                          model.backups.put(
-                              name, model.backups.get(awaited.remove(copy.manifest())));
-                        }
-                      });
-            })
-        .ensures(
-            (seen, statistics) -> {
-              statistics.require(
-                  Invariant.BACKUPS_LISTED,
-                  seen.manifests(Store.OFFSITE).containsAll(due),
-                  "the sync has not copied all of %s",
-                  due.stream().map(absent::get).toList());
-              if (due.stream()
-                  .anyMatch(
-                      one -> c.model().backups.containsKey(absent.get(one).in(Store.OFFSITE)))) {
-                statistics.count("COPY_OFFSITE/name-taken", "done");
-              }
-            })
+        .onAttempt(model -> {
+          // A second copy of one backup stays out of the model, and so breaks BACKUPS_LISTED.
+          Map<String, Store.Backup> awaited = new HashMap<>(absent);
+          Observation.backups(c.cluster())
+              .forEach((name, copy) -> {
+                if (name.store() == Store.OFFSITE && awaited.containsKey(copy.manifest())) {
+                  model.backups.put(name, model.backups.get(awaited.remove(copy.manifest())));
+                }
+              });
+        })
+        .ensures((seen, statistics) -> {
+          statistics.require(
+              Invariant.BACKUPS_LISTED,
+              seen.manifests(Store.OFFSITE).containsAll(due),
+              "the sync has not copied all of %s",
+              due.stream().map(absent::get).toList());
+          if (due.stream()
+              .anyMatch(one -> c.model().backups.containsKey(absent.get(one).in(Store.OFFSITE)))) {
+            statistics.count("COPY_OFFSITE/name-taken", "done");
+          }
+        })
         .variant(due.isEmpty() ? "none" : "new")
         .mustSucceedIf(damaged.isEmpty())
         .planned();

@@ -27,9 +27,8 @@ final class DatastoreRestores {
   static Optional<Plan> restore(Context c) {
     return CopyOperations.restoringNode(c)
         .filter(_ -> !c.model().backups.isEmpty())
-        .map(
-            node ->
-                restore(c, node, c.command().pick("backup", c.model().backups.keySet()), Map.of()));
+        .map(node ->
+            restore(c, node, c.command().pick("backup", c.model().backups.keySet()), Map.of()));
   }
 
   private static Plan restore(
@@ -68,10 +67,9 @@ final class DatastoreRestores {
       return interrupted(c, node, backup).planned();
     }
     return plan.effect(c.change(guest -> guest.running = true))
-        .interruptionMay(
-            model ->
-                Optional.ofNullable(model.guests.get(c.vmid()))
-                    .ifPresent(guest -> guest.running = false))
+        .interruptionMay(model ->
+            Optional.ofNullable(model.guests.get(c.vmid()))
+                .ifPresent(guest -> guest.running = false))
         .planned();
   }
 
@@ -91,11 +89,10 @@ final class DatastoreRestores {
     Plan.Action action =
         () -> {
           FutureTask<Void> task =
-              new FutureTask<>(
-                  () -> {
-                    begin.action.run();
-                    return null;
-                  });
+              new FutureTask<>(() -> {
+                begin.action.run();
+                return null;
+              });
           Thread.ofPlatform().daemon().start(task);
           awaitStart(c, node, task).write("scsi0", write);
           requireRefusals(c, node, vm, backup);
@@ -124,19 +121,16 @@ final class DatastoreRestores {
             action)
         .onAttempt(begin.attempt)
         .effect(begin.effect)
+        .effect(model ->
+            model.guests.values().stream()
+                .filter(guest -> interruption == Interruption.POWER_CUT && guest.node.equals(node))
+                .forEach(guest -> guest.running = false))
         .effect(
-            model ->
-                model.guests.values().stream()
-                    .filter(
-                        guest -> interruption == Interruption.POWER_CUT && guest.node.equals(node))
-                    .forEach(guest -> guest.running = false))
-        .effect(
-            c.change(
-                guest -> {
-                  guest.running = interruption == Interruption.KILL;
-                  guest.write("scsi0", write);
-                  guest.running |= restart;
-                }))
+            c.change(guest -> {
+              guest.running = interruption == Interruption.KILL;
+              guest.write("scsi0", write);
+              guest.running |= restart;
+            }))
         .variant(interruption.name())
         .mustSucceedIf(true);
   }

@@ -84,10 +84,9 @@ final class DiskOperations {
     return c.qm("disk resize", Verb.PUT, "/resize", options("disk", key, "size", "+1M"))
         .onAttempt(c.invalidateReplicas())
         .effect(
-            c.change(
-                guest ->
-                    guest.disks.compute(
-                        key, (same, disk) -> new Model.Disk(disk.id(), disk.content().grownBy(1)))))
+            c.change(guest ->
+                guest.disks.compute(
+                    key, (same, disk) -> new Model.Disk(disk.id(), disk.content().grownBy(1)))))
         .mustSucceedIf(c.file().snapshots().isEmpty())
         .planned();
   }
@@ -138,11 +137,10 @@ final class DiskOperations {
     return c.qm("disk move", Verb.POST, "/move_disk", options)
         .onAttempt(c.invalidateReplicas())
         .onAttempt(model -> model.guests.get(to).replicas.clear())
-        .effect(
-            model -> {
-              Model.Disk disk = model.guests.get(c.vmid()).disks.remove(key);
-              model.guests.get(to).disks.put(targetKey, disk);
-            })
+        .effect(model -> {
+          Model.Disk disk = model.guests.get(c.vmid()).disks.remove(key);
+          model.guests.get(to).disks.put(targetKey, disk);
+        })
         .planned();
   }
 
@@ -156,13 +154,12 @@ final class DiskOperations {
         .variant(c.guest().running ? "live" : "stopped")
         .onAttempt(c.invalidateReplicas())
         .effect(
-            c.change(
-                guest -> {
-                  Model.Disk disk = guest.disks.remove(key);
-                  if (!free) {
-                    guest.unused.add(disk);
-                  }
-                }))
+            c.change(guest -> {
+              Model.Disk disk = guest.disks.remove(key);
+              if (!free) {
+                guest.unused.add(disk);
+              }
+            }))
         .mustBeRefusedIf(free && c.file().isSet("protection"))
         .planned();
   }
@@ -182,16 +179,14 @@ final class DiskOperations {
     String key = c.command().disk();
     String unused = c.command().pick("unused", c.file().unused().keySet());
     return unusedDisk(c, unused)
-        .map(
-            disk ->
-                c.qm("set", Verb.POST, "/config", options(key, c.file().values().get(unused)))
-                    .onAttempt(c.invalidateReplicas())
-                    .effect(
-                        c.change(
-                            guest -> {
-                              guest.unused.remove(disk);
-                              guest.disks.put(key, disk);
-                            })));
+        .map(disk ->
+            c.qm("set", Verb.POST, "/config", options(key, c.file().values().get(unused)))
+                .onAttempt(c.invalidateReplicas())
+                .effect(
+                    c.change(guest -> {
+                      guest.unused.remove(disk);
+                      guest.disks.put(key, disk);
+                    })));
   }
 
   static Optional<Plan> freeUnused(Context c) {
@@ -203,11 +198,10 @@ final class DiskOperations {
     return c.qm("set", Verb.POST, "/config", options("delete", key))
         .onAttempt(c.invalidateReplicas())
         .effect(
-            c.change(
-                guest -> {
-                  unusedDisk(c, key).ifPresent(guest.unused::remove);
-                  guest.unreplicated.removeIf(data -> content.equals(Optional.of(data.content())));
-                }))
+            c.change(guest -> {
+              unusedDisk(c, key).ifPresent(guest.unused::remove);
+              guest.unreplicated.removeIf(data -> content.equals(Optional.of(data.content())));
+            }))
         .mustBeRefusedIf(c.file().isSet("protection") && content.isPresent())
         .planned();
   }

@@ -45,12 +45,11 @@ final class Enumeration {
       for (Scenario scenario : Scenario.all(settings)) {
         if (scenario.name().matches(operations)) {
           scenarios.add(
-              workers.submit(
-                  () ->
-                      select(scenario, list(scenario)).stream()
-                          .gather(Gatherers.windowFixed(batch))
-                          .<Future<?>>map(some -> workers.submit(() -> tryAll(scenario, some)))
-                          .toList()));
+              workers.submit(() ->
+                  select(scenario, list(scenario)).stream()
+                      .gather(Gatherers.windowFixed(batch))
+                      .<Future<?>>map(some -> workers.submit(() -> tryAll(scenario, some)))
+                      .toList()));
         }
       }
       for (Future<List<Future<?>>> trials : scenarios) {

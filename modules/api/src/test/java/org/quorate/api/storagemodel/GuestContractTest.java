@@ -70,78 +70,73 @@ class GuestContractTest {
 
   @Test
   void power() throws Exception {
-    holdsForEveryGuest(
-        s ->
-            s.then(Refusal.REBOOT_STOPPED.step(), Refusal.SUSPEND_STOPPED.step())
-                .then(step(START), step(WRITE), step(SUSPEND), step(WRITE), step(REBOOT))
-                .onlyIf(s.vm(), step(WRITE), step(HIBERNATE))
-                .onlyIf(
-                    s.vm() && !s.managed(),
-                    step(RESUME),
-                    step(WRITE),
-                    step(HIBERNATE),
-                    step(RESUME).with("by start"))
-                .onlyIf(s.managed(), Refusal.REBOOT_WITHOUT_MANAGER.step())
-                .then(Refusal.DESTROY_RUNNING.step(), Refusal.TEMPLATE_RUNNING.step())
-                .then(step(WRITE), step(SHUT_DOWN), step(START), step(WRITE), step(STOP))
-                .onlyIf(s.managed(), Refusal.DESTROY_MANAGED.step())
-                .then(step(DESTROY).with("purge")));
+    holdsForEveryGuest(s ->
+        s.then(Refusal.REBOOT_STOPPED.step(), Refusal.SUSPEND_STOPPED.step())
+            .then(step(START), step(WRITE), step(SUSPEND), step(WRITE), step(REBOOT))
+            .onlyIf(s.vm(), step(WRITE), step(HIBERNATE))
+            .onlyIf(
+                s.vm() && !s.managed(),
+                step(RESUME),
+                step(WRITE),
+                step(HIBERNATE),
+                step(RESUME).with("by start"))
+            .onlyIf(s.managed(), Refusal.REBOOT_WITHOUT_MANAGER.step())
+            .then(Refusal.DESTROY_RUNNING.step(), Refusal.TEMPLATE_RUNNING.step())
+            .then(step(WRITE), step(SHUT_DOWN), step(START), step(WRITE), step(STOP))
+            .onlyIf(s.managed(), Refusal.DESTROY_MANAGED.step())
+            .then(step(DESTROY).with("purge")));
   }
 
   @Test
   void snapshots() throws Exception {
-    holdsForEveryGuest(
-        s ->
-            s.then(step(SNAPSHOT), Refusal.SNAPSHOT_WITH_USED_NAME.step())
-                .then(step(WRITE), step(CLONE), step(ROLLBACK), step(ROLLBACK).with("start"))
-                .then(step(WRITE), step(DELETE_SNAPSHOT), step(SNAPSHOT), step(WRITE))
-                .then(Refusal.ROLLBACK_TO_UNKNOWN.step())
-                .onlyIf(s.managed(), step(SET_ARMED).with("disarm"), step(REBOOT))
-                .onlyIf(s.managed(), Refusal.ROLLBACK_DISARMED.step(), step(SET_ARMED))
-                .then(step(ROLLBACK).with("start"), step(WRITE), step(ROLLBACK))
-                .onlyIf(!s.managed(), step(START))
-                .then(step(WRITE), step(DELETE_SNAPSHOT))
-                .onlyIf(s.vm(), step(SNAPSHOT).with("vmstate"), step(WRITE), step(ROLLBACK))
-                .onlyIf(s.vm(), step(WRITE), step(STOP), step(ROLLBACK)));
+    holdsForEveryGuest(s ->
+        s.then(step(SNAPSHOT), Refusal.SNAPSHOT_WITH_USED_NAME.step())
+            .then(step(WRITE), step(CLONE), step(ROLLBACK), step(ROLLBACK).with("start"))
+            .then(step(WRITE), step(DELETE_SNAPSHOT), step(SNAPSHOT), step(WRITE))
+            .then(Refusal.ROLLBACK_TO_UNKNOWN.step())
+            .onlyIf(s.managed(), step(SET_ARMED).with("disarm"), step(REBOOT))
+            .onlyIf(s.managed(), Refusal.ROLLBACK_DISARMED.step(), step(SET_ARMED))
+            .then(step(ROLLBACK).with("start"), step(WRITE), step(ROLLBACK))
+            .onlyIf(!s.managed(), step(START))
+            .then(step(WRITE), step(DELETE_SNAPSHOT))
+            .onlyIf(s.vm(), step(SNAPSHOT).with("vmstate"), step(WRITE), step(ROLLBACK))
+            .onlyIf(s.vm(), step(WRITE), step(STOP), step(ROLLBACK)));
   }
 
   @Test
   void disksAndClones() throws Exception {
-    holdsForEveryGuest(
-        s ->
-            s.then(step(RESIZE), Refusal.SHRINK.step())
-                .then(step(CREATE).of(101), Refusal.CLONE_TO_USED_ID.step())
-                .then(step(REASSIGN).on("scsi1"), step(DESTROY).of(101))
-                .then(step(MOVE_DISK).to(Storage.POND).with("delete"), step(START), step(WRITE))
-                .then(step(STOP), step(MOVE_DISK).with("delete"))
-                .then(step(CLONE), step(DESTROY).of(101))
-                .then(step(TEMPLATE), Refusal.START_TEMPLATE.step())
-                .then(step(CLONE).with("linked"), step(START).of(101), step(WRITE).of(101)));
+    holdsForEveryGuest(s ->
+        s.then(step(RESIZE), Refusal.SHRINK.step())
+            .then(step(CREATE).of(101), Refusal.CLONE_TO_USED_ID.step())
+            .then(step(REASSIGN).on("scsi1"), step(DESTROY).of(101))
+            .then(step(MOVE_DISK).to(Storage.POND).with("delete"), step(START), step(WRITE))
+            .then(step(STOP), step(MOVE_DISK).with("delete"))
+            .then(step(CLONE), step(DESTROY).of(101))
+            .then(step(TEMPLATE), Refusal.START_TEMPLATE.step())
+            .then(step(CLONE).with("linked"), step(START).of(101), step(WRITE).of(101)));
   }
 
   @Test
   void backups() throws Exception {
-    holdsForEveryGuest(
-        s -> {
-          s.then(step(BACKUP), step(WRITE), step(PROTECT))
-              .then(Refusal.DESTROY_PROTECTED.step(), Refusal.RESTORE_PROTECTED.step())
-              .then(step(PROTECT), step(RESTORE), step(START), Refusal.RESTORE_RUNNING.step());
-          for (Command backup :
-              List.of(step(BACKUP), step(BACKUP).with("suspend"), step(BACKUP_MODE_STOP))) {
-            s.then(step(WRITE), backup, step(WRITE), step(STOP), step(RESTORE).with("start"));
-          }
-        });
+    holdsForEveryGuest(s -> {
+      s.then(step(BACKUP), step(WRITE), step(PROTECT))
+          .then(Refusal.DESTROY_PROTECTED.step(), Refusal.RESTORE_PROTECTED.step())
+          .then(step(PROTECT), step(RESTORE), step(START), Refusal.RESTORE_RUNNING.step());
+      for (Command backup :
+          List.of(step(BACKUP), step(BACKUP).with("suspend"), step(BACKUP_MODE_STOP))) {
+        s.then(step(WRITE), backup, step(WRITE), step(STOP), step(RESTORE).with("start"));
+      }
+    });
   }
 
   @Test
   void migrationAndNodeShutdown() throws Exception {
-    holdsForEveryGuest(
-        s ->
-            s.then(step(CREATE_JOB).to("node2"), step(SYNC), step(WRITE))
-                .then(step(MIGRATE).to("node2"), step(START), step(WRITE), step(MIGRATE))
-                .then(step(WRITE), step(SHUT_DOWN_NODE), step(POWER_ON))
-                .onlyIf(!s.managed(), step(START))
-                .then(step(SYNC), step(WRITE), step(SHUT_DOWN_NODE).with("final sync fails")));
+    holdsForEveryGuest(s ->
+        s.then(step(CREATE_JOB).to("node2"), step(SYNC), step(WRITE))
+            .then(step(MIGRATE).to("node2"), step(START), step(WRITE), step(MIGRATE))
+            .then(step(WRITE), step(SHUT_DOWN_NODE), step(POWER_ON))
+            .onlyIf(!s.managed(), step(START))
+            .then(step(SYNC), step(WRITE), step(SHUT_DOWN_NODE).with("final sync fails")));
   }
 
   private static void holdsForEveryGuest(Consumer<Script> contract) throws Exception {

@@ -51,12 +51,11 @@ record GuestFile(
 
   private Map<String, Volume> volumes(String prefix) {
     Map<String, Volume> volumes = new TreeMap<>();
-    values.forEach(
-        (key, value) -> {
-          if (key.startsWith(prefix) && VOLUME_KEY.matcher(key).matches()) {
-            volumes.put(key, volume(value));
-          }
-        });
+    values.forEach((key, value) -> {
+      if (key.startsWith(prefix) && VOLUME_KEY.matcher(key).matches()) {
+        volumes.put(key, volume(value));
+      }
+    });
     return volumes;
   }
 

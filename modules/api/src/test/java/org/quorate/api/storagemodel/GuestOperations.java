@@ -143,17 +143,16 @@ final class GuestOperations {
     Storage written = remap ? c.command().storage() : c.file().disks().get("scsi0").storage();
     return plan.onAttempt(c.invalidateReplicas())
         .effect(
-            c.change(
-                guest -> {
-                  guest.node = target;
-                  guest.tampered.remove(target);
-                  if (!live) {
-                    guest.awaitingTakeover.addAll(c.seen().localVolumes(target, c.vmid()));
-                  }
-                  if (toReplica && !remap) {
-                    guest.replicas.add(source);
-                  }
-                }))
+            c.change(guest -> {
+              guest.node = target;
+              guest.tampered.remove(target);
+              if (!live) {
+                guest.awaitingTakeover.addAll(c.seen().localVolumes(target, c.vmid()));
+              }
+              if (toReplica && !remap) {
+                guest.replicas.add(source);
+              }
+            }))
         .mustSucceedIf(plain && (toReplica && replicated || firstVisit))
         .variant((live ? "live" : "stopped") + (toReplica ? "-replica" : local ? "-local" : ""))
         .writesTo(c.cluster().pool(target, written))

@@ -49,11 +49,10 @@ final class HaChecker {
           boolean disarmed = isDisarmed(status, node);
           service(status, vmid)
               .filter(service -> !mayStart(service, node, disarmed))
-              .ifPresent(
-                  service ->
-                      illegalStarts.add(
-                          "guest %d started on %s (watchdog armed: %s) as %s"
-                              .formatted(vmid, node, watchdogArmed.test(node), service)));
+              .ifPresent(service ->
+                  illegalStarts.add(
+                      "guest %d started on %s (watchdog armed: %s) as %s"
+                          .formatted(vmid, node, watchdogArmed.test(node), service)));
           processes.add(pid.get());
         }
       } catch (IOException interrupted) {

@@ -83,10 +83,9 @@ final class HaManagers implements AutoCloseable {
     ApiSocket socket = new ApiSocket(cluster, node, path);
     DaemonProcess process = new DaemonProcess(cluster.host(node), _ -> {});
     EmbeddedManager manager =
-        process.inside(
-            () ->
-                new EmbeddedManager(
-                    cluster.etcPve(), run, path, new Member(node), locks(node), new Device(node)));
+        process.inside(() ->
+            new EmbeddedManager(
+                cluster.etcPve(), run, path, new Member(node), locks(node), new Device(node)));
     running.put(node, new Running(process, manager, socket));
     membershipChanged();
   }
@@ -101,13 +100,12 @@ final class HaManagers implements AutoCloseable {
     Running one = running.get(node);
     Thread thread =
         one.process()
-            .inside(
-                () ->
-                    Thread.ofPlatform()
-                        .daemon()
-                        .start(
-                            new FutureTask<>(
-                                () -> one.manager().shutDownNode(request, stopsOtherGuests))));
+            .inside(() ->
+                Thread.ofPlatform()
+                    .daemon()
+                    .start(
+                        new FutureTask<>(
+                            () -> one.manager().shutDownNode(request, stopsOtherGuests))));
     if (!thread.join(Host.LIMIT) || armed.contains(node)) {
       throw new IOException("the HA manager of " + node + " did not stop in order");
     }

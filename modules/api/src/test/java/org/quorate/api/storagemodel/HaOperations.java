@@ -110,13 +110,12 @@ final class HaOperations {
     return new Plan(node, text, action)
         .onAttempt(c.invalidateReplicas())
         .effect(
-            c.change(
-                guest -> {
-                  guest.node = home.get();
-                  guest.running = failsOver;
-                  guest.memory = migrate ? guest.memory : 0;
-                  guest.returnsTo = guest.managed && (migrate || reboot) ? node : "";
-                }))
+            c.change(guest -> {
+              guest.node = home.get();
+              guest.running = failsOver;
+              guest.memory = migrate ? guest.memory : 0;
+              guest.returnsTo = guest.managed && (migrate || reboot) ? node : "";
+            }))
         .mayLose(
             faulty -> (faulty || syncFails) && !ha.announcements.isEmpty(),
             model -> {
@@ -182,16 +181,14 @@ final class HaOperations {
                           && returning.stream()
                               .allMatch(vmid -> runsOn(status, vmid).equals(Optional.of(node))));
             })
-        .effect(
-            model ->
-                returning.stream()
-                    .map(model.guests::get)
-                    .forEach(
-                        guest -> {
-                          guest.node = node;
-                          guest.running = true;
-                          guest.returnsTo = "";
-                        }))
+        .effect(model ->
+            returning.stream()
+                .map(model.guests::get)
+                .forEach(guest -> {
+                  guest.node = node;
+                  guest.running = true;
+                  guest.returnsTo = "";
+                }))
         .mustSucceedIf(true);
   }
 }

@@ -251,10 +251,9 @@ class HeldOperationsTest implements ClusterPeers {
     guests.vms.configuration.guestChange.set(
         VM, ConfigChange.set(Map.of("virtio1", "store:0.03125")), Progress.SILENT);
     FutureTask<?> unplug =
-        begin(
-            () ->
-                guests.vms.configuration.guestChange.set(
-                    VM, ConfigChange.delete("virtio1"), Progress.SILENT));
+        begin(() ->
+            guests.vms.configuration.guestChange.set(
+                VM, ConfigChange.delete("virtio1"), Progress.SILENT));
     try (QmpClient qmp = QmpClient.connect(haMonitor(), LIMIT)) {
       await()
           .atMost(LIMIT)
@@ -333,9 +332,8 @@ class HeldOperationsTest implements ClusterPeers {
       }
       case "backup" -> {
         var options = new BackupOptions(STORE, "", BYTES_PER_SECOND);
-        yield holdInCopy(
-            () ->
-                guests.backups.backups.take(VM, options, LocalDateTime.of(2027, 1, 1, 0, 0), log));
+        yield holdInCopy(() ->
+            guests.backups.backups.take(VM, options, LocalDateTime.of(2027, 1, 1, 0, 0), log));
       }
       case "move" -> {
         var move =
@@ -343,10 +341,9 @@ class HeldOperationsTest implements ClusterPeers {
         yield holdInCopy(() -> guests.vms.volumes.disks.move(move, Optional.empty(), log));
       }
       case "replication" ->
-          holdInCopy(
-              () ->
-                  guests.migration.replicating.replication.copy(
-                      VM, 0, PEER, REPLICATION_RATE, Optional.empty(), log));
+          holdInCopy(() ->
+              guests.migration.replicating.replication.copy(
+                  VM, 0, PEER, REPLICATION_RATE, Optional.empty(), log));
       default -> throw new IllegalArgumentException(name);
     };
   }
@@ -365,11 +362,10 @@ class HeldOperationsTest implements ClusterPeers {
       await()
           .atMost(LIMIT)
           .failFast(() -> requireRunning(operation))
-          .until(
-              () ->
-                  qmp.execute("query-block-jobs", LIMIT)
-                      .valueStream()
-                      .anyMatch(job -> job.path("offset").asLong() > 0));
+          .until(() ->
+              qmp.execute("query-block-jobs", LIMIT)
+                  .valueStream()
+                  .anyMatch(job -> job.path("offset").asLong() > 0));
     }
     suspend();
     return operation;
@@ -394,11 +390,10 @@ class HeldOperationsTest implements ClusterPeers {
 
   private static FutureTask<?> begin(Uninterruptible.Action work) {
     FutureTask<?> task =
-        new FutureTask<>(
-            () -> {
-              work.run();
-              return true;
-            });
+        new FutureTask<>(() -> {
+          work.run();
+          return true;
+        });
     Thread.ofPlatform().daemon().start(task);
     return task;
   }

@@ -147,11 +147,9 @@ final class Model {
       List<Disk> wanted = new ArrayList<>();
       contents.forEach((key, content) -> wanted.add(new Disk(disks.get(key).id(), content)));
       return history.stream()
-          .anyMatch(
-              state ->
-                  wanted.stream()
-                      .allMatch(
-                          disk -> state.disks().contains(disk) || state.unused().contains(disk)));
+          .anyMatch(state ->
+              wanted.stream()
+                  .allMatch(disk -> state.disks().contains(disk) || state.unused().contains(disk)));
     }
   }
 
@@ -205,19 +203,18 @@ final class Model {
     seen.backups()
         .values()
         .forEach(backup -> damagedChunks.keySet().removeAll(backup.intactChunks()));
-    guests.forEach(
-        (vmid, guest) -> {
-          if (!guest.running && !guest.hibernated) {
-            guest.memory = 0;
-          }
-          Map<Volume, Content> replicated = new HashMap<>();
-          GuestFile file = seen.guests().get(vmid);
-          if (file != null && file.disks().keySet().equals(guest.disks.keySet())) {
-            seen.replicatedDisks(file)
-                .forEach((key, volume) -> replicated.put(volume, guest.disks.get(key).content()));
-          }
-          guest.history.add(
-              new State(List.copyOf(guest.disks.values()), List.copyOf(guest.unused), replicated));
-        });
+    guests.forEach((vmid, guest) -> {
+      if (!guest.running && !guest.hibernated) {
+        guest.memory = 0;
+      }
+      Map<Volume, Content> replicated = new HashMap<>();
+      GuestFile file = seen.guests().get(vmid);
+      if (file != null && file.disks().keySet().equals(guest.disks.keySet())) {
+        seen.replicatedDisks(file)
+            .forEach((key, volume) -> replicated.put(volume, guest.disks.get(key).content()));
+      }
+      guest.history.add(
+          new State(List.copyOf(guest.disks.values()), List.copyOf(guest.unused), replicated));
+    });
   }
 }

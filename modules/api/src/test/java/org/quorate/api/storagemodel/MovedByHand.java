@@ -217,19 +217,18 @@ final class MovedByHand {
     seen.guests()
         .get(migration.vmid())
         .disks()
-        .forEach(
-            (key, volume) -> {
-              Content expected = guest().disks.get(key).content();
-              Optional<Content> actual = seen.content(node, volume);
-              statistics.require(
-                  Invariant.DISK_CONTENT,
-                  actual.map(expected::equals).orElse(mayBeAbsent),
-                  "%s (%s on %s) is %s, expected %s",
-                  key,
-                  volume,
-                  node,
-                  actual.map(Content::toString).orElse("missing"),
-                  expected);
-            });
+        .forEach((key, volume) -> {
+          Content expected = guest().disks.get(key).content();
+          Optional<Content> actual = seen.content(node, volume);
+          statistics.require(
+              Invariant.DISK_CONTENT,
+              actual.map(expected::equals).orElse(mayBeAbsent),
+              "%s (%s on %s) is %s, expected %s",
+              key,
+              volume,
+              node,
+              actual.map(Content::toString).orElse("missing"),
+              expected);
+        });
   }
 }

@@ -89,14 +89,12 @@ record Observation(
     for (GuestFile file : guests.values()) {
       cluster
           .container(file.node(), file.vmid())
-          .ifPresent(
-              running ->
-                  file.disks()
-                      .forEach(
-                          (key, volume) ->
-                              volumes
-                                  .get(cluster.pool(file.node(), volume.storage()))
-                                  .replace(volume.name(), running.read(cluster, file, key))));
+          .ifPresent(running ->
+              file.disks()
+                  .forEach((key, volume) ->
+                      volumes
+                          .get(cluster.pool(file.node(), volume.storage()))
+                          .replace(volume.name(), running.read(cluster, file, key))));
     }
     Set<String> configured = configuredJobs(cluster);
     List<Job> jobs = new ArrayList<>();
@@ -119,11 +117,10 @@ record Observation(
     Map<Store.Backup, DatastoreFiles.Backup> backups = new TreeMap<>();
     cluster
         .datastores()
-        .forEach(
-            (store, files) ->
-                files
-                    .read()
-                    .forEach((name, backup) -> backups.put(new Store.Backup(store, name), backup)));
+        .forEach((store, files) ->
+            files
+                .read()
+                .forEach((name, backup) -> backups.put(new Store.Backup(store, name), backup)));
     return backups;
   }
 
@@ -141,10 +138,8 @@ record Observation(
       JsonNode rows =
           JsonMapper.shared()
               .valueToTree(cluster.call(node, Verb.GET, store.path(node) + "/content", Map.of()));
-      rows.forEach(
-          row ->
-              listed.put(
-                  new Store.Backup(store, row.path("volid").asString().split("/", 2)[1]), row));
+      rows.forEach(row ->
+          listed.put(new Store.Backup(store, row.path("volid").asString().split("/", 2)[1]), row));
     }
     return listed;
   }
@@ -218,11 +213,8 @@ record Observation(
       Files.writeString(
           cluster.etcPve().resolve("ha/resources.cfg"),
           managed.stream()
-              .map(
-                  guest ->
-                      (guest.container() ? "ct: " : "vm: ")
-                          + guest.vmid()
-                          + "\n\tstate started\n\n")
+              .map(guest ->
+                  (guest.container() ? "ct: " : "vm: ") + guest.vmid() + "\n\tstate started\n\n")
               .collect(Collectors.joining()));
     }
     for (String node : managed.stream().map(GuestFile::node).distinct().toList()) {
@@ -251,9 +243,8 @@ record Observation(
   List<Model.Located> localVolumes(String node, int vmid) {
     return Stream.of(Storage.TANK, Storage.POND)
         .filter(cluster::isLocal)
-        .flatMap(
-            storage ->
-                volumes(node, storage).keySet().stream().map(name -> new Volume(storage, name)))
+        .flatMap(storage ->
+            volumes(node, storage).keySet().stream().map(name -> new Volume(storage, name)))
         .filter(volume -> volume.name().contains("-" + vmid + "-"))
         .map(volume -> new Model.Located(node, volume))
         .toList();

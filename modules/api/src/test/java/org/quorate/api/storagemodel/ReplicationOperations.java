@@ -58,10 +58,9 @@ final class ReplicationOperations {
 
   static Optional<Plan> sync(Context c) {
     return job(c)
-        .filter(
-            job ->
-                c.cluster().isOn(job.target()) && isReplicable(c)
-                    || !c.command().chance("pointless", 85))
+        .filter(job ->
+            c.cluster().isOn(job.target()) && isReplicable(c)
+                || !c.command().chance("pointless", 85))
         .map(job -> sync(c, job));
   }
 
@@ -102,19 +101,18 @@ final class ReplicationOperations {
     Storage written = disks.values().stream().map(Volume::storage).findFirst().orElse(Storage.POND);
     return new Plan(node, "pvesr schedule-now " + job.id(), action)
         .onAttempt(c.change(guest -> guest.replicas.clear()))
-        .effect(
-            model -> {
-              Model.Guest guest = model.guests.get(c.vmid());
-              guest.replicas.addAll(c.guest().replicas);
-              guest.replicas.remove(target.get());
-              guest.replicas.add(target.get());
-              guest.tampered.remove(target.get());
-              guest.awaitingTakeover.clear();
-              guest.lastSync.put(job.id(), c.guest().history.size() - 1);
-              disks
-                  .values()
-                  .forEach(disk -> model.leftBehind.remove(new Model.Located(target.get(), disk)));
-            })
+        .effect(model -> {
+          Model.Guest guest = model.guests.get(c.vmid());
+          guest.replicas.addAll(c.guest().replicas);
+          guest.replicas.remove(target.get());
+          guest.replicas.add(target.get());
+          guest.tampered.remove(target.get());
+          guest.awaitingTakeover.clear();
+          guest.lastSync.put(job.id(), c.guest().history.size() - 1);
+          disks
+              .values()
+              .forEach(disk -> model.leftBehind.remove(new Model.Located(target.get(), disk)));
+        })
         .variant(c.guest().running ? "live" : "stopped")
         .writesTo(c.cluster().pool(job.target(), written))
         .under(Fault.KILLED_DAEMON, Fault.KILLED_PEER, Fault.UNREACHABLE_PEER)
@@ -137,25 +135,23 @@ final class ReplicationOperations {
   static Optional<Plan> deleteJob(Context c) {
     boolean keep = c.command().chance("keep", 25);
     return job(c)
-        .map(
-            job ->
-                new Plan(
-                        job.node(),
-                        "pvesr delete " + job.id() + (keep ? " --keep 1" : ""),
-                        () -> {
-                          String path = JOBS + "/" + job.id();
-                          c.cluster().call(job.node(), Verb.DELETE, path, options("keep", keep));
-                          c.cluster().call(job.node(), Verb.POST, scheduleNow(job), options());
-                          c.cluster().runDueJobs(job.node(), job.id()::equals);
-                        })
-                    .onAttempt(c.invalidateReplicas())
-                    .effect(
-                        model -> {
-                          if (keep) {
-                            model.leftBehind.addAll(c.seen().localVolumes(job.target(), c.vmid()));
-                          }
-                        })
-                    .mustSucceedIf(true));
+        .map(job ->
+            new Plan(
+                    job.node(),
+                    "pvesr delete " + job.id() + (keep ? " --keep 1" : ""),
+                    () -> {
+                      String path = JOBS + "/" + job.id();
+                      c.cluster().call(job.node(), Verb.DELETE, path, options("keep", keep));
+                      c.cluster().call(job.node(), Verb.POST, scheduleNow(job), options());
+                      c.cluster().runDueJobs(job.node(), job.id()::equals);
+                    })
+                .onAttempt(c.invalidateReplicas())
+                .effect(model -> {
+                  if (keep) {
+                    model.leftBehind.addAll(c.seen().localVolumes(job.target(), c.vmid()));
+                  }
+                })
+                .mustSucceedIf(true));
   }
 
   private static String scheduleNow(Observation.Job job) {
@@ -179,17 +175,16 @@ final class ReplicationOperations {
             () -> c.cluster().pool(node, volume.storage()).remove(volume.name()))
         .effect(c.invalidateReplicas())
         .effect(c.change(guest -> guest.tampered.add(node)))
-        .effect(
-            model -> {
-              if (volume
-                  .name()
-                  .contains("base-")) { // a linked clone may have left its disk there as a replica
-                for (Model.Guest guest : model.guests.values()) {
-                  guest.tampered.add(node);
-                  guest.replicas.remove(node);
-                }
-              }
-            })
+        .effect(model -> {
+          if (volume
+              .name()
+              .contains("base-")) { // a linked clone may have left its disk there as a replica
+            for (Model.Guest guest : model.guests.values()) {
+              guest.tampered.add(node);
+              guest.replicas.remove(node);
+            }
+          }
+        })
         .planned();
   }
 
@@ -240,11 +235,10 @@ final class ReplicationOperations {
         restarts.keySet().stream()
             .anyMatch(vmid -> !c.seen().localDisks(c.seen().guests().get(vmid)).isEmpty());
     return new Plan(lost, "# power off; HA restarts " + restarts, action)
-        .effect(
-            model -> {
-              model.guests.values().forEach(guest -> guest.running &= !guest.node.equals(lost));
-              restarts.forEach((vmid, node) -> restart(c.seen(), model, vmid, node));
-            })
+        .effect(model -> {
+          model.guests.values().forEach(guest -> guest.running &= !guest.node.equals(lost));
+          restarts.forEach((vmid, node) -> restart(c.seen(), model, vmid, node));
+        })
         .variant(fromReplica ? "replica" : restarts.isEmpty() ? "none" : "shared")
         .mustSucceedIf(true)
         .planned();
@@ -256,16 +250,14 @@ final class ReplicationOperations {
     GuestFile file = seen.guests().get(vmid);
     String lost = guest.node;
     seen.localDisks(file)
-        .forEach(
-            (key, volume) -> {
-              Model.Disk disk = guest.disks.get(key);
-              Content replica = seen.content(node, volume).orElseThrow();
-              if (!replica.equals(disk.content())) {
-                guest.unreplicated.add(
-                    new Model.Unreplicated(lost, volume.storage(), disk.content()));
-              }
-              guest.disks.put(key, new Model.Disk(disk.id(), replica));
-            });
+        .forEach((key, volume) -> {
+          Model.Disk disk = guest.disks.get(key);
+          Content replica = seen.content(node, volume).orElseThrow();
+          if (!replica.equals(disk.content())) {
+            guest.unreplicated.add(new Model.Unreplicated(lost, volume.storage(), disk.content()));
+          }
+          guest.disks.put(key, new Model.Disk(disk.id(), replica));
+        });
     for (Volume volume : file.unused().values()) {
       if (seen.cluster().isLocal(volume.storage())) {
         Content content = seen.content(lost, volume).orElse(Content.UNREADABLE);
@@ -274,9 +266,8 @@ final class ReplicationOperations {
       }
     }
     if (file.named().stream().anyMatch(volume -> seen.cluster().isLocal(volume.storage()))) {
-      guest.snapshots.replaceAll(
-          (name, snapshot) ->
-              new Model.Snapshot(snapshot.disks(), snapshot.memory(), snapshot.remembered(), true));
+      guest.snapshots.replaceAll((name, snapshot) ->
+          new Model.Snapshot(snapshot.disks(), snapshot.memory(), snapshot.remembered(), true));
     }
 
     guest.replicas.clear();

@@ -39,12 +39,10 @@ record RunningContainer(long initPid, boolean frozen) {
   static Optional<RunningContainer> find(String host, int vmid) throws IOException {
     ContainerCgroup cgroup = ContainerCgroup.of(new VmId(vmid));
     return new DaemonProcess(host, _ -> {})
-        .inside(
-            () ->
-                cgroup.isRunning()
-                    ? Optional.of(
-                        new RunningContainer(cgroup.initPid().orElse(0), cgroup.isFrozen()))
-                    : Optional.empty());
+        .inside(() ->
+            cgroup.isRunning()
+                ? Optional.of(new RunningContainer(cgroup.initPid().orElse(0), cgroup.isFrozen()))
+                : Optional.empty());
   }
 
   /** Ends a node's containers, and releases their cgroups, mounts and loop devices. */
@@ -52,19 +50,13 @@ record RunningContainer(long initPid, boolean frozen) {
     for (VmId vmid : Command.VMIDS.stream().map(VmId::new).toList()) {
       VolumeRelease.Outcome outcome =
           new DaemonProcess(host, _ -> {})
-              .inside(
-                  () ->
-                      Uninterruptible.get(
-                          () -> {
-                            ContainerCgroup.of(vmid).kill(Host.LIMIT);
-                            ContainerCgroup.of(vmid).remove();
-                            return new VolumeRelease(VolumeRecords.below(run))
-                                .release(
-                                    vmid,
-                                    _ -> true,
-                                    VolumeRelease.Mode.ORDERLY,
-                                    Daemon.DRAIN_LIMIT);
-                          }));
+              .inside(() ->
+                  Uninterruptible.get(() -> {
+                    ContainerCgroup.of(vmid).kill(Host.LIMIT);
+                    ContainerCgroup.of(vmid).remove();
+                    return new VolumeRelease(VolumeRecords.below(run))
+                        .release(vmid, _ -> true, VolumeRelease.Mode.ORDERLY, Daemon.DRAIN_LIMIT);
+                  }));
       if (!outcome.released()) {
         throw new IOException(
             "cannot release the volumes of CT " + vmid + ": " + outcome.reason() + loopUsers());

@@ -185,11 +185,10 @@ final class Sequence {
     if (faulty && failure.isPresent()) {
       legal.add(after);
       for (Model complete : List.of(before, after)) {
-        plan.interruption.ifPresent(
-            change -> {
-              legal.add(complete.copy());
-              change.accept(legal.getLast());
-            });
+        plan.interruption.ifPresent(change -> {
+          legal.add(complete.copy());
+          change.accept(legal.getLast());
+        });
       }
     }
     if (plan.allowsLoss.test(faulty)) {
@@ -364,14 +363,8 @@ final class Sequence {
   private boolean lacksSnapshot(Model candidate) {
     return seen.guests().values().stream()
         .filter(file -> candidate.guests.containsKey(file.vmid()))
-        .anyMatch(
-            file ->
-                !candidate
-                    .guests
-                    .get(file.vmid())
-                    .snapshots
-                    .keySet()
-                    .containsAll(file.snapshots()));
+        .anyMatch(file ->
+            !candidate.guests.get(file.vmid()).snapshots.keySet().containsAll(file.snapshots()));
   }
 
   private void fillNewDisks(Command command, Plan plan) throws IOException, InterruptedException {

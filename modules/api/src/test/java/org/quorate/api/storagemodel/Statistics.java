@@ -27,10 +27,8 @@ final class Statistics {
   List<String> gaps(Collection<String> variants) {
     return gaps(
         Stream.of(Operation.values())
-            .filter(
-                one ->
-                    one.group != Operation.Group.SCRIPTED
-                        && one.group != Operation.Group.DATASTORE),
+            .filter(one ->
+                one.group != Operation.Group.SCRIPTED && one.group != Operation.Group.DATASTORE),
         variants,
         Stream.of(Fault.values())
             .filter(one -> one != Fault.NONE && one != Fault.CONCURRENT_COLLECTION),
@@ -82,11 +80,10 @@ final class Statistics {
   @Override
   public synchronized String toString() {
     Map<String, String> lines = new TreeMap<>();
-    counts.forEach(
-        (key, count) -> {
-          String[] words = key.split(" ", 2);
-          lines.merge(words[0], " " + words[1] + "=" + count, String::concat);
-        });
+    counts.forEach((key, count) -> {
+      String[] words = key.split(" ", 2);
+      lines.merge(words[0], " " + words[1] + "=" + count, String::concat);
+    });
     StringBuilder text = new StringBuilder();
     lines.forEach((subject, line) -> text.append("%-20s%s%n".formatted(subject, line)));
     return text.toString();

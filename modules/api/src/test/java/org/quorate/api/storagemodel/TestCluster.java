@@ -350,22 +350,20 @@ final class TestCluster implements AutoCloseable {
   /** Runs the selected replication jobs of a node, if they are due. */
   void runDueJobs(String node, Predicate<String> selected) {
     Daemon daemon = daemon(node);
-    daemon.execute(
-        () -> {
-          daemon.scheduler().runDue(selected);
-          return null;
-        });
+    daemon.execute(() -> {
+      daemon.scheduler().runDue(selected);
+      return null;
+    });
   }
 
   /** Lets every node do the periodic maintenance of replication. */
   void maintain() {
     for (String node : nodesOn()) {
       Daemon daemon = daemon(node);
-      daemon.execute(
-          () -> {
-            daemon.scheduler().maintain();
-            return null;
-          });
+      daemon.execute(() -> {
+        daemon.scheduler().maintain();
+        return null;
+      });
     }
   }
 

@@ -112,10 +112,9 @@ class TaskListTest {
     Upid warned = run(log -> log.warn("disk is nearly full"));
     assertThat(status(warned).get("exitstatus")).isEqualTo("WARNINGS: 1");
     Upid failed =
-        run(
-            log -> {
-              throw new IOException("no such disk\n  at all");
-            });
+        run(log -> {
+          throw new IOException("no such disk\n  at all");
+        });
     assertThat(status(failed).get("exitstatus")).isEqualTo("no such disk at all");
   }
 
@@ -220,12 +219,11 @@ class TaskListTest {
   @Test
   void theLogIsPaged() {
     Upid upid =
-        run(
-            log -> {
-              for (int i = 1; i <= 100; i++) {
-                log.line("line " + i);
-              }
-            });
+        run(log -> {
+          for (int i = 1; i <= 100; i++) {
+            log.line("line " + i);
+          }
+        });
     org.quorate.api.Page page =
         (org.quorate.api.Page)
             get("/nodes/node1/tasks/" + upid + "/log", Map.of("start", "98", "limit", "2"));
@@ -237,10 +235,9 @@ class TaskListTest {
   @Test
   void theListIsFiltered() {
     run(log -> log.line("fine"));
-    run(
-        log -> {
-          throw new IOException("bad");
-        });
+    run(log -> {
+      throw new IOException("bad");
+    });
     assertThat(rows(Map.of())).hasSize(2);
     assertThat(rows(Map.of("errors", "1"))).hasSize(1);
     assertThat(rows(Map.of("statusfilter", "ok,warning"))).hasSize(1);
@@ -317,10 +314,9 @@ class TaskListTest {
   @Test
   void aRefusalKeepsItsCodeAcrossARestartBesideTheLogAndTheIndex() throws IOException {
     Upid upid =
-        run(
-            _ -> {
-              throw new Refused(Message.of("a.b", "no room\non {node}", "n2"));
-            });
+        run(_ -> {
+          throw new Refused(Message.of("a.b", "no room\non {node}", "n2"));
+        });
     open();
 
     var coded = Map.of("code", "a.b", "args", Map.of("node", "n2"), "text", "no room on n2");

@@ -83,18 +83,17 @@ final class IsolatedConfig {
   static SortedMap<String, String> of(
       SortedMap<String, String> original, List<String> disks, int hostCpus) {
     SortedMap<String, String> values = new TreeMap<>();
-    original.forEach(
-        (key, value) -> {
-          if (KEPT.contains(key)) {
-            values.put(key, OptionValidator.normal(key, value));
-          } else if (key.equals("meta")) {
-            values.put(key, value); // selects the layout and Windows's machine version
-          } else if (key.matches("serial[0-3]")) {
-            values.put(key, "socket");
-          } else if (key.equals("rng0")) {
-            values.put(key, "source=/dev/urandom");
-          }
-        });
+    original.forEach((key, value) -> {
+      if (KEPT.contains(key)) {
+        values.put(key, OptionValidator.normal(key, value));
+      } else if (key.equals("meta")) {
+        values.put(key, value); // selects the layout and Windows's machine version
+      } else if (key.matches("serial[0-3]")) {
+        values.put(key, "socket");
+      } else if (key.equals("rng0")) {
+        values.put(key, "source=/dev/urandom");
+      }
+    });
     long cpus = count(original, "cores") * count(original, "sockets");
     values.put("cores", String.valueOf(Math.clamp(Math.min(cpus, hostCpus / 2), 1, MAX_CPUS)));
     values.put("name", "boot-test");

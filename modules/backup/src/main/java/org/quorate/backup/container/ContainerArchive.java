@@ -75,14 +75,13 @@ public final class ContainerArchive {
   public static ContainerConfig config(Path archive) throws IOException {
     return ContainerConfig.parse(
         leading(archive, CONFIG)
-            .orElseThrow(
-                () ->
-                    new InvalidInput(
-                        Message.of(
-                            "ct.backup.wrong-type",
-                            "'{archive}' is not a container's backup: it does not begin with {config}. Use 'pct create' for a template, and 'qmrestore' for a VM's backup",
-                            archive.getFileName(),
-                            CONFIG))));
+            .orElseThrow(() ->
+                new InvalidInput(
+                    Message.of(
+                        "ct.backup.wrong-type",
+                        "'{archive}' is not a container's backup: it does not begin with {config}. Use 'pct create' for a template, and 'qmrestore' for a VM's backup",
+                        archive.getFileName(),
+                        CONFIG))));
   }
 
   static Optional<FileText> firewallRules(Path archive) throws IOException {
@@ -138,13 +137,12 @@ public final class ContainerArchive {
       }
       return sealed
           .result()
-          .orElseThrow(
-              () ->
-                  new InvalidInput(
-                      Message.of(
-                          "ct.backup.damaged",
-                          "backup '{archive}' is damaged: it does not match its SHA-256 digest. Use another backup or another copy of it",
-                          archive)));
+          .orElseThrow(() ->
+              new InvalidInput(
+                  Message.of(
+                      "ct.backup.damaged",
+                      "backup '{archive}' is damaged: it does not match its SHA-256 digest. Use another backup or another copy of it",
+                      archive)));
     } catch (IOException failed) {
       throw unreadable(archive, failed);
     }

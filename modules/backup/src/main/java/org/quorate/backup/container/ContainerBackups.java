@@ -246,14 +246,13 @@ public record ContainerBackups(
       Volume volume =
           storages
               .find(VolumeId.parse(mount.source()))
-              .orElseThrow(
-                  () ->
-                      new Refused(
-                          Message.of(
-                              "ct.backup.source-missing",
-                              "{key}: '{source}' does not exist",
-                              mount.key(),
-                              mount.source())));
+              .orElseThrow(() ->
+                  new Refused(
+                      Message.of(
+                          "ct.backup.source-missing",
+                          "{key}: '{source}' does not exist",
+                          mount.key(),
+                          mount.source())));
       new VolumeChains(storages).require(VolumeChains.Operation.BACK_UP, volume.id());
       progress.line("including" + what);
       if (!mount.size().equals(Optional.of(volume.size()))) {

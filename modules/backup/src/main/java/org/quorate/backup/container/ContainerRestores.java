@@ -130,19 +130,14 @@ public final class ContainerRestores extends GuestRestores<ContainerConfig> {
             .filter(local -> local.holdsContainers() && local.refusal(settings.node()).isEmpty())
             .map(StorageDefinition::id);
     ContainerConfig config =
-        plan.config(
-            (mount, was) -> {
-              DiskSize size = mount.size().orElse(RestorePlan.DEFAULT_SIZE);
-              StorageCheck usable = storage -> storages.containerFormat(storage, size);
-              return request.storage().isPresent()
-                  ? request.storage().get()
-                  : defaultStorage(
-                      mount.key(),
-                      plan.presentStorage(mount),
-                      fallback.orElse(was),
-                      usable,
-                      progress);
-            });
+        plan.config((mount, was) -> {
+          DiskSize size = mount.size().orElse(RestorePlan.DEFAULT_SIZE);
+          StorageCheck usable = storage -> storages.containerFormat(storage, size);
+          return request.storage().isPresent()
+              ? request.storage().get()
+              : defaultStorage(
+                  mount.key(), plan.presentStorage(mount), fallback.orElse(was), usable, progress);
+        });
 
     for (MountPoint mount : config.mountPoints()) {
       MountPoint.NewVolume wanted = mount.newVolume().orElse(null);

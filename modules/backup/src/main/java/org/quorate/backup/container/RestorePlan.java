@@ -56,10 +56,9 @@ record RestorePlan(
     SortedMap<String, String> values = new TreeMap<>(config.values());
     values
         .keySet()
-        .removeIf(
-            key ->
-                options.containsKey(key)
-                    || (options.containsKey(MountPoint.ROOTFS) && MountPoint.isKey(key)));
+        .removeIf(key ->
+            options.containsKey(key)
+                || (options.containsKey(MountPoint.ROOTFS) && MountPoint.isKey(key)));
     return config.withValues(values);
   }
 
@@ -189,11 +188,10 @@ record RestorePlan(
     return !mount.backup()
         && mount.volume().filter(this::owns).isPresent()
         && readable(old).stream()
-            .noneMatch(
-                other ->
-                    other.backup()
-                        && !other.key().equals(mount.key())
-                        && other.volume().equals(mount.volume()));
+            .noneMatch(other ->
+                other.backup()
+                    && !other.key().equals(mount.key())
+                    && other.volume().equals(mount.volume()));
   }
 
   private boolean owns(VolumeId volume) {

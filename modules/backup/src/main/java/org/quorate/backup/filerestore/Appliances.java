@@ -106,13 +106,12 @@ final class Appliances {
           slots.values().stream()
               .filter(slot -> slot.users == 0)
               .findFirst()
-              .orElseThrow(
-                  () ->
-                      new Refused(
-                          Message.of(
-                              "file-restore.appliance-limit",
-                              "this node is reading {limit} other VM backups, which is the limit: try again later, or use another node",
-                              MAX_APPLIANCES))));
+              .orElseThrow(() ->
+                  new Refused(
+                      Message.of(
+                          "file-restore.appliance-limit",
+                          "this node is reading {limit} other VM backups, which is the limit: try again later, or use another node",
+                          MAX_APPLIANCES))));
     }
     ScratchSpace.requireMemory(Appliance.MEMORY_MEBIBYTES);
     Slot slot = new Slot(new Appliance(disks, new Guestfish(disks.directory()), host));

@@ -60,16 +60,14 @@ public final class BackupBrowser implements AutoCloseable {
     List<Entry> entries =
         files
             .list(path, MAX_ROWS)
-            .filter(
-                all ->
-                    all.stream().mapToLong(entry -> entry.path().length()).sum() <= MAX_LIST_BYTES)
-            .orElseThrow(
-                () ->
-                    new Refused(
-                        Message.of(
-                            "file-restore.list-limit",
-                            "'{path}' has too many entries to be listed: download it, or name a file in it",
-                            FilePaths.shown(path))));
+            .filter(all ->
+                all.stream().mapToLong(entry -> entry.path().length()).sum() <= MAX_LIST_BYTES)
+            .orElseThrow(() ->
+                new Refused(
+                    Message.of(
+                        "file-restore.list-limit",
+                        "'{path}' has too many entries to be listed: download it, or name a file in it",
+                        FilePaths.shown(path))));
     return entries.stream().sorted(Comparator.comparing(Entry::path)).map(Entry::row).toList();
   }
 
@@ -164,14 +162,13 @@ public final class BackupBrowser implements AutoCloseable {
           files,
           files
               .find(path)
-              .orElseThrow(
-                  () ->
-                      new Refused(
-                          Message.of(
-                              "file-restore.missing",
-                              "'{path}' does not exist in backup '{volume}': list its parent directory. Symbolic links are not followed",
-                              FilePaths.shown(path),
-                              volume))));
+              .orElseThrow(() ->
+                  new Refused(
+                      Message.of(
+                          "file-restore.missing",
+                          "'{path}' does not exist in backup '{volume}': list its parent directory. Symbolic links are not followed",
+                          FilePaths.shown(path),
+                          volume))));
     } finally {
       requests.release();
     }

@@ -108,20 +108,17 @@ public record BackupDefaults(
       }
     }
     Map.of("dumpdir", "storage", "maxfiles", "prune-backups")
-        .forEach(
-            (weaker, stronger) -> {
-              if (options.containsKey(stronger) && options.remove(weaker) != null) {
-                int line = origins.getOrDefault(weaker, 0);
-                skipped.add(
-                    new FileNotice(
-                        file,
-                        line,
-                        Message.of(
-                            "backup.defaults.overridden",
-                            "'{option}' takes precedence",
-                            stronger)));
-              }
-            });
+        .forEach((weaker, stronger) -> {
+          if (options.containsKey(stronger) && options.remove(weaker) != null) {
+            int line = origins.getOrDefault(weaker, 0);
+            skipped.add(
+                new FileNotice(
+                    file,
+                    line,
+                    Message.of(
+                        "backup.defaults.overridden", "'{option}' takes precedence", stronger)));
+          }
+        });
     skipped.sort(Comparator.comparingInt(FileNotice::line));
 
     List<String> warnings = new ArrayList<>();

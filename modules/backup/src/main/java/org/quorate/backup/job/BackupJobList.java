@@ -141,14 +141,10 @@ public final class BackupJobList {
               job.id(),
               ErrorText.message(cannot)));
     }
-    ignored.forEach(
-        option ->
-            problems.add(
-                Message.of(
-                    "backup.job.notice",
-                    "backup job '{id}': {option}",
-                    job.id(),
-                    option.message())));
+    ignored.forEach(option ->
+        problems.add(
+            Message.of(
+                "backup.job.notice", "backup job '{id}': {option}", job.id(), option.message())));
     return problems;
   }
 

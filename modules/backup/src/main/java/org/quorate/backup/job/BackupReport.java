@@ -171,9 +171,8 @@ public record BackupReport(
       return new BackupReport(
           recipients,
           chosen.stream()
-              .map(
-                  vmid ->
-                      results.getOrDefault(vmid, new GuestResult(vmid, "", INTERRUPTED, 0, "", 0)))
+              .map(vmid ->
+                  results.getOrDefault(vmid, new GuestResult(vmid, "", INTERRUPTED, 0, "", 0)))
               .toList(),
           error,
           List.copyOf(lines));

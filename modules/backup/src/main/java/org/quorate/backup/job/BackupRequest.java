@@ -298,16 +298,11 @@ public record BackupRequest(
 
   private static Optional<Retention> retention(Map<String, String> options) {
     return Optional.ofNullable(options.get("prune-backups"))
-        .or(
-            () ->
-                Optional.ofNullable(options.get("maxfiles"))
-                    .map(
-                        count ->
-                            "keep-last="
-                                + number(
-                                    "maxfiles",
-                                    count,
-                                    Message.of("backup.unit.backups", "backups"))))
+        .or(() ->
+            Optional.ofNullable(options.get("maxfiles"))
+                .map(count ->
+                    "keep-last="
+                        + number("maxfiles", count, Message.of("backup.unit.backups", "backups"))))
         .map(Retention::parse);
   }
 

@@ -255,16 +255,15 @@ record CronJobs(List<Section> jobs, List<FileNotice> notices) {
   /** Replaces the names of months with their numbers. */
   private static String months(String field) {
     return NAME.matcher(field.toLowerCase(Locale.ROOT))
-        .replaceAll(
-            name -> {
-              int month = MONTHS.indexOf(name.group());
-              if (month < 0) {
-                throw new InvalidInput(
-                    Message.of(
-                        "backup.cron.month", "'{value}' is not a month", Quoted.of(name.group())));
-              }
-              return Integer.toString(month + 1);
-            });
+        .replaceAll(name -> {
+          int month = MONTHS.indexOf(name.group());
+          if (month < 0) {
+            throw new InvalidInput(
+                Message.of(
+                    "backup.cron.month", "'{value}' is not a month", Quoted.of(name.group())));
+          }
+          return Integer.toString(month + 1);
+        });
   }
 
   private static String weekdays(String field) {

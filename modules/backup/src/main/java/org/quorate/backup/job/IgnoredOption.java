@@ -65,25 +65,24 @@ public record IgnoredOption(String name, Message reason, boolean important) {
   static List<IgnoredOption> among(Map<String, String> options) {
     List<IgnoredOption> ignored = new ArrayList<>();
     new TreeMap<>(options)
-        .forEach(
-            (name, value) -> {
-              List<String> choices = CHOICES.getOrDefault(name, List.of(value));
-              if (!EFFECTIVE.contains(name)) {
-                ignored.add(of(name));
-              } else if (name.equals("lockwait") && !BackupRequest.isNumber(value)) {
-                ignored.add(
-                    new IgnoredOption(
-                        name,
-                        Message.of("backup.option.minutes", "it must be a number of minutes"),
-                        true));
-              } else if (!choices.contains(value)) {
-                ignored.add(
-                    new IgnoredOption(
-                        name,
-                        Message.of("backup.option.choices", "it must be one of {choices}", choices),
-                        true));
-              }
-            });
+        .forEach((name, value) -> {
+          List<String> choices = CHOICES.getOrDefault(name, List.of(value));
+          if (!EFFECTIVE.contains(name)) {
+            ignored.add(of(name));
+          } else if (name.equals("lockwait") && !BackupRequest.isNumber(value)) {
+            ignored.add(
+                new IgnoredOption(
+                    name,
+                    Message.of("backup.option.minutes", "it must be a number of minutes"),
+                    true));
+          } else if (!choices.contains(value)) {
+            ignored.add(
+                new IgnoredOption(
+                    name,
+                    Message.of("backup.option.choices", "it must be one of {choices}", choices),
+                    true));
+          }
+        });
     return ignored;
   }
 
@@ -93,12 +92,11 @@ public record IgnoredOption(String name, Message reason, boolean important) {
    */
   static List<IgnoredOption> noticed(Map<String, String> options) {
     return among(options).stream()
-        .filter(
-            option ->
-                option.important()
-                    || (option.forFiles().isPresent()
-                        && !option.name().equals("quiet")
-                        && !isOff(options.getOrDefault(option.name(), ""))))
+        .filter(option ->
+            option.important()
+                || (option.forFiles().isPresent()
+                    && !option.name().equals("quiet")
+                    && !isOff(options.getOrDefault(option.name(), ""))))
         .map(option -> option.name().startsWith("pbs-") ? option.forFiles().orElse(option) : option)
         .toList();
   }

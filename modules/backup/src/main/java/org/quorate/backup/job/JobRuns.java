@@ -81,11 +81,10 @@ final class JobRuns {
     void abandon() {
       interrupted.stream()
           .filter(owed::containsKey)
-          .forEach(
-              vmid ->
-                  inherited.add(
-                      new BackupReport.GuestResult(
-                          new VmId(vmid), "", BackupReport.RESTARTED, 0, "", 0)));
+          .forEach(vmid ->
+              inherited.add(
+                  new BackupReport.GuestResult(
+                      new VmId(vmid), "", BackupReport.RESTARTED, 0, "", 0)));
       owed.clear();
     }
 
@@ -156,26 +155,24 @@ final class JobRuns {
     if (saved == null || runs.values().stream().anyMatch(run -> !run.owed.isEmpty())) {
       read();
     }
-    runs.forEach(
-        (job, run) -> {
-          if (!enabled.contains(job) && run.queued.isEmpty()) {
-            run.abandon();
-          }
-        });
+    runs.forEach((job, run) -> {
+      if (!enabled.contains(job) && run.queued.isEmpty()) {
+        run.abandon();
+      }
+    });
     runs.entrySet().removeIf(run -> !enabled.contains(run.getKey()) && run.getValue().isReported());
     long now = clock.instant().getEpochSecond();
-    runs.forEach(
-        (job, run) -> {
-          if (run.owed.isEmpty()) {
-            return;
-          }
-          boolean busy = !run.queued.isEmpty() || ofOnlineNodes(job).anyMatch(Part::busy);
-          if (busy && run.until < now + OPEN.minus(STEP).toSeconds()) {
-            run.until = now + OPEN.toSeconds();
-          } else if (now > run.until) {
-            run.owed.clear();
-          }
-        });
+    runs.forEach((job, run) -> {
+      if (run.owed.isEmpty()) {
+        return;
+      }
+      boolean busy = !run.queued.isEmpty() || ofOnlineNodes(job).anyMatch(Part::busy);
+      if (busy && run.until < now + OPEN.minus(STEP).toSeconds()) {
+        run.until = now + OPEN.toSeconds();
+      } else if (now > run.until) {
+        run.owed.clear();
+      }
+    });
   }
 
   /** Receives the results of a job's run, which was due at that time. */
@@ -186,13 +183,12 @@ final class JobRuns {
 
   /** Passes on what the previous daemon did not report. */
   synchronized void reportInherited(Reporter reporter) {
-    runs.forEach(
-        (job, run) -> {
-          if (!run.inherited.isEmpty()) {
-            reporter.report(job, List.copyOf(run.inherited), run.due);
-            run.inherited.clear();
-          }
-        });
+    runs.forEach((job, run) -> {
+      if (!run.inherited.isEmpty()) {
+        reporter.report(job, List.copyOf(run.inherited), run.due);
+        run.inherited.clear();
+      }
+    });
   }
 
   synchronized boolean isEmpty() {
@@ -212,29 +208,25 @@ final class JobRuns {
     Run run = Objects.requireNonNull(runs.get(job));
     Set<NodeName> members = online.get();
     Map<NodeName, Part> parts = new HashMap<>();
-    members.forEach(
-        member ->
-            part(member, job).filter(run::includes).ifPresent(part -> parts.put(member, part)));
+    members.forEach(member ->
+        part(member, job).filter(run::includes).ifPresent(part -> parts.put(member, part)));
     parts.put(node, run.part());
     Set<VmId> found = new TreeSet<>();
-    places.forEach(
-        (vmid, home) -> {
-          String origin = run.owed.getOrDefault(vmid.value(), home.value());
-          boolean leftToOther =
-              parts.entrySet().stream()
-                  .anyMatch(
-                      other ->
-                          other.getValue().owed().containsKey(vmid.value())
-                              && (other.getKey().compareTo(node) < 0
-                                  || (other.getKey().value().equals(origin)
-                                      && other.getValue().busy())));
-          if (!origin.equals(home.value())
-              && members.contains(home)
-              && !parts.containsKey(home)
-              && !leftToOther) {
-            found.add(vmid);
-          }
-        });
+    places.forEach((vmid, home) -> {
+      String origin = run.owed.getOrDefault(vmid.value(), home.value());
+      boolean leftToOther =
+          parts.entrySet().stream()
+              .anyMatch(other ->
+                  other.getValue().owed().containsKey(vmid.value())
+                      && (other.getKey().compareTo(node) < 0
+                          || (other.getKey().value().equals(origin) && other.getValue().busy())));
+      if (!origin.equals(home.value())
+          && members.contains(home)
+          && !parts.containsKey(home)
+          && !leftToOther) {
+        found.add(vmid);
+      }
+    });
     Instant now = clock.instant();
     run.unattendedSince.keySet().retainAll(found);
     found.removeIf(
@@ -271,9 +263,8 @@ final class JobRuns {
     Set<Integer> done = new HashSet<>();
     others
         .keySet()
-        .forEach(
-            other ->
-                part(other, job).filter(run::includes).ifPresent(part -> done.addAll(part.done())));
+        .forEach(other ->
+            part(other, job).filter(run::includes).ifPresent(part -> done.addAll(part.done())));
     return done;
   }
 

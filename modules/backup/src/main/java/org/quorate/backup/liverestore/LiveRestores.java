@@ -201,9 +201,8 @@ public final class LiveRestores {
       node.store().write(vmid, rest.freeing(volumes).in(config));
       restore
           .obsolete()
-          .forEach(
-              volume ->
-                  progress.line("the former disk '" + volume + "' is kept as an unused disk"));
+          .forEach(volume ->
+              progress.line("the former disk '" + volume + "' is kept as an unused disk"));
     }
     complete(vmid, rest, false, progress);
   }
@@ -211,11 +210,9 @@ public final class LiveRestores {
   /** The VM's restore; refused if it has none. */
   public UnfinishedRestore require(VmId vmid) throws IOException {
     return UnfinishedRestore.of(node.store().require(vmid).values())
-        .orElseThrow(
-            () ->
-                new Refused(
-                    Message.of(
-                        "live-restore.none", "VM {vmid} has no unfinished live restore", vmid)));
+        .orElseThrow(() ->
+            new Refused(
+                Message.of("live-restore.none", "VM {vmid} has no unfinished live restore", vmid)));
   }
 
   private void complete(

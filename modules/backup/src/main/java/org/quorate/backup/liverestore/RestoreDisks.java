@@ -125,11 +125,10 @@ final class RestoreDisks implements AutoCloseable {
 
   void runLocked(Uninterruptible.Action step) throws IOException, InterruptedException {
     var done =
-        locked(
-            () -> {
-              step.run();
-              return true;
-            });
+        locked(() -> {
+          step.run();
+          return true;
+        });
   }
 
   void record(UnaryOperator<UnfinishedRestore> change) throws IOException, InterruptedException {

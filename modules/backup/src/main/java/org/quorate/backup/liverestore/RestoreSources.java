@@ -56,12 +56,11 @@ public final class RestoreSources {
     StringBuilder text = new StringBuilder();
     backup
         .indexNames()
-        .forEach(
-            (key, name) ->
-                text.append(key)
-                    .append(' ')
-                    .append(backup.stored().file(name).orElseThrow().csum())
-                    .append(' '));
+        .forEach((key, name) ->
+            text.append(key)
+                .append(' ')
+                .append(backup.stored().file(name).orElseThrow().csum())
+                .append(' '));
     return ContentDigest.sha256(StandardCharsets.UTF_8.encode(text.toString()))
         .toString()
         .substring(0, CONTENT_DIGITS);

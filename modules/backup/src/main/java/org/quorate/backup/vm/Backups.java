@@ -223,12 +223,11 @@ public final class Backups {
     /** Unlocks the guest. */
     void end() throws IOException {
       try (tracked) {
-        Uninterruptible.run(
-            () -> {
-              try (GuestLocks.Held held = locker.lockToContinue(vmid)) {
-                unlock(vmid);
-              }
-            });
+        Uninterruptible.run(() -> {
+          try (GuestLocks.Held held = locker.lockToContinue(vmid)) {
+            unlock(vmid);
+          }
+        });
       } finally {
         running.remove(vmid, this);
       }
@@ -278,14 +277,13 @@ public final class Backups {
       Volume volume =
           storages
               .find(id)
-              .orElseThrow(
-                  () ->
-                      new Refused(
-                          Message.of(
-                              "backup.disk-missing",
-                              "{key}: '{volume}' does not exist",
-                              drive.key(),
-                              id)));
+              .orElseThrow(() ->
+                  new Refused(
+                      Message.of(
+                          "backup.disk-missing",
+                          "{key}: '{volume}' does not exist",
+                          drive.key(),
+                          id)));
       new VolumeChains(storages).require(VolumeChains.Operation.BACK_UP, id);
       progress.line("include disk '" + drive.key() + "' '" + id + "' " + volume.size());
       storages.open(id);
@@ -413,12 +411,11 @@ public final class Backups {
       view.copyFirmware(); // swtpm writes as soon as it starts
       AtomicBoolean taken = new AtomicBoolean();
       boolean started =
-          restart.start(
-              () -> {
-                prepare(view, disks, target);
-                view.take(() -> {});
-                taken.set(true);
-              });
+          restart.start(() -> {
+            prepare(view, disks, target);
+            view.take(() -> {});
+            taken.set(true);
+          });
       if (started) {
         writeRunning(vmid, config, disks, view, target);
       } else if (taken.get()) {

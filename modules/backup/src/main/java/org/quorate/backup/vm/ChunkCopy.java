@@ -83,11 +83,10 @@ public record ChunkCopy(StoredBackup backup, VmaDevice device, VmaExtent.Sink si
       }
     } finally { // a read from a hung datastore still uses its reader's memory
       factory
-          .newThread(
-              () -> {
-                threads.close();
-                readers.forEach(IndexReader::close);
-              })
+          .newThread(() -> {
+            threads.close();
+            readers.forEach(IndexReader::close);
+          })
           .start();
     }
   }

@@ -289,9 +289,8 @@ public final class Restores extends GuestRestores<VmConfig> {
       Clones.renew(settings, values);
     }
     // The guest's operating system learns from a new generation ID that it went back in time.
-    generation.ifPresent(
-        id ->
-            values.put("vmgenid", Flag.parse(id).orElse(true) ? UUID.randomUUID().toString() : id));
+    generation.ifPresent(id ->
+        values.put("vmgenid", Flag.parse(id).orElse(true) ? UUID.randomUUID().toString() : id));
     VmConfig restored = SavedVm.plain(saved, values);
     for (VolumeId volume : doubtful) {
       restored = ConfiguredDisks.withUnused(restored, volume);

@@ -63,13 +63,12 @@ record TarBackup(Path archive) implements VmBackup {
     String name = "'" + archive + "': '" + disk.name() + "'";
     QcowHeader header =
         QcowHeader.parse(BackupArchive.start(archive, disk, QcowHeader.LENGTH))
-            .orElseThrow(
-                () ->
-                    new InvalidInput(
-                        Message.of(
-                            "archive.disk-not-qcow2",
-                            "{name} is corrupt: it is not a qcow2 image",
-                            name)));
+            .orElseThrow(() ->
+                new InvalidInput(
+                    Message.of(
+                        "archive.disk-not-qcow2",
+                        "{name} is corrupt: it is not a qcow2 image",
+                        name)));
     header.requireAlone(name);
     return new DiskSize(header.virtualBytes());
   }

@@ -81,16 +81,15 @@ record VmaConfig(VmConfig config, Map<String, VmaDevice> disks, List<String> ski
   static byte[] file(String config, Map<String, Volume> disks, UnaryOperator<String> deviceName) {
     // A line of the notes must not pass for a hint; the escape reads back as the same note.
     StringBuilder text = new StringBuilder(config.replaceAll("(?m)^" + HINT, "#qmdump%23"));
-    disks.forEach(
-        (key, volume) ->
-            text.append(
-                "%smap:%s:%s:%s:%s:\n"
-                    .formatted(
-                        HINT,
-                        key,
-                        deviceName.apply(key),
-                        volume.id().storage(),
-                        volume.format().word())));
+    disks.forEach((key, volume) ->
+        text.append(
+            "%smap:%s:%s:%s:%s:\n"
+                .formatted(
+                    HINT,
+                    key,
+                    deviceName.apply(key),
+                    volume.id().storage(),
+                    volume.format().word())));
     return text.toString().getBytes(StandardCharsets.UTF_8);
   }
 
@@ -164,14 +163,13 @@ record VmaConfig(VmConfig config, Map<String, VmaDevice> disks, List<String> ski
     }
     VmaDevice device =
         device(fields.group(2), devices)
-            .orElseThrow(
-                () ->
-                    VmaReader.damaged(
-                        archive,
-                        Message.of(
-                            "vma.line.unknown-disk",
-                            "the line '{line}' of its configuration names a disk that it lacks",
-                            quoted)));
+            .orElseThrow(() ->
+                VmaReader.damaged(
+                    archive,
+                    Message.of(
+                        "vma.line.unknown-disk",
+                        "the line '{line}' of its configuration names a disk that it lacks",
+                        quoted)));
     if (isAssigned(device, hints) || hints.containsKey(fields.group(1))) {
       throw VmaReader.damaged(
           archive,

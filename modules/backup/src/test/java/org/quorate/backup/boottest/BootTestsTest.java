@@ -52,10 +52,10 @@ class BootTestsTest {
   private static final String UEFI =
       PLAIN
           + """
-      bios: ovmf
-      efidisk0: disks:100/vm-100-disk-1.raw,efitype=4m
-      tpmstate0: disks:100/vm-100-disk-2.raw,version=v2.0
-      """;
+          bios: ovmf
+          efidisk0: disks:100/vm-100-disk-1.raw,efitype=4m
+          tpmstate0: disks:100/vm-100-disk-2.raw,version=v2.0
+          """;
 
   @TempDir private static Path directory;
   private static BackupHost host;
@@ -252,10 +252,8 @@ class BootTestsTest {
         running ->
             assertThat(running)
                 .hasSize(2)
-                .allSatisfy(
-                    line ->
-                        assertThat(line)
-                            .doesNotContain("absent", "netdev", "vm-100", "qemu-server")));
+                .allSatisfy(line ->
+                    assertThat(line).doesNotContain("absent", "netdev", "vm-100", "qemu-server")));
   }
 
   static final class Daemon implements Progress {

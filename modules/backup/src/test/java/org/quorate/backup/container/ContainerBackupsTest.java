@@ -272,11 +272,10 @@ class ContainerBackupsTest extends WithCopyNode {
     Thread task = Thread.ofVirtual().start(backup);
     try {
       await()
-          .until(
-              () ->
-                  ProcessHandle.current()
-                      .descendants()
-                      .anyMatch(one -> one.info().command().orElse("").endsWith("/rsync")));
+          .until(() ->
+              ProcessHandle.current()
+                  .descendants()
+                  .anyMatch(one -> one.info().command().orElse("").endsWith("/rsync")));
       node.containers.driver().stop(CT, true, Progress.SILENT);
       assertThatThrownBy(backup::get).hasMessageContaining("stopped while it was being copied");
     } finally {
@@ -359,11 +358,10 @@ class ContainerBackupsTest extends WithCopyNode {
     Thread task = Thread.ofVirtual().start(backup);
     try {
       await()
-          .until(
-              () ->
-                  ProcessHandle.current()
-                      .descendants()
-                      .anyMatch(one -> one.info().command().orElse("").endsWith("/tar")));
+          .until(() ->
+              ProcessHandle.current()
+                  .descendants()
+                  .anyMatch(one -> one.info().command().orElse("").endsWith("/tar")));
       node.containers.driver().stop(OTHER, false, Progress.SILENT);
       assertThat(backup).isNotDone();
     } finally {

@@ -96,17 +96,16 @@ class ContainerClonesTest extends WithCopyNode {
     ContainerClones clones = node.containers.clones();
     assertThat(RootOnly.inConfig(clones.check(CT, to(Optional.empty())))).isEmpty();
     node.wiring.store.write(CT, node.config(CT).with("mp1", "/srv,mp=/srv"));
-    assertThatThrownBy(
-            () ->
-                clones.clone(
-                    CT,
-                    to(Optional.empty()),
-                    0,
-                    () -> {
-                      throw new Refused(RootOnly.inConfig(node.config(CT)).toString());
-                    },
-                    GuestPlacement.NONE,
-                    node))
+    assertThatThrownBy(() ->
+            clones.clone(
+                CT,
+                to(Optional.empty()),
+                0,
+                () -> {
+                  throw new Refused(RootOnly.inConfig(node.config(CT)).toString());
+                },
+                GuestPlacement.NONE,
+                node))
         .hasMessage("[mp1 (a bind mount)]");
     assertThat(node.containers.configs().local()).containsExactly(CT);
   }

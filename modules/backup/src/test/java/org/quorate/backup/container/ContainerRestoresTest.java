@@ -153,17 +153,16 @@ class ContainerRestoresTest extends WithCopyNode {
     Path plain =
         node.plainArchive(
             ROOT + "unprivileged: 1\nnet0: name=eth0,bridge=vmbr9,hwaddr=02:00:00:00:00:01\n");
-    assertThatThrownBy(
-            () ->
-                restores.restore(
-                    plain,
-                    CT,
-                    tenant,
-                    plan -> {
-                      throw new Refused(plan.text());
-                    },
-                    GuestPlacement.NONE,
-                    node))
+    assertThatThrownBy(() ->
+            restores.restore(
+                plain,
+                CT,
+                tenant,
+                plan -> {
+                  throw new Refused(plan.text());
+                },
+                GuestPlacement.NONE,
+                node))
         .hasMessageContainingAll("rootfs: pool:0.03125", "bridge=vmbr9")
         .hasMessageNotContaining("02:00:00:00:00:01");
     assertThat(node.containers.configs().local()).isEmpty();

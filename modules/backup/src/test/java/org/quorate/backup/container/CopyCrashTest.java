@@ -194,10 +194,9 @@ class CopyCrashTest extends WithCopyNode {
     Path dump = directory.resolve("store/dump");
     assertThat(CopyNode.names(dump))
         .isNotEmpty()
-        .allSatisfy(
-            name ->
-                assertThat(ContainerArchive.verify(dump.resolve(name), node))
-                    .isEqualTo(BackupArchive.Verification.VERIFIED));
+        .allSatisfy(name ->
+            assertThat(ContainerArchive.verify(dump.resolve(name), node))
+                .isEqualTo(BackupArchive.Verification.VERIFIED));
   }
 
   @Test

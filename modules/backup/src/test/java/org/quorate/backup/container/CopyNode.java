@@ -127,11 +127,10 @@ public final class CopyNode implements Progress {
   /** Runs a script in a directory and returns its output. */
   public static String sh(Path directory, String script) throws IOException {
     Program.Result result =
-        Uninterruptible.get(
-            () ->
-                Program.run(
-                    List.of("sh", "-ec", "cd \"$0\"; " + script, directory.toString()),
-                    Duration.ofMinutes(2)));
+        Uninterruptible.get(() ->
+            Program.run(
+                List.of("sh", "-ec", "cd \"$0\"; " + script, directory.toString()),
+                Duration.ofMinutes(2)));
     assertThat(result.exitCode()).as("%s: %s", script, result.errors()).isZero();
     return result.output().strip();
   }

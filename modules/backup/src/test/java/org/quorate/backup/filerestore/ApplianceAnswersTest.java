@@ -69,14 +69,11 @@ class ApplianceAnswersTest {
                   "dev",
                   "ino",
                   "rdev")
-              .map(
-                  name ->
-                      "st_"
-                          + name
-                          + ": "
-                          + (random.nextInt(20) == 0
-                              ? some("9999999", "-", "x")
-                              : random.nextLong()))
+              .map(name ->
+                  "st_"
+                      + name
+                      + ": "
+                      + (random.nextInt(20) == 0 ? some("9999999", "-", "x") : random.nextLong()))
               .collect(Collectors.joining("\n"));
       try {
         assertThat(Inode.parse(text).size()).isNotNegative();
@@ -102,10 +99,9 @@ class ApplianceAnswersTest {
       MarkedOutput truncated = new MarkedOutput(new ByteArrayInputStream(all, 0, cut), MARK);
       assertThatThrownBy(() -> truncated.copy(out, 17, () -> {})).isInstanceOf(EOFException.class);
     }
-    assertThatThrownBy(
-            () ->
-                new MarkedOutput(new ByteArrayInputStream(all), MARK)
-                    .copy(OutputStream.nullOutputStream(), 16, () -> {}))
+    assertThatThrownBy(() ->
+            new MarkedOutput(new ByteArrayInputStream(all), MARK)
+                .copy(OutputStream.nullOutputStream(), 16, () -> {}))
         .hasMessageContaining("too much");
   }
 

@@ -11,8 +11,8 @@ import org.quorate.testing.property.Property;
 class RunFilesTest {
   private static final String FILE =
       """
-    {"jobs":{"a":{"localTime":"x","due":1,"until":2,"busy":true,"owed":{"100":"n"},"active":[100],"done":[101]}}}
-    """;
+      {"jobs":{"a":{"localTime":"x","due":1,"until":2,"busy":true,"owed":{"100":"n"},"active":[100],"done":[101]}}}
+      """;
 
   @Property(tries = 200)
   void anyDamageIsTolerated(@ForAll String text, @ForAll int position) {

@@ -70,12 +70,12 @@ class DatastoreRestoreTest {
         node.backUp(
             PLAIN
                 + """
-   scsi0: gone:vm-100-disk-1
-   tpmstate0: gone:vm-100-disk-2
-   restoring: planted
-   #qmdump#map:scsi0:drive-scsi0:other:qcow2:
-   #qmdump#map:tpmstate0:drive-tpmstate0-backup:store:raw:
-   """));
+                scsi0: gone:vm-100-disk-1
+                tpmstate0: gone:vm-100-disk-2
+                restoring: planted
+                #qmdump#map:scsi0:drive-scsi0:other:qcow2:
+                #qmdump#map:tpmstate0:drive-tpmstate0-backup:store:raw:
+                """));
     node.requireRestored();
     assertThat(node.volume("scsi0").toString()).startsWith("other:").endsWith(".qcow2");
     assertThat(node.guests.config(VM).text()).doesNotContain("qmdump");

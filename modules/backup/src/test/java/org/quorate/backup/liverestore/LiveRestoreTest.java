@@ -83,10 +83,10 @@ class LiveRestoreTest {
     StoredBackup backup =
         node.backUp(
             """
-   virtio0: store:100/vm-100-disk-0.raw,iothread=1,discard=on
-   scsi0: store:100/vm-100-disk-1.qcow2,iothread=1,mbps=500
-   sata0: other:100/vm-100-disk-2.qcow2,cache=unsafe
-   """);
+            virtio0: store:100/vm-100-disk-0.raw,iothread=1,discard=on
+            scsi0: store:100/vm-100-disk-1.qcow2,iothread=1,mbps=500
+            sata0: other:100/vm-100-disk-2.qcow2,cache=unsafe
+            """);
     node.restore(backup);
     List<VolumeId> old = node.volumes();
     node.begin(backup);
@@ -128,19 +128,18 @@ class LiveRestoreTest {
   }
 
   private void followUntil(String line) {
-    assertThatThrownBy(
-            () ->
-                node.live()
-                    .follow(
-                        VM,
-                        new BackupLog() {
-                          @Override
-                          public void line(String text) {
-                            if (text.startsWith(line)) {
-                              throw new CancellationException();
-                            }
-                          }
-                        }))
+    assertThatThrownBy(() ->
+            node.live()
+                .follow(
+                    VM,
+                    new BackupLog() {
+                      @Override
+                      public void line(String text) {
+                        if (text.startsWith(line)) {
+                          throw new CancellationException();
+                        }
+                      }
+                    }))
         .isInstanceOf(CancellationException.class);
   }
 
@@ -191,11 +190,10 @@ class LiveRestoreTest {
   void aSlowRestoreYieldsToStartsStopsAndANewLimit() throws Exception {
     node.begin(node.backUp(PLAIN), 1024);
     FutureTask<Boolean> first =
-        new FutureTask<>(
-            () -> {
-              node.follow();
-              return true;
-            });
+        new FutureTask<>(() -> {
+          node.follow();
+          return true;
+        });
     Thread.ofPlatform().daemon().start(first);
     for (int round = 0; round < 2; round++) {
       while (!first.isDone()
@@ -382,16 +380,12 @@ class LiveRestoreTest {
         () -> {
           String step =
               StackWalker.getInstance()
-                  .walk(
-                      frames ->
-                          frames
-                              .filter(
-                                  frame ->
-                                      frame
-                                          .getClassName()
-                                          .matches(".*(liverestore.*|Restores|BlockLayer)"))
-                              .map(frame -> frame.getMethodName() + frame.getLineNumber())
-                              .collect(Collectors.joining(" ")));
+                  .walk(frames ->
+                      frames
+                          .filter(frame ->
+                              frame.getClassName().matches(".*(liverestore.*|Restores|BlockLayer)"))
+                          .map(frame -> frame.getMethodName() + frame.getLineNumber())
+                          .collect(Collectors.joining(" ")));
           if (dead.get() || steps.add(step)) {
             dead.set(true);
             throw new OperationGuard.Revoked("the daemon has died");

@@ -97,12 +97,11 @@ record EndedCommand(String name, Work before, Work work) {
     Path place = dir.resolve("node");
     Node node = new Node(this, place, steps);
     List<Path> moments = new ArrayList<>();
-    steps.lookAtEach(
-        () -> {
-          Path moment = dir.resolve("killed-" + (moments.size() + 1));
-          copy(place, moment);
-          moments.add(moment);
-        });
+    steps.lookAtEach(() -> {
+      Path moment = dir.resolve("killed-" + (moments.size() + 1));
+      copy(place, moment);
+      moments.add(moment);
+    });
     assertThat(node.tried(steps)).as(name).isEmpty();
     steps.lookAtEach(() -> {});
     assertThat(moments).as("its steps").hasSizeGreaterThan(2);

@@ -98,11 +98,10 @@ class InterruptedHibernationTest {
                   VM,
                   StartOptions.DEFAULT
                       .withIgnoreLock(true)
-                      .withBeforeRun(
-                          () -> {
-                            view.run();
-                            crash.line("view");
-                          }),
+                      .withBeforeRun(() -> {
+                        view.run();
+                        crash.line("view");
+                      }),
                   crash);
               return true;
             };
@@ -178,12 +177,11 @@ class InterruptedHibernationTest {
     NextDaemon.recoverOnce(next.recovery(), (vmid, what) -> {});
     Journal journal = next.runtime.journal;
     await()
-        .untilAsserted(
-            () -> {
-              journal.recoverNow(
-                  VmOperationKinds.START); // it yields to the cleanup after a killed QEMU
-              assertThat(journal.pending()).isEmpty();
-            });
+        .untilAsserted(() -> {
+          journal.recoverNow(
+              VmOperationKinds.START); // it yields to the cleanup after a killed QEMU
+          assertThat(journal.pending()).isEmpty();
+        });
   }
 
   private void assertRunsWithoutSavedMemory() throws Exception {
@@ -376,11 +374,10 @@ class InterruptedHibernationTest {
         step -> {
           step.run();
           node.runtime().store.write(VM, node.guests.config(VM).without("lock")); // qm unlock
-          blocks.whilePaused(
-              () -> {
-                journal.recoverNow(VmOperationKinds.REATTACH);
-                assertThat(state()).isEqualTo("paused");
-              });
+          blocks.whilePaused(() -> {
+            journal.recoverNow(VmOperationKinds.REATTACH);
+            assertThat(state()).isEqualTo("paused");
+          });
         };
     var options =
         new BackupOptions(

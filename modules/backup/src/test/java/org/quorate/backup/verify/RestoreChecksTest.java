@@ -63,11 +63,10 @@ class RestoreChecksTest {
     assertThat(keptByKeepLast("ds")).hasSize(1);
     assertThat(Verification.all(host.store, RestoreChecks::run, _ -> {}).damaged())
         .singleElement()
-        .satisfies(
-            failure -> {
-              assertThat(failure.backup()).isEqualTo(host.store.list().getLast().toString());
-              assertThat(failure.reason().text()).contains(reason);
-            });
+        .satisfies(failure -> {
+          assertThat(failure.backup()).isEqualTo(host.store.list().getLast().toString());
+          assertThat(failure.reason().text()).contains(reason);
+        });
     assertThat(keptByKeepLast("ds")).hasSize(2);
   }
 

@@ -68,14 +68,9 @@ public final class BackupRestarts extends Restarts {
     assertThat(driver.running(vmid)).as("after the user's stop").isFalse();
 
     driver.startAfterShutdown(vmid, Progress.SILENT);
-    assertThatThrownBy(
-            () ->
-                PendingRestart.reboot(
-                    journal,
-                    forced(driver, vmid, true, true),
-                    vmid,
-                    Duration.ZERO,
-                    Progress.SILENT))
+    assertThatThrownBy(() ->
+            PendingRestart.reboot(
+                journal, forced(driver, vmid, true, true), vmid, Duration.ZERO, Progress.SILENT))
         .isInstanceOf(Crash.class);
     assertThat(recover()).isTrue();
     assertThat(driver.running(vmid)).as("after an interrupted reboot").isTrue();

@@ -143,13 +143,12 @@ class GuestRulesTest {
     Path archive = node.backUp(VM);
     rules(VM).set(LATER);
     WiredBackups failing =
-        beforeWrite(
-            () -> {
-              if (killed) {
-                throw new Restarts.Crash();
-              }
-              throw new Refused("no");
-            });
+        beforeWrite(() -> {
+          if (killed) {
+            throw new Restarts.Crash();
+          }
+          throw new Refused("no");
+        });
     assertThatThrownBy(() -> failing.restores().restore(archive, VM, REPLACE, Progress.SILENT))
         .isInstanceOf(killed ? Restarts.Crash.class : Refused.class);
     assertThat(rules(VM).read()).isEqualTo(killed ? RULES : LATER);
@@ -168,10 +167,9 @@ class GuestRulesTest {
   @Test
   void aKilledCloneLeavesNone() throws Exception {
     WiredBackups dying =
-        beforeWrite(
-            () -> {
-              throw new Restarts.Crash();
-            });
+        beforeWrite(() -> {
+          throw new Restarts.Crash();
+        });
     assertThatThrownBy(() -> dying.clones().clone(VM, cloneTo(Optional.empty()), Progress.SILENT))
         .isInstanceOf(Restarts.Crash.class);
     assertThat(rules(OTHER).read()).isPresent();
@@ -213,15 +211,14 @@ class GuestRulesTest {
     rules(OTHER).set(before);
     AtomicBoolean first = new AtomicBoolean(true);
     WiredBackups failing =
-        beforeWrite(
-            () -> {
-              if (killed) {
-                throw new Restarts.Crash();
-              }
-              if (first.getAndSet(false)) {
-                throw new IOException("no");
-              }
-            });
+        beforeWrite(() -> {
+          if (killed) {
+            throw new Restarts.Crash();
+          }
+          if (first.getAndSet(false)) {
+            throw new IOException("no");
+          }
+        });
     assertThatThrownBy(() -> failing.restores().restore(archive, OTHER, REPLACE, Progress.SILENT))
         .isInstanceOf(killed ? Restarts.Crash.class : IOException.class);
     if (killed) {

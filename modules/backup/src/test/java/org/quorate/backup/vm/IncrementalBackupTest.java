@@ -297,16 +297,15 @@ class IncrementalBackupTest {
             });
     take(
         0,
-        Optional.of(
-            beforeRun -> {
-              node.guests
-                  .driver()
-                  .start(
-                      VM,
-                      StartOptions.DEFAULT.withIgnoreLock(true).withBeforeRun(beforeRun),
-                      Progress.SILENT);
-              return true;
-            }),
+        Optional.of(beforeRun -> {
+          node.guests
+              .driver()
+              .start(
+                  VM,
+                  StartOptions.DEFAULT.withIgnoreLock(true).withBeforeRun(beforeRun),
+                  Progress.SILENT);
+          return true;
+        }),
         log);
     requireStored("scsi0", before);
     requireStored("tpmstate0", tpm);
@@ -450,11 +449,10 @@ class IncrementalBackupTest {
     Set<String> nodes = blocks().nodes();
     node.guestWrites(VM, "scsi0", "-P 2 12M 8M");
     FutureTask<Boolean> slow =
-        new FutureTask<>(
-            () -> {
-              take(64 << 10, Optional.empty(), Progress.SILENT);
-              return true;
-            });
+        new FutureTask<>(() -> {
+          take(64 << 10, Optional.empty(), Progress.SILENT);
+          return true;
+        });
     Thread task = Thread.ofVirtual().start(slow);
     Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> !blocks().jobs().isEmpty());
     assertThat(blocks().execute("query-block-jobs", Map.of()).at("/0/speed").asLong())
@@ -521,10 +519,9 @@ class IncrementalBackupTest {
     start();
     Awaitility.await()
         .atMost(Duration.ofMinutes(1))
-        .until(
-            () ->
-                blocks().execute("query-blockstats", Map.of()).findValues("wr_operations").stream()
-                    .anyMatch(writes -> writes.asLong() > 10));
+        .until(() ->
+            blocks().execute("query-blockstats", Map.of()).findValues("wr_operations").stream()
+                .anyMatch(writes -> writes.asLong() > 10));
     BackupLog log = new BackupLog();
     for (int round = 0; round < 10; round++) {
       node.backUp(VM, "ds", log);

@@ -236,11 +236,10 @@ class VmRoundTripTest {
     expect("efidisk0", "tpmstate0", "ide0", "sata5", "scsi0", "scsi3", "scsi30", "virtio15");
 
     assertThat(roundTrips())
-        .allSatisfy(
-            config ->
-                assertThat(config.text())
-                    .contains("vm-" + COPY + "-cloudinit", "ide1: none", "ide3: store:iso/a.iso")
-                    .doesNotContain("unused", "vm-" + VM));
+        .allSatisfy(config ->
+            assertThat(config.text())
+                .contains("vm-" + COPY + "-cloudinit", "ide1: none", "ide3: store:iso/a.iso")
+                .doesNotContain("unused", "vm-" + VM));
   }
 
   @Test
@@ -337,12 +336,11 @@ class VmRoundTripTest {
     String description = node.guests.config(VM).description();
 
     assertThat(roundTrips())
-        .allSatisfy(
-            config -> {
-              assertThat(config.description()).isEqualTo(description);
-              assertThat(config.values()).doesNotContainKeys("parent", "cores");
-              assertThat(config.snapshots()).isEmpty();
-            });
+        .allSatisfy(config -> {
+          assertThat(config.description()).isEqualTo(description);
+          assertThat(config.values()).doesNotContainKeys("parent", "cores");
+          assertThat(config.snapshots()).isEmpty();
+        });
   }
 
   @ParameterizedTest

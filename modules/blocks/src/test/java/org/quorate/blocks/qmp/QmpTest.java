@@ -55,21 +55,20 @@ class QmpTest {
     server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
     server.bind(UnixDomainSocketAddress.of(socket));
     Thread.ofVirtual()
-        .start(
-            () -> {
-              try (SocketChannel client = server.accept();
-                  BufferedReader in =
-                      new BufferedReader(Channels.newReader(client, StandardCharsets.UTF_8))) {
-                send(client, greeting);
-                for (String line = in.readLine(); line != null; line = in.readLine()) {
-                  JsonNode command = QmpMessage.JSON.readTree(line);
-                  String answer = answers.apply(command);
-                  send(client, answer.replace("ID", command.path("id").toString()));
-                }
-              } catch (IOException gone) {
-                // The test ended the conversation.
-              }
-            });
+        .start(() -> {
+          try (SocketChannel client = server.accept();
+              BufferedReader in =
+                  new BufferedReader(Channels.newReader(client, StandardCharsets.UTF_8))) {
+            send(client, greeting);
+            for (String line = in.readLine(); line != null; line = in.readLine()) {
+              JsonNode command = QmpMessage.JSON.readTree(line);
+              String answer = answers.apply(command);
+              send(client, answer.replace("ID", command.path("id").toString()));
+            }
+          } catch (IOException gone) {
+            // The test ended the conversation.
+          }
+        });
     return socket;
   }
 

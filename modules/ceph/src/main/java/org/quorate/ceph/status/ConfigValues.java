@@ -45,11 +45,10 @@ public final class ConfigValues {
                 .map(one -> one.path("value").asString(""))
                 .findFirst();
       }
-      value.ifPresent(
-          text ->
-              found
-                  .computeIfAbsent(hyphens(section), name -> new LinkedHashMap<>())
-                  .put(hyphens(key), shown.apply(key, text)));
+      value.ifPresent(text ->
+          found
+              .computeIfAbsent(hyphens(section), name -> new LinkedHashMap<>())
+              .put(hyphens(key), shown.apply(key, text)));
     }
     return found;
   }

@@ -163,10 +163,9 @@ public final class BesideCommands implements ToolDefinition {
     List<String> argv =
         new ArrayList<>(List.of("ssh", "-o", "BatchMode=yes", "-o", "HostKeyAlias=" + name));
     host.sshKey(name)
-        .ifPresent(
-            key ->
-                argv.addAll(
-                    List.of("-o", "UserKnownHostsFile=" + key, "-o", "GlobalKnownHostsFile=none")));
+        .ifPresent(key ->
+            argv.addAll(
+                List.of("-o", "UserKnownHostsFile=" + key, "-o", "GlobalKnownHostsFile=none")));
     argv.addAll(List.of("root@" + address, "quorate", "ha"));
     argv.addAll(List.of(command));
     return new ProcessBuilder(argv).inheritIO().start().waitFor();

@@ -116,17 +116,16 @@ final class FirewallText {
             + port(result.dport()));
     result.steps().stream()
         .skip(hidden)
-        .forEach(
-            step ->
-                out.println(
-                    step.endpoint()
-                        + " "
-                        + step.direction()
-                        + ": "
-                        + step.action()
-                        + " ("
-                        + step.reason()
-                        + ")"));
+        .forEach(step ->
+            out.println(
+                step.endpoint()
+                    + " "
+                    + step.direction()
+                    + ": "
+                    + step.action()
+                    + " ("
+                    + step.reason()
+                    + ")"));
     result.notes().forEach(note -> out.println("Note: " + note));
     out.println("ACTION: " + result.action());
     return 0;

@@ -91,15 +91,14 @@ public final class ConfigText {
   private static void values(CommandSession session, String indent, Map<?, ?> values) {
     SortedMap<String, Object> sorted = new TreeMap<>();
     values.forEach((key, value) -> sorted.put(text(key), value == null ? "" : value));
-    sorted.forEach(
-        (key, value) -> {
-          if (value instanceof Map<?, ?> parts) {
-            session.out().println(indent + key + ":");
-            values(session, indent + "\t", parts);
-          } else {
-            session.out().println(indent + key + ": " + text(value).replace("\n", "%0A"));
-          }
-        });
+    sorted.forEach((key, value) -> {
+      if (value instanceof Map<?, ?> parts) {
+        session.out().println(indent + key + ":");
+        values(session, indent + "\t", parts);
+      } else {
+        session.out().println(indent + key + ": " + text(value).replace("\n", "%0A"));
+      }
+    });
   }
 
   /** Whether the option of {@link #offerVerbose} is on. */

@@ -39,11 +39,10 @@ public final class OfflineCommands {
               case "quorate" -> quorate();
               default -> pvecm();
             });
-    line.setExecutionExceptionHandler(
-        (failure, command, parsed) -> {
-          System.err.println(ErrorText.describe(failure));
-          return FAILED;
-        });
+    line.setExecutionExceptionHandler((failure, command, parsed) -> {
+      System.err.println(ErrorText.describe(failure));
+      return FAILED;
+    });
     int code = line.execute(Arrays.copyOfRange(args, 1, args.length));
     System.out.flush();
     System.exit(code);

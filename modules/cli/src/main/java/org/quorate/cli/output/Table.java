@@ -39,11 +39,10 @@ public record Table(List<String> header, List<List<String>> rows) {
   private int[] widths(int columns) {
     int[] widths =
         IntStream.range(0, header.size())
-            .map(
-                column ->
-                    Math.max(
-                        header.get(column).length(),
-                        rows.stream().mapToInt(row -> row.get(column).length()).max().orElse(0)))
+            .map(column ->
+                Math.max(
+                    header.get(column).length(),
+                    rows.stream().mapToInt(row -> row.get(column).length()).max().orElse(0)))
             .toArray();
     int others = IntStream.of(widths).sum() - widths[widths.length - 1] + 3 * widths.length + 1;
     int last = Math.max(MIN_LAST_COLUMN, columns - others);

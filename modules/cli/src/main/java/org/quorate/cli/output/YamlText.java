@@ -30,17 +30,15 @@ public final class YamlText {
     switch (value) {
       case Map<?, ?> object when !object.isEmpty() ->
           new TreeMap<>(object)
-              .forEach(
-                  (key, one) -> {
-                    start(out, depth).append(key(key.toString())).append(':');
-                    add(out, one, depth + 1);
-                  });
-      case List<?> list when !list.isEmpty() ->
-          list.forEach(
-              one -> {
-                start(out, depth).append('-');
+              .forEach((key, one) -> {
+                start(out, depth).append(key(key.toString())).append(':');
                 add(out, one, depth + 1);
               });
+      case List<?> list when !list.isEmpty() ->
+          list.forEach(one -> {
+            start(out, depth).append('-');
+            add(out, one, depth + 1);
+          });
       case null, default -> out.append(' ').append(SCALARS.writeValueAsString(value));
     }
   }

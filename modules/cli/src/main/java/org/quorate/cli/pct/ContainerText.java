@@ -27,14 +27,13 @@ final class ContainerText {
     StringBuilder lines = new StringBuilder(line("VMID", "Status", "Lock", "Name"));
     JsonData.readList(answer, StatusRow.class).stream()
         .sorted(Comparator.comparing(StatusRow::vmid))
-        .forEach(
-            row ->
-                lines.append(
-                    line(
-                        row.vmid().toString(),
-                        row.status(),
-                        row.held().isPresent() ? "held" : row.lock().orElse(""),
-                        row.name())));
+        .forEach(row ->
+            lines.append(
+                line(
+                    row.vmid().toString(),
+                    row.status(),
+                    row.held().isPresent() ? "held" : row.lock().orElse(""),
+                    row.name())));
     session.out().print(lines);
     return 0;
   }

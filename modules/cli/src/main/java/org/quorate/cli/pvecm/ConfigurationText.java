@@ -33,13 +33,12 @@ public final class ConfigurationText {
   static String of(CommandSession session) {
     return ask(session, "/nodes/" + session.node() + "/quorate/clusterfs", Map.of())
         .map(answer -> JsonData.read(answer, ClusterFsReport.class))
-        .map(
-            status ->
-                section(status)
-                    + space(session, status)
-                    + clocks(session)
-                    + unapplied(session)
-                    + notices(session))
+        .map(status ->
+            section(status)
+                + space(session, status)
+                + clocks(session)
+                + unapplied(session)
+                + notices(session))
         .orElse("");
   }
 
@@ -86,11 +85,9 @@ public final class ConfigurationText {
             .map(answer -> JsonData.read(answer, HealthAnswer.class).findings())
             .stream()
             .flatMap(List::stream)
-            .map(
-                finding ->
-                    "%s: %s\n  %s"
-                        .formatted(
-                            JsonData.of(finding.status()), finding.title(), finding.remedy())));
+            .map(finding ->
+                "%s: %s\n  %s"
+                    .formatted(JsonData.of(finding.status()), finding.title(), finding.remedy())));
   }
 
   private static String clocks(CommandSession session) {
@@ -106,12 +103,11 @@ public final class ConfigurationText {
     return titled(
         "Configuration notices",
         rows(session, "/cluster/quorate/notices", FileNoticeRow.class)
-            .map(
-                notice ->
-                    notice.file()
-                        + (notice.line() == 0 ? "" : " line " + notice.line())
-                        + ": "
-                        + notice.reason()));
+            .map(notice ->
+                notice.file()
+                    + (notice.line() == 0 ? "" : " line " + notice.line())
+                    + ": "
+                    + notice.reason()));
   }
 
   private static String section(ClusterFsReport status) {

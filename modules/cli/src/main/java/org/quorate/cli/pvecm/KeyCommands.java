@@ -34,11 +34,10 @@ final class KeyCommands {
         session,
         arguments,
         ApiCommand.of("apiver", Verb.GET, "/cluster/config/apiversion")
-            .show(
-                (here, answer, parsed) -> {
-                  here.out().println(answer);
-                  return 0;
-                }));
+            .show((here, answer, parsed) -> {
+              here.out().println(answer);
+              return 0;
+            }));
     pvecm.addSubcommand("keygen", keygen(session));
     pvecm.addSubcommand("updatecerts", updatecerts(session));
     pvecm.addSubcommand("mtunnel", mtunnel(session));

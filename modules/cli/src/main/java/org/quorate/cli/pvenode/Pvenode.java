@@ -97,9 +97,8 @@ public final class Pvenode implements ToolDefinition {
         session,
         List.of(),
         ApiCommand.of("list", Verb.GET, NODE + "/tasks")
-            .table(
-                (here, answer, parsed) ->
-                    FormatOptions.of(parsed, TASK_COLUMNS).show(here, answer, parsed))
+            .table((here, answer, parsed) ->
+                FormatOptions.of(parsed, TASK_COLUMNS).show(here, answer, parsed))
             .example("pvenode task list --errors --vmid 100"),
         ApiCommand.of("log", Verb.GET, NODE + "/tasks/{upid}/log")
             .arguments("upid")

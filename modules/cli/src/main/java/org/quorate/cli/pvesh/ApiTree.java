@@ -74,9 +74,8 @@ final class ApiTree {
       throw new InvalidInput("API path '" + Quoted.of(path) + "' does not exist: see 'pvesh ls /'");
     }
     Map<String, Child> children = new LinkedHashMap<>();
-    templates.forEach(
-        (name, marks) ->
-            names(path, name).forEach(one -> children.putIfAbsent(one, new Child(one, marks))));
+    templates.forEach((name, marks) ->
+        names(path, name).forEach(one -> children.putIfAbsent(one, new Child(one, marks))));
     return List.copyOf(children.values());
   }
 

@@ -141,9 +141,8 @@ public final class Pvesh implements ToolDefinition {
       return output.show(
           session,
           children.stream()
-              .map(
-                  child ->
-                      new TreeMap<>(Map.of("capabilities", child.marks(), "name", child.name())))
+              .map(child ->
+                  new TreeMap<>(Map.of("capabilities", child.marks(), "name", child.name())))
               .toList(),
           parsed);
     }

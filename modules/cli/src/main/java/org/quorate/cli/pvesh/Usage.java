@@ -67,12 +67,11 @@ final class Usage {
     }
     MethodTable table = new MethodTable(List.of(session::methods));
     List<String> lines = new ArrayList<>();
-    Pvesh.VERBS.forEach(
-        (command, verb) -> {
-          if (only.isEmpty() || only.equals(command)) {
-            lines.addAll(lines(table, command, verb, path, verbose));
-          }
-        });
+    Pvesh.VERBS.forEach((command, verb) -> {
+      if (only.isEmpty() || only.equals(command)) {
+        lines.addAll(lines(table, command, verb, path, verbose));
+      }
+    });
     if (lines.isEmpty()) {
       throw new InvalidInput(
           "there is no method" + (only.isEmpty() ? "" : " '" + only + "'") + " at '" + path + "'");

@@ -51,43 +51,36 @@ final class MaintenanceCommands {
         "File system:",
         status
             .total()
-            .map(
-                total ->
-                    ByteSize.text(status.used().orElse(0L))
-                        + " of "
-                        + ByteSize.text(total)
-                        + " used")
+            .map(total ->
+                ByteSize.text(status.used().orElse(0L)) + " of " + ByteSize.text(total) + " used")
             .orElse("unknown: see 'pvesm status'"));
     String health =
         status
             .damaged()
-            .map(
-                damaged ->
-                    " (%d damaged, %d not verified yet)"
-                        .formatted(damaged, status.unverified().orElse(0)))
+            .map(damaged ->
+                " (%d damaged, %d not verified yet)"
+                    .formatted(damaged, status.unverified().orElse(0)))
             .orElse("");
     out.printf(
         FACT, "Backups:", status.backups().map(count -> count + health).orElse("not counted yet"));
     status
         .usage()
-        .ifPresent(
-            usage ->
-                out.printf(
-                    FACT,
-                    "Data:",
-                    "%s stored as %s, counted at %s"
-                        .formatted(
-                            ByteSize.text(usage.logical()),
-                            ByteSize.text(usage.stored()),
-                            time(usage.time()))));
+        .ifPresent(usage ->
+            out.printf(
+                FACT,
+                "Data:",
+                "%s stored as %s, counted at %s"
+                    .formatted(
+                        ByteSize.text(usage.logical()),
+                        ByteSize.text(usage.stored()),
+                        time(usage.time()))));
     status
         .deduplication()
-        .ifPresent(
-            factor ->
-                out.printf(
-                    FACT,
-                    "Deduplication:",
-                    String.format(Locale.ROOT, "%.1f, including compression", factor)));
+        .ifPresent(factor ->
+            out.printf(
+                FACT,
+                "Deduplication:",
+                String.format(Locale.ROOT, "%.1f, including compression", factor)));
     status.syncTo().ifPresent(target -> out.printf(FACT, "Sync target:", target));
     if (!status.jobs().isEmpty()) {
       out.println();

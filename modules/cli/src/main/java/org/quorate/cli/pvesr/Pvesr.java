@@ -113,15 +113,11 @@ public final class Pvesr implements ToolDefinition {
   private static ApiCommand onGuestsNode(CommandSession session, String name, String method) {
     return ApiCommand.of(name, Verb.POST, "/nodes/{node}/quorate/" + method)
         .arguments("vmid")
-        .calling(
-            (given, _) -> {
-              String path =
-                  "/nodes/"
-                      + nodeFor(session, given.getOrDefault("vmid", ""))
-                      + "/quorate/"
-                      + method;
-              return TaskFollower.show(session, session.calls().call(Verb.POST, path, given));
-            });
+        .calling((given, _) -> {
+          String path =
+              "/nodes/" + nodeFor(session, given.getOrDefault("vmid", "")) + "/quorate/" + method;
+          return TaskFollower.show(session, session.calls().call(Verb.POST, path, given));
+        });
   }
 
   /** The guest's node if it is online, and otherwise this one. */
@@ -135,9 +131,8 @@ public final class Pvesr implements ToolDefinition {
             ReportedGuest.class)
         .stream()
         .filter(guest -> vmid.equals(guest.vmid().toString()))
-        .filter(
-            guest ->
-                nodes.stream().anyMatch(node -> node.node().equals(guest.node()) && node.online()))
+        .filter(guest ->
+            nodes.stream().anyMatch(node -> node.node().equals(guest.node()) && node.online()))
         .map(guest -> guest.node().value())
         .findFirst()
         .orElse(session.node().value());

@@ -144,13 +144,11 @@ final class UserCommands {
             .arguments("userid", "tokenid")
             .described(
                 "Show the effective privileges of a token on each path; 1 means that a privilege propagates.")
-            .querying(
-                (given, path) -> {
-                  Map<String, String> parameters = new HashMap<>(given);
-                  parameters.put(
-                      "userid", given.get("userid") + "!" + parameters.remove("tokenid"));
-                  return session.calls().call(Verb.GET, path, parameters);
-                })
+            .querying((given, path) -> {
+              Map<String, String> parameters = new HashMap<>(given);
+              parameters.put("userid", given.get("userid") + "!" + parameters.remove("tokenid"));
+              return session.calls().call(Verb.GET, path, parameters);
+            })
             .table());
     return token;
   }

@@ -53,15 +53,14 @@ final class AgentCommands {
         ApiCommand.of("passwd", Verb.POST, AGENT + "/set-user-password")
             .arguments("vmid", "username")
             .asked("password")
-            .calling(
-                (given, path) -> {
-                  Map<String, String> call = new LinkedHashMap<>(given);
-                  if (!call.containsKey("password")) {
-                    call.put("password", session.secret("New password: "));
-                  }
-                  session.calls().call(Verb.POST, path, call);
-                  return 0;
-                }));
+            .calling((given, path) -> {
+              Map<String, String> call = new LinkedHashMap<>(given);
+              if (!call.containsKey("password")) {
+                call.put("password", session.secret("New password: "));
+              }
+              session.calls().call(Verb.POST, path, call);
+              return 0;
+            }));
     guest.addSubcommand("exec", exec(session));
     return guest;
   }

@@ -41,11 +41,10 @@ final class DiskCommands {
         ApiCommand.of("importovf", Verb.POST, GUEST + "/quorate/importovf")
             .arguments("vmid", "manifest", "storage")
             .converted("manifest", DiskCommands::whole)
-            .show(
-                (here, answer, parsed) ->
-                    answer instanceof Map<?, ?> dryRun
-                        ? ConfigText.config(here, dryRun, parsed)
-                        : TaskFollower.show(here, answer))
+            .show((here, answer, parsed) ->
+                answer instanceof Map<?, ?> dryRun
+                    ? ConfigText.config(here, dryRun, parsed)
+                    : TaskFollower.show(here, answer))
             .example("qm importovf 100 web.ovf local-lvm"),
         rescan("qm rescan"));
   }

@@ -24,17 +24,16 @@ final class GuestText {
     row(lines, "VMID", "NAME", "STATUS", "MEM(MB)", "BOOTDISK(GB)", "PID", "");
     JsonData.readList(answer, StatusRow.class).stream()
         .sorted(Comparator.comparing(StatusRow::vmid))
-        .forEach(
-            guest ->
-                row(
-                    lines,
-                    guest.vmid().toString(),
-                    guest.name(),
-                    status(guest),
-                    Long.toString(Math.round(guest.maxmem() / MIB)),
-                    String.format(Locale.ROOT, "%.2f", guest.maxdisk() / GIB),
-                    guest.pid().orElse(0L).toString(),
-                    guest.statusReason().map(reason -> " " + reason).orElse("")));
+        .forEach(guest ->
+            row(
+                lines,
+                guest.vmid().toString(),
+                guest.name(),
+                status(guest),
+                Long.toString(Math.round(guest.maxmem() / MIB)),
+                String.format(Locale.ROOT, "%.2f", guest.maxdisk() / GIB),
+                guest.pid().orElse(0L).toString(),
+                guest.statusReason().map(reason -> " " + reason).orElse("")));
     session.out().print(lines);
     return 0;
   }

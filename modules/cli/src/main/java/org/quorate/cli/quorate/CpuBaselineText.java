@@ -15,16 +15,15 @@ final class CpuBaselineText {
     session.out().println(model.type());
     model
         .lacking()
-        .forEach(
-            (node, flags) ->
-                session
-                    .out()
-                    .println(
-                        node
-                            + " lacks these CPU flags for "
-                            + model.next()
-                            + ": "
-                            + String.join(" ", flags)));
+        .forEach((node, flags) ->
+            session
+                .out()
+                .println(
+                    node
+                        + " lacks these CPU flags for "
+                        + model.next()
+                        + ": "
+                        + String.join(" ", flags)));
     model.silent().forEach(node -> session.err().println(node + " did not report its CPU flags"));
     return 0;
   }

@@ -194,15 +194,13 @@ final class MigratableCommand {
 
   private static void explain(
       CommandSession session, Row row, Map<String, MigrationReasons> nodes, String verdict) {
-    nodes.forEach(
-        (node, told) -> {
-          for (Message reason : told.reasons()) {
-            session
-                .out()
-                .println(
-                    "%s %s %s %s: %s"
-                        .formatted(row.type().label(), row.vmid(), verdict, node, reason));
-          }
-        });
+    nodes.forEach((node, told) -> {
+      for (Message reason : told.reasons()) {
+        session
+            .out()
+            .println(
+                "%s %s %s %s: %s".formatted(row.type().label(), row.vmid(), verdict, node, reason));
+      }
+    });
   }
 }

@@ -184,12 +184,11 @@ final class ValidateCommand {
     }
     status
         .leftovers()
-        .forEach(
-            vmid ->
-                out.println(
-                    "What remains of test VM "
-                        + vmid
-                        + " will be removed when all nodes and storages are available."));
+        .forEach(vmid ->
+            out.println(
+                "What remains of test VM "
+                    + vmid
+                    + " will be removed when all nodes and storages are available."));
     return exitCode(status);
   }
 
@@ -201,12 +200,11 @@ final class ValidateCommand {
               "%-13s %s".formatted(result.check().word(), result.subject()), _ -> new HashMap<>());
       result
           .nodes()
-          .forEach(
-              node ->
-                  row.merge(
-                      node,
-                      result.outcome(),
-                      (one, other) -> one == ValidationOutcome.FAILED ? one : other));
+          .forEach(node ->
+              row.merge(
+                  node,
+                  result.outcome(),
+                  (one, other) -> one == ValidationOutcome.FAILED ? one : other));
     }
     String label = "%-" + rows.keySet().stream().mapToInt(String::length).max().orElse(1) + "s";
     BiConsumer<String, Function<NodeName, String>> line =
@@ -214,19 +212,16 @@ final class ValidateCommand {
             out.println(
                 (label.formatted(name)
                         + status.nodes().stream()
-                            .map(
-                                node ->
-                                    ("  %-" + Math.max(10, node.value().length()) + "s")
-                                        .formatted(cell.apply(node)))
+                            .map(node ->
+                                ("  %-" + Math.max(10, node.value().length()) + "s")
+                                    .formatted(cell.apply(node)))
                             .collect(Collectors.joining()))
                     .stripTrailing());
     line.accept("CHECK", NodeName::value);
-    rows.forEach(
-        (name, cells) ->
-            line.accept(
-                name,
-                node ->
-                    Optional.ofNullable(cells.get(node)).map(ValidateCommand::word).orElse("-")));
+    rows.forEach((name, cells) ->
+        line.accept(
+            name,
+            node -> Optional.ofNullable(cells.get(node)).map(ValidateCommand::word).orElse("-")));
   }
 
   private static String word(ValidationOutcome outcome) {
@@ -262,11 +257,10 @@ final class ValidateCommand {
     out.println();
     status
         .results()
-        .forEach(
-            result ->
-                out.printf(
-                    "%-11s %s [%s]%n",
-                    word(result.outcome()), result.line(), Words.list(result.nodes())));
+        .forEach(result ->
+            out.printf(
+                "%-11s %s [%s]%n",
+                word(result.outcome()), result.line(), Words.list(result.nodes())));
     return 0;
   }
 }

@@ -163,9 +163,8 @@ public final class ApiCommand {
 
   /** Prints the answer as {@code pvesh} does, with the {@link FormatOptions}. */
   public ApiCommand table() {
-    return table(
-        (session, answer, parsed) ->
-            FormatOptions.of(parsed, ListColumns.of(verb, path)).show(session, answer, parsed));
+    return table((session, answer, parsed) ->
+        FormatOptions.of(parsed, ListColumns.of(verb, path)).show(session, answer, parsed));
   }
 
   /** As {@link #table()}, with a renderer of text that applies these options itself. */

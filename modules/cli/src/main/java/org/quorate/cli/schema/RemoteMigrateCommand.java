@@ -26,10 +26,9 @@ public final class RemoteMigrateCommand {
         .eitherWay(TARGET_ID)
         .eitherWay(ENDPOINT)
         .asked(ENDPOINT)
-        .calling(
-            (given, path) ->
-                TaskFollower.show(
-                    session, session.calls().call(Verb.POST, path, parameters(given, session))))
+        .calling((given, path) ->
+            TaskFollower.show(
+                session, session.calls().call(Verb.POST, path, parameters(given, session))))
         .example(command + (type == GuestType.VM ? " site-b --online" : " site-b --restart"))
         .example(command + " 300 - --target-storage tank --target-bridge vmbr0 < endpoint.txt");
   }

@@ -109,17 +109,14 @@ public final class UpdateCommands {
                       : packages.size()
                           + (packages.size() == 1 ? " package, " : " packages, ")
                           + (reboot ? "reboot" : "no reboot")));
-      packages.forEach(
-          one ->
-              out.println(
-                  "     %s %s"
-                      .formatted(
-                          one.name(),
-                          one.version().isEmpty()
-                              ? "is removed"
-                              : (one.old().isEmpty() ? "(new)" : one.old())
-                                  + " -> "
-                                  + one.version())));
+      packages.forEach(one ->
+          out.println(
+              "     %s %s"
+                  .formatted(
+                      one.name(),
+                      one.version().isEmpty()
+                          ? "is removed"
+                          : (one.old().isEmpty() ? "(new)" : one.old()) + " -> " + one.version())));
       for (UpdatePlanGuest guest : node.guests()) {
         out.println(
             "     "

@@ -52,16 +52,15 @@ class ClientSessionTest {
     try (ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
       server.bind(address);
       var answering =
-          CompletableFuture.runAsync(
-              () -> {
-                try (SocketChannel peer = server.accept()) {
-                  daemon.answer(
-                      new DataInputStream(Channels.newInputStream(peer)),
-                      new DataOutputStream(Channels.newOutputStream(peer)));
-                } catch (IOException failed) {
-                  throw new IllegalStateException(failed);
-                }
-              });
+          CompletableFuture.runAsync(() -> {
+            try (SocketChannel peer = server.accept()) {
+              daemon.answer(
+                  new DataInputStream(Channels.newInputStream(peer)),
+                  new DataOutputStream(Channels.newOutputStream(peer)));
+            } catch (IOException failed) {
+              throw new IllegalStateException(failed);
+            }
+          });
       try (SocketChannel channel = SocketChannel.open(address)) {
         int code = new ClientSession(channel).run(argv);
         answering.join();

@@ -100,19 +100,17 @@ public final class AcmeCertificates {
         orderedBy.isPresent() && node.tree().exists(AcmeAccount.pathOf(orderedBy.get()));
     AcmeAccount account =
         AcmeAccount.read(node.tree(), known ? orderedBy.get() : node.options().account());
-    return task(
-        log -> {
-          host.network().client(account.directory()).revoke(account, certificate);
-          log.line("revoked the certificate " + Fingerprint.of(certificate).value());
-          files.exclusively(
-              () -> {
-                if (node.certificateText().equals(present)) {
-                  files.removeCustom();
-                  node.tree().remove(node.attemptPath());
-                  log.line("port 8006 now uses the certificate from the cluster CA");
-                }
-              });
-        });
+    return task(log -> {
+      host.network().client(account.directory()).revoke(account, certificate);
+      log.line("revoked the certificate " + Fingerprint.of(certificate).value());
+      files.exclusively(() -> {
+        if (node.certificateText().equals(present)) {
+          files.removeCustom();
+          node.tree().remove(node.attemptPath());
+          log.line("port 8006 now uses the certificate from the cluster CA");
+        }
+      });
+    });
   }
 
   private String presentCertificate() throws IOException {
@@ -146,39 +144,35 @@ public final class AcmeCertificates {
   private TaskBody replace(String present) throws IOException {
     OrderPlan plan = node.plan();
     plan.domains().values().forEach(plugin -> node.requireUsable(plugin, host.hooks()));
-    return task(
-        log -> {
-          log.line(
-              "ordering a certificate for "
-                  + String.join(", ", plan.names())
-                  + " with account "
-                  + plan.accountName());
-          records.removeAll(log);
-          KeyPair key = KeyPairs.rsa(KeyPairs.NODE_BITS);
-          List<X509Certificate> chain =
-              host.network()
-                  .client(plan.account().directory())
-                  .order(plan, key, () -> new ChallengeResponse(host.port(), records, log), log);
-          if (chain.isEmpty() || !CertificateNames.of(chain.getFirst()).containsAll(plan.names())) {
-            throw new ExplainedIOException(
-                Message.of(
-                    "acme.wrong-certificate",
-                    "the CA returned no certificate for all ordered domains"));
-          }
-          Uninterruptible.run(
-              () ->
-                  pending.save(
-                      key.getPrivate(),
-                      ManagedCertificate.text(plan.accountName(), chain),
-                      present));
-          try {
-            install(log);
-          } catch (IOException unwritable) {
-            log.warn(
-                "the certificate is issued, and will be installed when /etc/pve is writable: "
-                    + ErrorText.describe(unwritable));
-          }
-        });
+    return task(log -> {
+      log.line(
+          "ordering a certificate for "
+              + String.join(", ", plan.names())
+              + " with account "
+              + plan.accountName());
+      records.removeAll(log);
+      KeyPair key = KeyPairs.rsa(KeyPairs.NODE_BITS);
+      List<X509Certificate> chain =
+          host.network()
+              .client(plan.account().directory())
+              .order(plan, key, () -> new ChallengeResponse(host.port(), records, log), log);
+      if (chain.isEmpty() || !CertificateNames.of(chain.getFirst()).containsAll(plan.names())) {
+        throw new ExplainedIOException(
+            Message.of(
+                "acme.wrong-certificate",
+                "the CA returned no certificate for all ordered domains"));
+      }
+      Uninterruptible.run(() ->
+          pending.save(
+              key.getPrivate(), ManagedCertificate.text(plan.accountName(), chain), present));
+      try {
+        install(log);
+      } catch (IOException unwritable) {
+        log.warn(
+            "the certificate is issued, and will be installed when /etc/pve is writable: "
+                + ErrorText.describe(unwritable));
+      }
+    });
   }
 
   private void install(Progress log) throws IOException {

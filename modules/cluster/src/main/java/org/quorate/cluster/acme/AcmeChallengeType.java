@@ -33,10 +33,8 @@ public record AcmeChallengeType(String id, String name, String type, AcmeSchema 
             new AcmeSchema(fields)));
     hooks
         .names()
-        .forEach(
-            hook ->
-                types.add(
-                    new AcmeChallengeType(hook, hook, AcmePlugin.DNS, new AcmeSchema(Map.of()))));
+        .forEach(hook ->
+            types.add(new AcmeChallengeType(hook, hook, AcmePlugin.DNS, new AcmeSchema(Map.of()))));
     return types;
   }
 }

@@ -123,10 +123,9 @@ public record AcmeNode(Tree tree, NodeName name) {
     if (dns.needsHook()) {
       hooks
           .problem(dns.api())
-          .ifPresent(
-              why -> {
-                throw new Refused(why);
-              });
+          .ifPresent(why -> {
+            throw new Refused(why);
+          });
     } else {
       var unused = UpdateSettings.of(dns.data());
     }

@@ -83,29 +83,27 @@ final class PendingCertificate {
               "the issued certificate in {file} was damaged: order it again",
               file.toString()));
     }
-    certificates.exclusively(
-        () -> {
-          String present = node.certificateText();
-          if (!present.equals(stored.chain())
-              && !TextDigest.of(present).equals(stored.replaces())) {
-            throw discard(
-                Message.of(
-                    "acme.superseded",
-                    "the issued certificate was discarded, because the node's certificate was"
-                        + " replaced or removed during the order"));
-          }
-          node.tree()
-              .apply(
-                  new Batch()
-                      .replace(node.path("pveproxy-ssl.key"), stored.key())
-                      .replace(node.certificatePath(), stored.chain())
-                      .replace(
-                          node.attemptPath(),
-                          StoredJson.text(
-                              new RenewalAttempt(
-                                  issued.fingerprint(), now.getEpochSecond(), 0, null))));
-          Files.delete(file);
-        });
+    certificates.exclusively(() -> {
+      String present = node.certificateText();
+      if (!present.equals(stored.chain()) && !TextDigest.of(present).equals(stored.replaces())) {
+        throw discard(
+            Message.of(
+                "acme.superseded",
+                "the issued certificate was discarded, because the node's certificate was"
+                    + " replaced or removed during the order"));
+      }
+      node.tree()
+          .apply(
+              new Batch()
+                  .replace(node.path("pveproxy-ssl.key"), stored.key())
+                  .replace(node.certificatePath(), stored.chain())
+                  .replace(
+                      node.attemptPath(),
+                      StoredJson.text(
+                          new RenewalAttempt(
+                              issued.fingerprint(), now.getEpochSecond(), 0, null))));
+      Files.delete(file);
+    });
     return issued;
   }
 

@@ -42,18 +42,17 @@ public record ClockFinding(NodeName node, ClockOffset.Level level, Message probl
                   offset(own))));
     }
     List<ClockFinding> findings = new ArrayList<>();
-    wrong.forEach(
-        other ->
-            findings.add(
-                new ClockFinding(
+    wrong.forEach(other ->
+        findings.add(
+            new ClockFinding(
+                other.getKey(),
+                other.getValue().level(),
+                Message.of(
+                    "finding.clocks.other",
+                    "the clock of {node} is {offset} {other}'s",
                     other.getKey(),
-                    other.getValue().level(),
-                    Message.of(
-                        "finding.clocks.other",
-                        "the clock of {node} is {offset} {other}'s",
-                        other.getKey(),
-                        offset(other.getValue()),
-                        self))));
+                    offset(other.getValue()),
+                    self))));
     return findings;
   }
 

@@ -196,16 +196,14 @@ public final class ClockMonitor {
     return new ClockReport(
         clock.millis(),
         offsets.entrySet().stream()
-            .map(
-                other ->
-                    new ClockReport.PeerClock(
-                        other.getKey(), other.getValue().aheadMs(), other.getValue().errorMs()))
+            .map(other ->
+                new ClockReport.PeerClock(
+                    other.getKey(), other.getValue().aheadMs(), other.getValue().errorMs()))
             .toList(),
         findings().stream()
-            .map(
-                finding ->
-                    new ClockReport.ClockProblem(
-                        finding.node(), finding.level().label(), finding.sentence()))
+            .map(finding ->
+                new ClockReport.ClockProblem(
+                    finding.node(), finding.level().label(), finding.sentence()))
             .toList());
   }
 

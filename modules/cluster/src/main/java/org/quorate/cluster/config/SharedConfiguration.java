@@ -29,12 +29,11 @@ public final class SharedConfiguration implements CorosyncConfiguration {
   public CorosyncConf read() throws IOException {
     return files
         .conf()
-        .orElseThrow(
-            () ->
-                new Refused(
-                    Message.of(
-                        "cluster.not-created",
-                        "this node is not in a cluster: create one with 'pvecm create'")));
+        .orElseThrow(() ->
+            new Refused(
+                Message.of(
+                    "cluster.not-created",
+                    "this node is not in a cluster: create one with 'pvecm create'")));
   }
 
   @Override

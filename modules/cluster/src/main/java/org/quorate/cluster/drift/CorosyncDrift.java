@@ -62,13 +62,12 @@ record CorosyncDrift(ClusterFiles files, Running running) {
         VoteQuorum votes = VoteQuorum.connect()) {
       votes
           .info(cfg.localNodeId())
-          .ifPresent(
-              info -> {
-                for (String option : ConfKeys.START_OPTIONS) {
-                  VoteFlag flag = VoteFlag.valueOf(option.toUpperCase(Locale.ROOT));
-                  keys.put(ConfKeys.FLAGS + option, info.has(flag) ? "1" : "0");
-                }
-              });
+          .ifPresent(info -> {
+            for (String option : ConfKeys.START_OPTIONS) {
+              VoteFlag flag = VoteFlag.valueOf(option.toUpperCase(Locale.ROOT));
+              keys.put(ConfKeys.FLAGS + option, info.has(flag) ? "1" : "0");
+            }
+          });
     }
     return keys;
   }

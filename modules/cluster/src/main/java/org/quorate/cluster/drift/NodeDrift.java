@@ -133,13 +133,12 @@ public final class NodeDrift {
     }
     sinceNs.keySet().retainAll(found.keySet());
     List<Drift> lasting = new ArrayList<>();
-    found.forEach(
-        (observed, drift) -> {
-          if (IMMEDIATE.contains(drift.kind())
-              || now - sinceNs.computeIfAbsent(observed, _ -> now) >= SETTLING.toNanos()) {
-            lasting.add(drift);
-          }
-        });
+    found.forEach((observed, drift) -> {
+      if (IMMEDIATE.contains(drift.kind())
+          || now - sinceNs.computeIfAbsent(observed, _ -> now) >= SETTLING.toNanos()) {
+        lasting.add(drift);
+      }
+    });
     return lasting;
   }
 

@@ -74,12 +74,11 @@ public final class FileHistory {
         boolean otherGuest =
             guest && (afterGap || versions.filter(Versions::replacesGuest).isPresent());
         Optional<String> diff =
-            view.map(
-                shown ->
-                    versions
-                        .filter(both -> !otherGuest)
-                        .map(both -> difference(path, both.through(shown)))
-                        .orElse(""));
+            view.map(shown ->
+                versions
+                    .filter(both -> !otherGuest)
+                    .map(both -> difference(path, both.through(shown)))
+                    .orElse(""));
         rows.add(FileChangeRow.of(entry, mayName, diff));
         if (otherGuest || (guest && entry.kind().equals("created"))) {
           break;
@@ -120,11 +119,10 @@ public final class FileHistory {
     private static Optional<String> guestUuid(byte @Nullable [] file) {
       return Optional.ofNullable(file)
           .flatMap(bytes -> GuestSummary.parse(FileText.of(bytes).text()).get("smbios1"))
-          .flatMap(
-              smbios ->
-                  Arrays.stream(smbios.split(","))
-                      .filter(part -> part.startsWith("uuid="))
-                      .findFirst());
+          .flatMap(smbios ->
+              Arrays.stream(smbios.split(","))
+                  .filter(part -> part.startsWith("uuid="))
+                  .findFirst());
     }
   }
 

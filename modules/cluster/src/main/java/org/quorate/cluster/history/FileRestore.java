@@ -46,14 +46,13 @@ public final class FileRestore {
       HistoryContent then = clusterFs.historyContent(path, number);
       byte[] content =
           then.bytes()
-              .orElseThrow(
-                  () ->
-                      new Refused(
-                          Message.of(
-                              "history.did-not-exist",
-                              "{path} did not exist after change {number}: restore an earlier change, or remove the file with rm",
-                              path,
-                              number)));
+              .orElseThrow(() ->
+                  new Refused(
+                      Message.of(
+                          "history.did-not-exist",
+                          "{path} did not exist after change {number}: restore an earlier change, or remove the file with rm",
+                          path,
+                          number)));
       String state = path + " as it was after change " + number + " (" + told(then.entry()) + ")";
       List<HistoryEntry> before = clusterFs.history(path, 1);
       RestoreSelection selection =

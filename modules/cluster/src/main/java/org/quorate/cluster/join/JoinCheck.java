@@ -46,13 +46,11 @@ public record JoinCheck(
     /** The members' addresses, by link. */
     public SortedMap<Integer, List<String>> links() {
       SortedMap<Integer, List<String>> links = new TreeMap<>();
-      members.forEach(
-          member ->
-              member
-                  .links()
-                  .forEach(
-                      (link, address) ->
-                          links.computeIfAbsent(link, none -> new ArrayList<>()).add(address)));
+      members.forEach(member ->
+          member
+              .links()
+              .forEach((link, address) ->
+                  links.computeIfAbsent(link, none -> new ArrayList<>()).add(address)));
       return links;
     }
   }
@@ -159,29 +157,28 @@ public record JoinCheck(
     }
     newcomer
         .links()
-        .forEach(
-            (link, own) -> {
-              Set<String> away = silent.getOrDefault(link, Set.of());
-              if (!away.isEmpty()) {
-                boolean all = away.containsAll(others(link));
-                found.add(
-                    new Finding(
-                        all,
-                        all
-                            ? Message.of(
-                                "join.link-silent",
-                                "no node responds to {address} on link {link} (no response from {silent}): check the cable, the addresses and the firewall",
-                                own,
-                                link,
-                                new TreeSet<>(away))
-                            : Message.of(
-                                "join.link-partly-silent",
-                                "not every node responds to {address} on link {link} (no response from {silent}): check whether those nodes are online",
-                                own,
-                                link,
-                                new TreeSet<>(away))));
-              }
-            });
+        .forEach((link, own) -> {
+          Set<String> away = silent.getOrDefault(link, Set.of());
+          if (!away.isEmpty()) {
+            boolean all = away.containsAll(others(link));
+            found.add(
+                new Finding(
+                    all,
+                    all
+                        ? Message.of(
+                            "join.link-silent",
+                            "no node responds to {address} on link {link} (no response from {silent}): check the cable, the addresses and the firewall",
+                            own,
+                            link,
+                            new TreeSet<>(away))
+                        : Message.of(
+                            "join.link-partly-silent",
+                            "not every node responds to {address} on link {link} (no response from {silent}): check whether those nodes are online",
+                            own,
+                            link,
+                            new TreeSet<>(away))));
+          }
+        });
   }
 
   /** The addresses that should respond, without that of the replaced node. */

@@ -153,9 +153,8 @@ public final class ClusterLinks {
           }
           List<LinkStatus> seen =
               cfg.nodeStatus(node.nodeId()).map(status -> status.links()).orElse(List.of());
-          links.replaceAll(
-              (link, before) ->
-                  before && seen.stream().anyMatch(one -> one.number() == link && one.connected()));
+          links.replaceAll((link, before) ->
+              before && seen.stream().anyMatch(one -> one.number() == link && one.connected()));
         }
       }
       return new LinkReport(

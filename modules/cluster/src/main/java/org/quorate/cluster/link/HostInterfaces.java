@@ -88,11 +88,10 @@ public final class HostInterfaces {
         .lines()
         .map(ROUTE::matcher)
         .filter(route -> route.matches() && route.group(1).equals(name))
-        .map(
-            route ->
-                new Cidr(
-                    dotted(route.group(2)),
-                    Integer.bitCount(Integer.parseUnsignedInt(route.group(3), 16))))
+        .map(route ->
+            new Cidr(
+                dotted(route.group(2)),
+                Integer.bitCount(Integer.parseUnsignedInt(route.group(3), 16))))
         .sorted(Comparator.comparingInt(Cidr::prefix))
         .limit(ROUTES_MAX)
         .toList();

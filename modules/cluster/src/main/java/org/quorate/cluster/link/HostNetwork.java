@@ -48,14 +48,12 @@ public interface HostNetwork {
     public List<Cidr> addresses() throws SocketException {
       return NetworkInterface.networkInterfaces()
           .flatMap(network -> network.getInterfaceAddresses().stream())
-          .filter(
-              own ->
-                  !own.getAddress().isLoopbackAddress() && !own.getAddress().isLinkLocalAddress())
-          .map(
-              own ->
-                  new Cidr(
-                      own.getAddress().getHostAddress().replaceFirst("%.*", ""),
-                      own.getNetworkPrefixLength()))
+          .filter(own ->
+              !own.getAddress().isLoopbackAddress() && !own.getAddress().isLinkLocalAddress())
+          .map(own ->
+              new Cidr(
+                  own.getAddress().getHostAddress().replaceFirst("%.*", ""),
+                  own.getNetworkPrefixLength()))
           .toList();
     }
 

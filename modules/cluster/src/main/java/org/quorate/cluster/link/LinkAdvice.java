@@ -45,17 +45,16 @@ public record LinkAdvice(SortedMap<NodeName, List<LinkInterface>> nodes) {
 
   public List<SharedDevice> sharedDevices() {
     List<SharedDevice> found = new ArrayList<>();
-    nodes.forEach(
-        (node, interfaces) -> {
-          SortedMap<String, SortedSet<Integer>> carried = new TreeMap<>();
-          for (LinkInterface one : interfaces) {
-            for (String device : one.devices()) {
-              carried.computeIfAbsent(device, _ -> new TreeSet<>()).addAll(one.links());
-            }
-          }
-          carried.values().removeIf(links -> links.size() < 2);
-          carried.forEach((device, links) -> found.add(new SharedDevice(node, device, links)));
-        });
+    nodes.forEach((node, interfaces) -> {
+      SortedMap<String, SortedSet<Integer>> carried = new TreeMap<>();
+      for (LinkInterface one : interfaces) {
+        for (String device : one.devices()) {
+          carried.computeIfAbsent(device, _ -> new TreeSet<>()).addAll(one.links());
+        }
+      }
+      carried.values().removeIf(links -> links.size() < 2);
+      carried.forEach((device, links) -> found.add(new SharedDevice(node, device, links)));
+    });
     return found;
   }
 
@@ -71,13 +70,12 @@ public record LinkAdvice(SortedMap<NodeName, List<LinkInterface>> nodes) {
     }
     Map<NodeName, List<LinkInterface>> used = new HashMap<>();
     List<Integer> free = new ArrayList<>(IntStream.range(0, LINKS_MAX).boxed().toList());
-    nodes.forEach(
-        (node, interfaces) -> {
-          used.put(
-              node,
-              new ArrayList<>(interfaces.stream().filter(one -> !one.links().isEmpty()).toList()));
-          interfaces.forEach(one -> free.removeAll(one.links()));
-        });
+    nodes.forEach((node, interfaces) -> {
+      used.put(
+          node,
+          new ArrayList<>(interfaces.stream().filter(one -> !one.links().isEmpty()).toList()));
+      interfaces.forEach(one -> free.removeAll(one.links()));
+    });
     List<Message> proposals = new ArrayList<>();
     for (Cidr network : networks()) {
       Map<NodeName, LinkInterface> link = new HashMap<>();
@@ -116,10 +114,8 @@ public record LinkAdvice(SortedMap<NodeName, List<LinkInterface>> nodes) {
             .toList();
     return within.stream()
         .filter(one -> within.size() == 1 && !taken.contains(one))
-        .filter(
-            one ->
-                taken.stream()
-                    .allMatch(other -> Collections.disjoint(one.devices(), other.devices())))
+        .filter(one ->
+            taken.stream().allMatch(other -> Collections.disjoint(one.devices(), other.devices())))
         .findFirst();
   }
 }

@@ -222,27 +222,26 @@ public final class LinkChange {
   private static SortedMap<NodeName, LinkAddress> addresses(
       Cidr network, Map<NodeName, LinkReport> reports) {
     SortedMap<NodeName, LinkAddress> addresses = new TreeMap<>();
-    reports.forEach(
-        (node, report) -> {
-          List<String> fitting =
-              report.addresses().stream()
-                  .map(Cidr::text)
-                  .filter(network::isInSameNetwork)
-                  .distinct()
-                  .toList();
-          if (fitting.size() != 1) {
-            throw new Refused(
-                Message.of(
-                    "link.not-one-address",
-                    "{node} has {addresses} in {network}: configure exactly one address per node in that network",
-                    node,
-                    fitting.isEmpty()
-                        ? Message.of("link.has-no-address", "no address")
-                        : Message.of("link.has-several-addresses", "several addresses"),
-                    network));
-          }
-          addresses.put(node, new LinkAddress(fitting.getFirst()));
-        });
+    reports.forEach((node, report) -> {
+      List<String> fitting =
+          report.addresses().stream()
+              .map(Cidr::text)
+              .filter(network::isInSameNetwork)
+              .distinct()
+              .toList();
+      if (fitting.size() != 1) {
+        throw new Refused(
+            Message.of(
+                "link.not-one-address",
+                "{node} has {addresses} in {network}: configure exactly one address per node in that network",
+                node,
+                fitting.isEmpty()
+                    ? Message.of("link.has-no-address", "no address")
+                    : Message.of("link.has-several-addresses", "several addresses"),
+                network));
+      }
+      addresses.put(node, new LinkAddress(fitting.getFirst()));
+    });
     return addresses;
   }
 

@@ -52,21 +52,19 @@ public record LinkInterface(Cidr address, Set<String> devices, Set<Integer> link
       devices.put(address, holder == null ? Set.of() : devicesBelow(INTERFACES, holder.getName()));
     }
     return of(conf, self, devices).stream()
-        .map(
-            one ->
-                new LinkInterface(
-                    one.address, one.devices, one.links, slowestMbit(INTERFACES, one.devices)))
+        .map(one ->
+            new LinkInterface(
+                one.address, one.devices, one.links, slowestMbit(INTERFACES, one.devices)))
         .toList();
   }
 
   /** A bond reports the sum of its ports, but a connection uses only one of them. */
   static int slowestMbit(Path interfaces, Set<String> devices) {
     return devices.stream()
-        .flatMap(
-            name -> {
-              String ports = Sysfs.read(interfaces.resolve(name), "bonding/slaves");
-              return Stream.of((ports.isEmpty() ? name : ports).split(" "));
-            })
+        .flatMap(name -> {
+          String ports = Sysfs.read(interfaces.resolve(name), "bonding/slaves");
+          return Stream.of((ports.isEmpty() ? name : ports).split(" "));
+        })
         .map(name -> Sysfs.read(interfaces.resolve(name), "speed"))
         .filter(speed -> speed.matches("[1-9][0-9]{0,6}"))
         .mapToInt(Integer::parseInt)

@@ -20,21 +20,19 @@ public final class LinkOptions {
 
   public static SortedMap<Integer, LinkAddress> parse(Map<String, String> given) {
     SortedMap<Integer, LinkAddress> links = new TreeMap<>();
-    given.forEach(
-        (name, text) -> {
-          String address =
-              PropertyString.parse(text, "address")
-                  .get("address")
-                  .orElseThrow(
-                      () ->
-                          new InvalidInput(
-                              Message.of(
-                                  "link.address-missing",
-                                  "--{name} '{value}' has no address: use, for example, --{name} 10.0.1.1",
-                                  name,
-                                  text)));
-          links.put(Integer.parseInt(name.substring("link".length())), new LinkAddress(address));
-        });
+    given.forEach((name, text) -> {
+      String address =
+          PropertyString.parse(text, "address")
+              .get("address")
+              .orElseThrow(() ->
+                  new InvalidInput(
+                      Message.of(
+                          "link.address-missing",
+                          "--{name} '{value}' has no address: use, for example, --{name} 10.0.1.1",
+                          name,
+                          text)));
+      links.put(Integer.parseInt(name.substring("link".length())), new LinkAddress(address));
+    });
     return links;
   }
 
@@ -42,17 +40,16 @@ public final class LinkOptions {
    * @throws InvalidInput if an address does not belong to this host: Corosync would never start
    */
   public static void requireLocal(SortedMap<Integer, LinkAddress> links) {
-    links.forEach(
-        (number, address) -> {
-          if (!isLocal(address)) {
-            throw new InvalidInput(
-                Message.of(
-                    "link.address-not-local",
-                    "--link{number} {address} is not an address of this host: see 'ip address'",
-                    number,
-                    address.value()));
-          }
-        });
+    links.forEach((number, address) -> {
+      if (!isLocal(address)) {
+        throw new InvalidInput(
+            Message.of(
+                "link.address-not-local",
+                "--link{number} {address} is not an address of this host: see 'ip address'",
+                number,
+                address.value()));
+      }
+    });
   }
 
   private static boolean isLocal(LinkAddress address) {

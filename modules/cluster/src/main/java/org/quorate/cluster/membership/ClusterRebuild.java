@@ -45,10 +45,8 @@ public record ClusterRebuild(
     List<NodeName> remaining =
         conf.nodes().stream()
             .map(ConfNode::name)
-            .filter(
-                name ->
-                    name.equals(info.node())
-                        || info.node(name).filter(ClusterNode::member).isPresent())
+            .filter(name ->
+                name.equals(info.node()) || info.node(name).filter(ClusterNode::member).isPresent())
             .toList();
     if (ConfiguredVotes.parse(conf.text()).count(remaining, false).isQuorate()) {
       log.line("nothing to rebuild: the votes of " + names(remaining) + " are a quorum");
@@ -81,12 +79,11 @@ public record ClusterRebuild(
   private CorosyncConf shared() throws IOException {
     return files
         .conf()
-        .orElseThrow(
-            () ->
-                new Refused(
-                    Message.of(
-                        "cluster.rebuild.standalone",
-                        "this node is not in a cluster: run 'pvecm create', then 'quorate config restore'")));
+        .orElseThrow(() ->
+            new Refused(
+                Message.of(
+                    "cluster.rebuild.standalone",
+                    "this node is not in a cluster: run 'pvecm create', then 'quorate config restore'")));
   }
 
   private static CorosyncConf without(CorosyncConf conf, Set<NodeName> lost) {
@@ -111,21 +108,16 @@ public record ClusterRebuild(
               names(names)));
     }
     SortedMap<Integer, List<String>> addresses = new TreeMap<>();
-    absent.forEach(
-        node ->
-            node.links()
-                .forEach(
-                    (link, address) ->
-                        addresses
-                            .computeIfAbsent(link, _ -> new ArrayList<>())
-                            .add(address.value())));
+    absent.forEach(node ->
+        node.links()
+            .forEach((link, address) ->
+                addresses.computeIfAbsent(link, _ -> new ArrayList<>()).add(address.value())));
     ConfNode own =
         conf.node(self)
-            .orElseThrow(
-                () ->
-                    new Refused(
-                        Message.of(
-                            "cluster.rebuild.removed", "this node was removed from the cluster")));
+            .orElseThrow(() ->
+                new Refused(
+                    Message.of(
+                        "cluster.rebuild.removed", "this node was removed from the cluster")));
     for (LinkProbe probe : LinkProbe.all(network, own.links(), addresses)) {
       if (probe.answers()) {
         throw new Refused(

@@ -115,12 +115,11 @@ public final class JoinAdmission {
   public CorosyncConf requireCluster() throws IOException {
     return files
         .conf()
-        .orElseThrow(
-            () ->
-                new Refused(
-                    Message.of(
-                        "join.no-cluster",
-                        "this node is not in a cluster: create one with 'pvecm create NAME'")));
+        .orElseThrow(() ->
+            new Refused(
+                Message.of(
+                    "join.no-cluster",
+                    "this node is not in a cluster: create one with 'pvecm create NAME'")));
   }
 
   /**

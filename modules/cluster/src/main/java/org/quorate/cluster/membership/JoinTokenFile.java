@@ -44,11 +44,10 @@ public final class JoinTokenFile {
   Optional<JoinTokens.Token> take(String token) throws IOException, InterruptedException {
     AtomicReference<Optional<JoinTokens.Token>> taken = new AtomicReference<>(Optional.empty());
     if (has(token)) {
-      edit(
-          tokens -> {
-            taken.set(tokens.find(token, clock.instant()));
-            return taken.get().map(tokens::without).orElse(tokens);
-          });
+      edit(tokens -> {
+        taken.set(tokens.find(token, clock.instant()));
+        return taken.get().map(tokens::without).orElse(tokens);
+      });
     }
     return taken.get();
   }

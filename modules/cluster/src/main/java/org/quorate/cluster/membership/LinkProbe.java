@@ -18,15 +18,14 @@ record LinkProbe(int link, String address, boolean answers) {
       HostNetwork host, Map<Integer, LinkAddress> own, SortedMap<Integer, List<String>> members)
       throws InterruptedException {
     List<Callable<LinkProbe>> questions = new ArrayList<>();
-    members.forEach(
-        (link, addresses) -> {
-          LinkAddress from = own.get(link);
-          if (from != null) {
-            for (String address : addresses) {
-              questions.add(() -> new LinkProbe(link, address, host.reaches(from, address)));
-            }
-          }
-        });
+    members.forEach((link, addresses) -> {
+      LinkAddress from = own.get(link);
+      if (from != null) {
+        for (String address : addresses) {
+          questions.add(() -> new LinkProbe(link, address, host.reaches(from, address)));
+        }
+      }
+    });
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       return threads.invokeAll(questions).stream().map(Future::resultNow).toList();
     }

@@ -251,12 +251,11 @@ final class PeerClient {
           .headers()
           .firstValue("Date")
           .map(date -> ZonedDateTime.parse(date, DateTimeFormatter.RFC_1123_DATE_TIME))
-          .ifPresent(
-              date ->
-                  clock =
-                      clock.orBetter(
-                          ClockOffset.measured(
-                              askedMs, tookMs, date.toInstant().toEpochMilli(), 1000)));
+          .ifPresent(date ->
+              clock =
+                  clock.orBetter(
+                      ClockOffset.measured(
+                          askedMs, tookMs, date.toInstant().toEpochMilli(), 1000)));
     } catch (DateTimeParseException none) {
       // The peer's clock then stays unknown.
     }
@@ -274,11 +273,10 @@ final class PeerClient {
 
   private static String form(Map<String, String> parameters) {
     return parameters.entrySet().stream()
-        .map(
-            p ->
-                URLEncoder.encode(p.getKey(), StandardCharsets.UTF_8)
-                    + "="
-                    + URLEncoder.encode(p.getValue(), StandardCharsets.UTF_8))
+        .map(p ->
+            URLEncoder.encode(p.getKey(), StandardCharsets.UTF_8)
+                + "="
+                + URLEncoder.encode(p.getValue(), StandardCharsets.UTF_8))
         .collect(Collectors.joining("&"));
   }
 

@@ -137,10 +137,9 @@ final class CertificateAuthorityFiles {
     List<X509Certificate> all = new ArrayList<>(all());
     X509Certificate old =
         old(all)
-            .orElseThrow(
-                () ->
-                    new InvalidInput(
-                        Message.of("certificate.no-renewal", "no CA renewal is in progress")));
+            .orElseThrow(() ->
+                new InvalidInput(
+                    Message.of("certificate.no-renewal", "no CA renewal is in progress")));
     all.remove(old);
     write(all);
     Files.deleteIfExists(former());

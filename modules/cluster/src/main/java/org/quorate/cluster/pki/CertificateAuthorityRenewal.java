@@ -107,12 +107,11 @@ public final class CertificateAuthorityRenewal {
   private static Decision whenAll(
       Map<NodeName, Optional<TrustReport>> words, Predicate<TrustReport> ready, Step step) {
     SortedSet<NodeName> others = new TreeSet<>();
-    words.forEach(
-        (node, word) -> {
-          if (word.filter(ready).isEmpty()) {
-            others.add(node);
-          }
-        });
+    words.forEach((node, word) -> {
+      if (word.filter(ready).isEmpty()) {
+        others.add(node);
+      }
+    });
     return others.isEmpty() ? Decision.of(step) : new Decision(Step.WAIT, others);
   }
 }

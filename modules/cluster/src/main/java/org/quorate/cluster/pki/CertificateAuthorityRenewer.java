@@ -221,10 +221,8 @@ public final class CertificateAuthorityRenewer {
   public Map<String, Object> report() {
     TrustReport report =
         own.get()
-            .orElseThrow(
-                () ->
-                    new Refused(
-                        Message.of("certificate.not-yet", "this node has no certificate yet")));
+            .orElseThrow(() ->
+                new Refused(Message.of("certificate.not-yet", "this node has no certificate yet")));
     Map<String, Object> answer = new LinkedHashMap<>();
     answer.put("trusted", report.trusted().stream().map(Fingerprint::value).sorted().toList());
     answer.put("issuer", report.issuer().value());

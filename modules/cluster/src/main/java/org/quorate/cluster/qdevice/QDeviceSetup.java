@@ -136,13 +136,12 @@ public final class QDeviceSetup {
           .map(address -> address.getHostAddress().replaceFirst("%.*", ""))
           .filter(network::isInSameNetwork)
           .findFirst()
-          .orElseThrow(
-              () ->
-                  new InvalidInput(
-                      Message.of(
-                          "qdevice.no-local-address",
-                          "this host has no address in {network}: see 'ip a'",
-                          network)));
+          .orElseThrow(() ->
+              new InvalidInput(
+                  Message.of(
+                      "qdevice.no-local-address",
+                      "this host has no address in {network}: see 'ip a'",
+                      network)));
     } catch (SocketException unknown) {
       throw new Refused(
           Message.of(

@@ -99,10 +99,8 @@ record ConfigWithoutNode(String text, List<String> notes) {
     return of(
         joined(
             lines.stream()
-                .filter(
-                    line ->
-                        !Set.of("connect", "options").contains(first(line))
-                            || !connects(line, node))
+                .filter(line ->
+                    !Set.of("connect", "options").contains(first(line)) || !connects(line, node))
                 .filter(line -> !first(line).equals("device") || !its.contains(device(line)))
                 .toList()));
   }

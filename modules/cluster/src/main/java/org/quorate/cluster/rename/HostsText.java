@@ -54,12 +54,11 @@ final class HostsText {
   private static String edited(String text, NodeName node, Function<MatchResult, String> edit) {
     return ENTRY
         .matcher(text)
-        .replaceAll(
-            entry ->
-                Matcher.quoteReplacement(
-                    isOf(entry, node) && !entry.group(3).contains("localhost")
-                        ? entry.group(1) + edit.apply(entry)
-                        : entry.group()));
+        .replaceAll(entry ->
+            Matcher.quoteReplacement(
+                isOf(entry, node) && !entry.group(3).contains("localhost")
+                    ? entry.group(1) + edit.apply(entry)
+                    : entry.group()));
   }
 
   /** Appends a line unless the node has this address. */

@@ -96,22 +96,20 @@ public record NodeChange(
     }
     daemon
         .otherTasks()
-        .forEach(
-            task ->
-                found.add(
-                    Message.of(
-                        "node-change.task-running",
-                        "{task} is running: wait until it has ended",
-                        task)));
+        .forEach(task ->
+            found.add(
+                Message.of(
+                    "node-change.task-running",
+                    "{task} is running: wait until it has ended",
+                    task)));
     journal
         .pending()
-        .forEach(
-            one ->
-                found.add(
-                    Message.of(
-                        "node-change.operation-unfinished",
-                        "operation {id} is unfinished: see 'quorate operations'",
-                        one.operation().id())));
+        .forEach(one ->
+            found.add(
+                Message.of(
+                    "node-change.operation-unfinished",
+                    "operation {id} is unfinished: see 'quorate operations'",
+                    one.operation().id())));
     ha().obstacle().ifPresent(found::add);
     return found;
   }

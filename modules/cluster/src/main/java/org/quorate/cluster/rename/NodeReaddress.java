@@ -75,12 +75,11 @@ public final class NodeReaddress {
     management
         .filter(address -> LinkAddress.isUnicast(previous) && !same(address.value(), previous))
         .ifPresent(address -> replaced.add(previous));
-    before.forEach(
-        (link, old) -> {
-          if (!wanted.getOrDefault(link, old).equals(old)) {
-            replaced.add(old.value());
-          }
-        });
+    before.forEach((link, old) -> {
+      if (!wanted.getOrDefault(link, old).equals(old)) {
+        replaced.add(old.value());
+      }
+    });
     List<Message> obstacles = node.obstacles(info);
     checkMonitors(replaced, obstacles);
     checkLinks(info, wanted, obstacles);
@@ -273,12 +272,11 @@ public final class NodeReaddress {
   private LinkChange.Move move(Operation step) {
     Map<String, String> settings = new TreeMap<>();
     step.details()
-        .forEach(
-            (key, value) -> {
-              if (key.startsWith(SETTING)) {
-                settings.put(key.substring(SETTING.length()), value);
-              }
-            });
+        .forEach((key, value) -> {
+          if (key.startsWith(SETTING)) {
+            settings.put(key.substring(SETTING.length()), value);
+          }
+        });
     return new LinkChange.Move(
         node.self(),
         Integer.parseInt(step.detail(LINK)),

@@ -105,10 +105,8 @@ public final class NodeRename {
     NodeName to = renamed.to();
     if (to.value().matches("(?i)localhost|[0-9]+")
         || info.nodes().stream()
-            .anyMatch(
-                one ->
-                    one.nodeid() != info.nodeid()
-                        && one.name().value().equalsIgnoreCase(to.value()))) {
+            .anyMatch(one ->
+                one.nodeid() != info.nodeid() && one.name().value().equalsIgnoreCase(to.value()))) {
       return List.of(
           Message.of(
               "rename.name-taken",
@@ -120,14 +118,13 @@ public final class NodeRename {
     List<String> own = node.host().addresses(node.self());
     node.host().addresses(to).stream()
         .filter(address -> !own.contains(address) && !address.equals(NodeChange.address(info)))
-        .forEach(
-            address ->
-                found.add(
-                    Message.of(
-                        "rename.hosts-entry",
-                        "/etc/hosts gives {name} the address {address}: remove that line",
-                        to,
-                        address)));
+        .forEach(address ->
+            found.add(
+                Message.of(
+                    "rename.hosts-entry",
+                    "/etc/hosts gives {name} the address {address}: remove that line",
+                    to,
+                    address)));
     List<String> ceph = node.host().cephDaemons();
     if (!ceph.isEmpty()) {
       found.add(
@@ -149,17 +146,16 @@ public final class NodeRename {
                 "rename.no-link0",
                 "Corosync needs the node's 'name' and link 0 in corosync.conf to recognize it meanwhile: see 'pvecm link add'"));
       }
-      links.forEach(
-          (link, address) -> {
-            if (!address.isIp()
-                && address.value().split("\\.", 2)[0].equalsIgnoreCase(node.self().value())) {
-              found.add(
-                  Message.of(
-                      "rename.link-by-name",
-                      "link {link} uses its host name: run 'pvecm readdress --link{link} IP' first",
-                      link));
-            }
-          });
+      links.forEach((link, address) -> {
+        if (!address.isIp()
+            && address.value().split("\\.", 2)[0].equalsIgnoreCase(node.self().value())) {
+          found.add(
+              Message.of(
+                  "rename.link-by-name",
+                  "link {link} uses its host name: run 'pvecm readdress --link{link} IP' first",
+                  link));
+        }
+      });
     }
     return found;
   }

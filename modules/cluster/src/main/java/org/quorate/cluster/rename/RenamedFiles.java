@@ -47,15 +47,14 @@ record RenamedFiles(Tree tree, FileLock lock, NodeName from, NodeName to) {
     for (String file : ReferenceTable.sharedFiles()) {
       ReferenceTable.read(file, tree.read(file).orElse("")).references().stream()
           .filter(place -> place.target().equals(NamedObject.Kind.NODE.named(to.value())))
-          .forEach(
-              place ->
-                  found.add(
-                      Message.of(
-                          "rename.name-referenced",
-                          "{holder} in {file} already names {name}: remove that",
-                          place.holder(),
-                          file,
-                          to)));
+          .forEach(place ->
+              found.add(
+                  Message.of(
+                      "rename.name-referenced",
+                      "{holder} in {file} already names {name}: remove that",
+                      place.holder(),
+                      file,
+                      to)));
     }
     return found;
   }

@@ -36,19 +36,18 @@ public final class ConfigStream {
   /** The parts of the stream, without the storages' encryption keys and migrations' tokens. */
   static List<ByteBuffer> encode(SortedMap<String, byte[]> files) {
     List<ByteBuffer> parts = new ArrayList<>();
-    files.forEach(
-        (path, content) -> {
-          if (!ENCRYPTION_KEY.matcher(path).matches() && !Path.isMigrationSecret(path)) {
-            byte[] name = path.getBytes(UTF_8);
-            parts.add(
-                ByteBuffer.allocate(2 * Integer.BYTES + name.length)
-                    .putInt(name.length)
-                    .put(name)
-                    .putInt(content.length)
-                    .flip());
-            parts.add(ByteBuffer.wrap(content));
-          }
-        });
+    files.forEach((path, content) -> {
+      if (!ENCRYPTION_KEY.matcher(path).matches() && !Path.isMigrationSecret(path)) {
+        byte[] name = path.getBytes(UTF_8);
+        parts.add(
+            ByteBuffer.allocate(2 * Integer.BYTES + name.length)
+                .putInt(name.length)
+                .put(name)
+                .putInt(content.length)
+                .flip());
+        parts.add(ByteBuffer.wrap(content));
+      }
+    });
     parts.add(ByteBuffer.allocate(Integer.BYTES)); // an empty path ends it
     return parts;
   }

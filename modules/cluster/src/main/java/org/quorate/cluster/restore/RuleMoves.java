@@ -79,40 +79,34 @@ record RuleMoves(PresentFiles present, Set<NodeName> members) {
     Map<ServiceId, ServiceConfig> managed = new HashMap<>(configs);
     managed.values().removeIf(config -> config.requested() == RequestedState.IGNORED);
     Set<Violation> found = ofPreferences(file.nonStrict(), managed);
-    managed.forEach(
-        (sid, config) -> {
-          Map<NodeName, Integer> ranked = priorities.get(sid);
-          if (ranked != null && !rules.preferred(sid, members).contains(config.home())) {
-            found.add(
-                new OfNodes(
-                    sid,
-                    ranked,
-                    Objects.requireNonNullElse(groups.failback(sid), config.failback())));
-          }
-          Predicate<ServiceId> beside =
-              other -> Objects.requireNonNull(managed.get(other)).home().equals(config.home());
-          Stream.concat(
-                  rules.positive(sid).stream().filter(managed::containsKey).filter(beside.negate()),
-                  rules.negative(sid).stream().filter(managed::containsKey).filter(beside))
-              .forEach(partner -> found.add(new OfPartner(sid, partner)));
-        });
+    managed.forEach((sid, config) -> {
+      Map<NodeName, Integer> ranked = priorities.get(sid);
+      if (ranked != null && !rules.preferred(sid, members).contains(config.home())) {
+        found.add(
+            new OfNodes(
+                sid, ranked, Objects.requireNonNullElse(groups.failback(sid), config.failback())));
+      }
+      Predicate<ServiceId> beside =
+          other -> Objects.requireNonNull(managed.get(other)).home().equals(config.home());
+      Stream.concat(
+              rules.positive(sid).stream().filter(managed::containsKey).filter(beside.negate()),
+              rules.negative(sid).stream().filter(managed::containsKey).filter(beside))
+          .forEach(partner -> found.add(new OfPartner(sid, partner)));
+    });
     return found;
   }
 
   private Set<Violation> ofPreferences(
       NonStrictRules rules, Map<ServiceId, ServiceConfig> managed) {
     Map<ServiceId, ServiceRecord> started = new HashMap<>();
-    managed.forEach(
-        (sid, config) ->
-            started.put(sid, ServiceRecord.of(ServiceState.STARTED, config.home(), "")));
+    managed.forEach((sid, config) ->
+        started.put(sid, ServiceRecord.of(ServiceState.STARTED, config.home(), "")));
     Violations violations = new Violations(rules, started, members);
     Set<Violation> found = new HashSet<>();
-    managed.forEach(
-        (sid, config) ->
-            violations.rulesOn(config.home(), List.of(sid)).stream()
-                .flatMap(id -> rules.rule(id).stream())
-                .forEach(
-                    rule -> found.add(new OfPreference(sid, rule.resources(), rule.affinity()))));
+    managed.forEach((sid, config) ->
+        violations.rulesOn(config.home(), List.of(sid)).stream()
+            .flatMap(id -> rules.rule(id).stream())
+            .forEach(rule -> found.add(new OfPreference(sid, rule.resources(), rule.affinity()))));
     return found;
   }
 

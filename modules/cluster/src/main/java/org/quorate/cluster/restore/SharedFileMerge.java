@@ -236,11 +236,10 @@ record SharedFileMerge(
     }
     now.sections().stream()
         .filter(job -> saved.section(job.id()).isEmpty())
-        .forEach(
-            job ->
-                notes.add(
-                    "job %s is not in the copy, and stays until 'pvesr delete %s'"
-                        .formatted(job.id(), job.id())));
+        .forEach(job ->
+            notes.add(
+                "job %s is not in the copy, and stays until 'pvesr delete %s'"
+                    .formatted(job.id(), job.id())));
     return merged;
   }
 

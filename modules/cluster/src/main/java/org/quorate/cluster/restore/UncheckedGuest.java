@@ -49,11 +49,8 @@ final class UncheckedGuest {
         .flatMap(line -> OptionLine.read(line).stream())
         .filter(option -> DriveKeys.VOLUME_REFERENCE.matcher(option.key()).matches())
         .filter(option -> !option.value().contains("media=cdrom"))
-        .map(
-            option ->
-                option.key()
-                    + " "
-                    + option.value().replaceAll(",(?!file=|volume=)[\\w-]+=[^,]*", ""))
+        .map(option ->
+            option.key() + " " + option.value().replaceAll(",(?!file=|volume=)[\\w-]+=[^,]*", ""))
         .sorted()
         .toList();
   }

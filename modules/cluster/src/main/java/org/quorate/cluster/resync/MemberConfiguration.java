@@ -38,9 +38,8 @@ public final class MemberConfiguration {
     byte[] conf =
         files
             .local()
-            .orElseThrow(
-                () ->
-                    new Refused(Message.of("cluster.standalone", "this node is not in a cluster")));
+            .orElseThrow(() ->
+                new Refused(Message.of("cluster.standalone", "this node is not in a cluster")));
     ClusterInfo info = state.now();
     Map<String, Object> answer = new LinkedHashMap<>();
     answer.put("nodeid", Integer.toUnsignedString(info.nodeid()));

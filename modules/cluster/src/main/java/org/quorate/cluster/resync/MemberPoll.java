@@ -65,10 +65,9 @@ final class MemberPoll {
       List<Future<Optional<RenewalReport>>> answers =
           threads.invokeAll(
               hosts.entrySet().stream()
-                  .map(
-                      node ->
-                          (Callable<Optional<RenewalReport>>)
-                              () -> first(node.getKey(), node.getValue()))
+                  .map(node ->
+                      (Callable<Optional<RenewalReport>>)
+                          () -> first(node.getKey(), node.getValue()))
                   .toList());
       return answers.stream().flatMap(answer -> answer.resultNow().stream()).toList();
     }

@@ -185,10 +185,8 @@ public final class NodeRoutes {
   private List<Attempt> attempts(NodeName node, String usual, Optional<Cidr> wanted) {
     return networks(node, wanted).stream()
         .filter(network -> !network.hostOnly().isInSameNetwork(usual))
-        .map(
-            network ->
-                new Attempt(
-                    network, probe(network.host(), wanted.filter(network::isIn).isPresent())))
+        .map(network ->
+            new Attempt(network, probe(network.host(), wanted.filter(network::isIn).isPresent())))
         .toList();
   }
 

@@ -49,9 +49,8 @@ public record SharedNetwork(Cidr address, SortedSet<Integer> links, int speedMbi
     }
     return found.stream()
         .sorted(
-            Comparator.comparingLong(
-                    (SharedNetwork one) ->
-                        configured.stream().takeWhile(network -> !one.isIn(network)).count())
+            Comparator.comparingLong((SharedNetwork one) ->
+                    configured.stream().takeWhile(network -> !one.isIn(network)).count())
                 .thenComparing(SharedNetwork::carriesCorosync)
                 .thenComparingInt(one -> one.carriesCorosync() ? -one.links().first() : 0)
                 .thenComparingInt(one -> -one.speedMbit())

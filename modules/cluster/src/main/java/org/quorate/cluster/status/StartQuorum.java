@@ -111,10 +111,9 @@ public final class StartQuorum implements Quorum {
       ManagerStatus status = new HaFiles(tree).managerStatus();
       return status.unresponsive().contains(from)
           && status.services().entrySet().stream()
-              .anyMatch(
-                  service ->
-                      service.getKey().name().equals(vmid.toString())
-                          && !service.getValue().node().equals(from));
+              .anyMatch(service ->
+                  service.getKey().name().equals(vmid.toString())
+                      && !service.getValue().node().equals(from));
     } catch (IOException | InvalidInput unknown) {
       return false;
     }

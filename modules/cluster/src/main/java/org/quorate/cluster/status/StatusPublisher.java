@@ -187,13 +187,10 @@ public final class StatusPublisher {
 
   /** An unavailable storage counts with its whole row, which has the duration of its absence. */
   private static Optional<?> polledState(Optional<Object> guests, List<ReportedStorage> storages) {
-    return guests.map(
-        state ->
-            List.of(
-                state,
-                storages.stream()
-                    .<Object>map(row -> row.available() ? row.storage() : row)
-                    .toList()));
+    return guests.map(state ->
+        List.of(
+            state,
+            storages.stream().<Object>map(row -> row.available() ? row.storage() : row).toList()));
   }
 
   /** The JSON of rows; without their messages' codes if those do not fit. */

@@ -74,13 +74,12 @@ class PebbleOrdersTest {
         .hasMessageContaining("already exists");
     assertThatThrownBy(() -> node.register("other", "A".repeat(64)))
         .hasMessageContaining("external account binding");
-    assertThatThrownBy(
-            () ->
-                node.accounts
-                    .register(
-                        "other",
-                        new Registration(ca.url(), List.of(), Optional.empty(), Optional.empty()))
-                    .run(node))
+    assertThatThrownBy(() ->
+            node.accounts
+                .register(
+                    "other",
+                    new Registration(ca.url(), List.of(), Optional.empty(), Optional.empty()))
+                .run(node))
         .hasMessageContaining("'tos_url'");
     node.accounts.update("default", List.of("ops@example.test")).run(node);
     node.accounts.update("default", List.of()).run(node);
@@ -169,11 +168,10 @@ class PebbleOrdersTest {
     node.configure("acmedomain0: d.test,plugin=own");
     AcmeCertificates certificates = node.certificates();
     FutureTask<Void> order =
-        new FutureTask<>(
-            () -> {
-              certificates.order(false).run(node);
-              return null;
-            });
+        new FutureTask<>(() -> {
+          certificates.order(false).run(node);
+          return null;
+        });
     Thread task = Thread.ofVirtual().start(order);
     await().until(() -> node.log.getLast().startsWith("waiting 3600 s"));
     assertThatThrownBy(() -> certificates.order(false).run(node))

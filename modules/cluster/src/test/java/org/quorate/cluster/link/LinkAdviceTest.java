@@ -133,7 +133,8 @@ class LinkAdviceTest {
     String entries =
         """
         vmbr0.5/lower_vmbr0 vmbr0/bridge vmbr0/lower_tap100i0 vmbr0/lower_bond0 bond0/bonding
-        bond0/lower_eno1 eno2.7/lower_eno2 eno2 lxcbr0/bridge""";
+        bond0/lower_eno1 eno2.7/lower_eno2 eno2 lxcbr0/bridge\
+        """;
     for (String entry : entries.split("\\s", -1)) {
       Files.createDirectories(net.resolve(entry));
     }

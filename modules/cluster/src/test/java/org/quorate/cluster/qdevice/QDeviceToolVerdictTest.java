@@ -28,35 +28,35 @@ import org.quorate.testing.Suite;
 class QDeviceToolVerdictTest implements CorosyncConfiguration {
   private static final String CONF =
       """
-  totem {
-    version: 2
-    cluster_name: one
-    config_version: 1
-    transport: udpu
-  }
-  system {
-    sched_rr: no
-    move_to_root_cgroup: no
-  }
-  nodelist {
-    node {
-      name: a
-      nodeid: 1
-      ring0_addr: 127.0.0.1
-    }
-  }
-  quorum {
-    provider: corosync_votequorum
-    device {
-      model: net
-      votes: 1
-      net {
-        host: 127.0.0.1
-        tls: off
+      totem {
+        version: 2
+        cluster_name: one
+        config_version: 1
+        transport: udpu
       }
-    }
-  }
-  """;
+      system {
+        sched_rr: no
+        move_to_root_cgroup: no
+      }
+      nodelist {
+        node {
+          name: a
+          nodeid: 1
+          ring0_addr: 127.0.0.1
+        }
+      }
+      quorum {
+        provider: corosync_votequorum
+        device {
+          model: net
+          votes: 1
+          net {
+            host: 127.0.0.1
+            tls: off
+          }
+        }
+      }
+      """;
 
   @TempDir Path dir;
   private final List<Process> daemons = new ArrayList<>();

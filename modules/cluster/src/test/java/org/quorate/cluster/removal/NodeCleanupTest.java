@@ -88,10 +88,9 @@ class NodeCleanupTest {
   /** Files with the node's name in their text or path. */
   private List<String> naming() throws IOException {
     try (Stream<Path> all = Files.walk(etcPve)) {
-      return all.filter(
-              path ->
-                  path.toString().matches(".*node3([^0-9].*)?")
-                      || Files.isRegularFile(path) && read(path).matches("(?s).*node3[^0-9].*"))
+      return all.filter(path ->
+              path.toString().matches(".*node3([^0-9].*)?")
+                  || Files.isRegularFile(path) && read(path).matches("(?s).*node3[^0-9].*"))
           .map(path -> etcPve.relativize(path).toString())
           .sorted()
           .toList();

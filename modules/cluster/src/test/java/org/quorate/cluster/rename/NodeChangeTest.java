@@ -154,13 +154,12 @@ class NodeChangeTest {
               "node2 is offline", "CT 200", "osd/ceph-3", "fence device 'pdu'", "oslo has guests");
       assertThatThrownBy(() -> node.rename().run(new NodeName("Node2"), Progress.SILENT))
           .hasMessageContaining("in use");
-      assertThatThrownBy(
-              () ->
-                  node.readdress()
-                      .run(
-                          Optional.of(new LinkAddress("10.0.3.99")),
-                          FakeNode.link0("10.0.3.11"),
-                          Progress.SILENT))
+      assertThatThrownBy(() ->
+              node.readdress()
+                  .run(
+                      Optional.of(new LinkAddress("10.0.3.99")),
+                      FakeNode.link0("10.0.3.11"),
+                      Progress.SILENT))
           .hasMessageContainingAll(
               "Ceph monitor",
               "10.0.0.2 is unreachable",

@@ -21,14 +21,13 @@ class GuestConfigsTest {
     Path list = etcPve.resolve(".vmlist");
     assertThat(new ProcessBuilder("mkfifo", list.toString()).start().waitFor()).isZero();
     FutureTask<Path> migration =
-        new FutureTask<>(
-            () -> {
-              try (var pipe = Files.newBufferedWriter(list)) {
-                pipe.write(LIST.formatted("source"));
-                Files.delete(list);
-                return Files.writeString(list, LIST.formatted("target"));
-              }
-            });
+        new FutureTask<>(() -> {
+          try (var pipe = Files.newBufferedWriter(list)) {
+            pipe.write(LIST.formatted("source"));
+            Files.delete(list);
+            return Files.writeString(list, LIST.formatted("target"));
+          }
+        });
     Thread.ofPlatform().daemon().start(migration);
 
     assertThat(new GuestConfigs(etcPve).all())

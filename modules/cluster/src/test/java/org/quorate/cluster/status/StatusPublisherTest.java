@@ -29,10 +29,9 @@ class StatusPublisherTest {
   @Test
   void guestsThatCannotBeListedAreWithdrawnAndNotPublishedAsStopped() throws InterruptedException {
     Map<String, byte[]> values =
-        StatusPublisher.guestValues(
-            () -> {
-              throw new IOException("/etc/pve is not mounted");
-            });
+        StatusPublisher.guestValues(() -> {
+          throw new IOException("/etc/pve is not mounted");
+        });
     assertThat(values)
         .containsOnlyKeys(
             PublishedStatus.GUESTS, PublishedStatus.MANY_GUESTS, PublishedStatus.WAITING);

@@ -155,14 +155,13 @@ public final class Lines {
     Map<String, EntryVersions.Entry> entries = new HashMap<>();
     answer
         .path("entries")
-        .forEachEntry(
-            (path, entry) ->
-                entries.put(
-                    path,
-                    new EntryVersions.Entry(
-                        number(entry, "inode"),
-                        number(entry, "version"),
-                        (int) number(entry, "writer"))));
+        .forEachEntry((path, entry) ->
+            entries.put(
+                path,
+                new EntryVersions.Entry(
+                    number(entry, "inode"),
+                    number(entry, "version"),
+                    (int) number(entry, "writer"))));
     return new EntryVersions(
         (int) number(answer, "nodeid"), flag(answer, "synced"), flag(answer, "majority"), entries);
   }

@@ -50,12 +50,11 @@ final class Outbox {
   }
 
   void bulk(Collection<byte[]> messages) {
-    locked(
-        () -> {
-          if (!messages.isEmpty()) {
-            bulk.add(messages.iterator());
-          }
-        });
+    locked(() -> {
+      if (!messages.isEmpty()) {
+        bulk.add(messages.iterator());
+      }
+    });
   }
 
   /** A message went out. */
@@ -87,11 +86,10 @@ final class Outbox {
    * dropped.
    */
   void reset() {
-    locked(
-        () -> {
-          bulk.clear();
-          underWay = 0;
-        });
+    locked(() -> {
+      bulk.clear();
+      underWay = 0;
+    });
   }
 
   /** Closes the queue after the commands queued so far. */

@@ -150,15 +150,14 @@ final class VotesReader implements AutoCloseable {
   private void say(Optional<Votes> now) {
     if (!now.equals(logged)) {
       logged = now;
-      now.ifPresent(
-          votes ->
-              LOG.info(
-                  "corosync votes: expected {}, configured {}, quorum {}; nodes {}, QDevice {}",
-                  votes.expected(),
-                  votes.configured(),
-                  votes.quorum(),
-                  votes.nodes(),
-                  votes.witness()));
+      now.ifPresent(votes ->
+          LOG.info(
+              "corosync votes: expected {}, configured {}, quorum {}; nodes {}, QDevice {}",
+              votes.expected(),
+              votes.configured(),
+              votes.quorum(),
+              votes.nodes(),
+              votes.witness()));
     }
   }
 

@@ -193,12 +193,11 @@ final class ActiveDatabase implements AutoCloseable {
 
   private void beforeOverwrite(DatabaseCopies copies, DiscardedChanges discarded) {
     if (replaced.isPending()) {
-      discarded.keepDatabase(
-          target -> {
-            try (DatabaseSnapshot snapshot = store.snapshot()) {
-              snapshot.copyTo(target);
-            }
-          });
+      discarded.keepDatabase(target -> {
+        try (DatabaseSnapshot snapshot = store.snapshot()) {
+          snapshot.copyTo(target);
+        }
+      });
     }
     copies.keep();
   }

@@ -115,11 +115,10 @@ final class BackgroundStore implements AutoCloseable {
   void begin() {
     Transaction next = new Transaction(take());
     current = next;
-    thread.execute(
-        () -> {
-          next.write();
-          ended.run();
-        });
+    thread.execute(() -> {
+      next.write();
+      ended.run();
+    });
   }
 
   /** Whether a transaction has begun, and its result has not been taken. */

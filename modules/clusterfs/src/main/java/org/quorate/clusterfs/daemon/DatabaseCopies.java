@@ -66,16 +66,15 @@ final class DatabaseCopies implements AutoCloseable {
     try {
       DatabaseSnapshot snapshot = database.snapshot();
       String name = PREFIX + NAME.format(clock.instant());
-      thread.execute(
-          () -> {
-            try (snapshot) {
-              write(snapshot, directory.resolve(name));
-            } catch (IOException failed) {
-              LOG.error(FAILED, failed);
-            } finally {
-              underWay.release();
-            }
-          });
+      thread.execute(() -> {
+        try (snapshot) {
+          write(snapshot, directory.resolve(name));
+        } catch (IOException failed) {
+          LOG.error(FAILED, failed);
+        } finally {
+          underWay.release();
+        }
+      });
     } catch (IOException | RejectedExecutionException failed) {
       underWay.release();
       LOG.error(FAILED, failed);

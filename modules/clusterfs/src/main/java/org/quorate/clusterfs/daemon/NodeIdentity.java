@@ -79,26 +79,24 @@ final class NodeIdentity {
       LocalNode local =
           CorosyncConf.parse(conf)
               .local(name, NodeIdentity::isOwnAddress)
-              .orElseThrow(
-                  () ->
-                      new StartupFailure(
-                          file
-                              + " has no node '"
-                              + name
-                              + "': this host was renamed, or the file belongs to another cluster"));
+              .orElseThrow(() ->
+                  new StartupFailure(
+                      file
+                          + " has no node '"
+                          + name
+                          + "': this host was renamed, or the file belongs to another cluster"));
       Optional<Integer> id = local.nodeId().isPresent() ? local.nodeId() : storedId(name, settings);
       return id.isPresent() ? id.get() : askCorosync(name, file);
     } catch (InvalidInput broken) {
       // Only a running daemon can repair the file.
       return storedId(name, settings)
           .or(() -> listedId(name, conf))
-          .orElseThrow(
-              () ->
-                  new StartupFailure(
-                      file
-                          + " cannot be used: "
-                          + ErrorText.describe(broken)
-                          + ". Correct it, or copy it from another node"));
+          .orElseThrow(() ->
+              new StartupFailure(
+                  file
+                      + " cannot be used: "
+                      + ErrorText.describe(broken)
+                      + ". Correct it, or copy it from another node"));
     }
   }
 

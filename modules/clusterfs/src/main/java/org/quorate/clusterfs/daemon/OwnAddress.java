@@ -28,23 +28,21 @@ final class OwnAddress {
   static String of(String nodeName) {
     return resolved(nodeName)
         .or(OwnAddress::ofInterfaces)
-        .orElseGet(
-            () -> {
-              LOG.warn("cannot resolve {}: add it to /etc/hosts", nodeName);
-              return "127.0.0.1";
-            });
+        .orElseGet(() -> {
+          LOG.warn("cannot resolve {}: add it to /etc/hosts", nodeName);
+          return "127.0.0.1";
+        });
   }
 
   private static Optional<String> resolved(String name) {
     try {
       return CompletableFuture.supplyAsync(() -> addresses(name))
           .completeOnTimeout(new InetAddress[0], RESOLVE_LIMIT_MILLIS, TimeUnit.MILLISECONDS)
-          .thenApply(
-              all ->
-                  Arrays.stream(all)
-                      .filter(a -> !a.isLoopbackAddress())
-                      .map(InetAddress::getHostAddress)
-                      .findFirst())
+          .thenApply(all ->
+              Arrays.stream(all)
+                  .filter(a -> !a.isLoopbackAddress())
+                  .map(InetAddress::getHostAddress)
+                  .findFirst())
           .join();
     } catch (CompletionException failed) {
       return Optional.empty();

@@ -39,9 +39,8 @@ record Records(
   public Optional<HistoryContent> content(String path, long number) throws IOException {
     return history
         .get(path, number)
-        .map(
-            content ->
-                new HistoryContent(entry(content.change()), content.bytes(), content.previous()));
+        .map(content ->
+            new HistoryContent(entry(content.change()), content.bytes(), content.previous()));
   }
 
   @Override

@@ -38,13 +38,12 @@ final class TrainingRing implements AutoCloseable {
 
       @Override
       public void multicast(Group group, byte[] message) {
-        order.execute(
-            () -> {
-              for (Joined to : members(group).values()) {
-                to.engine().delivered(group, to.connection(), self, message);
-                to.engine().process();
-              }
-            });
+        order.execute(() -> {
+          for (Joined to : members(group).values()) {
+            to.engine().delivered(group, to.connection(), self, message);
+            to.engine().process();
+          }
+        });
       }
 
       @Override

@@ -32,12 +32,11 @@ final class Acks {
 
   private Set<Member> saying(Round round, Predicate<Ack> wanted) {
     Set<Member> found = new HashSet<>();
-    last.forEach(
-        (member, ack) -> {
-          if (ack.round().equals(round.id()) && wanted.test(ack)) {
-            found.add(member);
-          }
-        });
+    last.forEach((member, ack) -> {
+      if (ack.round().equals(round.id()) && wanted.test(ack)) {
+        found.add(member);
+      }
+    });
     return found;
   }
 }

@@ -362,11 +362,10 @@ public final class Epochs implements RequestOutcomes {
   public Optional<RowChange> adopt() {
     return progress
         .round()
-        .map(
-            now -> {
-              record = record.adopting(now.past());
-              return new RowChange.Epoch(record.encode());
-            });
+        .map(now -> {
+          record = record.adopting(now.past());
+          return new RowChange.Epoch(record.encode());
+        });
   }
 
   /**

@@ -219,11 +219,10 @@ public final class IpcService implements AutoCloseable {
       if (IpcRequests.waits(asked.request())) {
         Thread.ofVirtual()
             .name("ipc-peer")
-            .start(
-                () -> {
-                  byte[] answer = answer(peer, asked);
-                  loop.execute(() -> answered(peer, asked, answer));
-                });
+            .start(() -> {
+              byte[] answer = answer(peer, asked);
+              loop.execute(() -> answered(peer, asked, answer));
+            });
       } else {
         send(peer, fitting(peer, asked, answer(peer, asked)));
         peer.answered();

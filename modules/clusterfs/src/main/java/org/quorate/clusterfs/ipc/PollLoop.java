@@ -84,14 +84,13 @@ final class PollLoop {
   // ---- called by libqb; its priorities matter only for busier loops
 
   int addJob(int priority, MemorySegment data, MemorySegment call) {
-    jobs.add(
-        () -> {
-          try {
-            JOB.invokeExact(call, data);
-          } catch (Throwable t) {
-            throw impossible(t);
-          }
-        });
+    jobs.add(() -> {
+      try {
+        JOB.invokeExact(call, data);
+      } catch (Throwable t) {
+        throw impossible(t);
+      }
+    });
     return 0;
   }
 

@@ -67,21 +67,20 @@ final class Appends {
     if (all.isEmpty() || group.mode() != Mode.SYNCED) {
       return;
     }
-    all.forEach(
-        (id, own) -> {
-          if (own.sent) {
-            return;
-          }
-          if (!own.askedIn.equals(group.round())) {
-            own.askedIn = group.round();
-            group.askForTurn(own.turn(id), now);
-          } else if (group.hasTurn(own.turn(id))) {
-            own.sent = true;
-            TreeMessage.Write write = write(own.what, tree);
-            group.append(id, write.subtype(), write.encode(), now);
-            group.endTurn(own.turn(id), now);
-          }
-        });
+    all.forEach((id, own) -> {
+      if (own.sent) {
+        return;
+      }
+      if (!own.askedIn.equals(group.round())) {
+        own.askedIn = group.round();
+        group.askForTurn(own.turn(id), now);
+      } else if (group.hasTurn(own.turn(id))) {
+        own.sent = true;
+        TreeMessage.Write write = write(own.what, tree);
+        group.append(id, write.subtype(), write.encode(), now);
+        group.endTurn(own.turn(id), now);
+      }
+    });
   }
 
   /** Fails the appends that cannot be performed now and have not been sent. */
@@ -107,15 +106,14 @@ final class Appends {
    */
   List<SentRequest> takeBack(List<SentRequest> again) {
     return again.stream()
-        .filter(
-            sent -> {
-              Own own = all.get(sent.id());
-              if (own != null) {
-                own.sent = false;
-                own.askedIn = RoundId.NONE;
-              }
-              return own == null;
-            })
+        .filter(sent -> {
+          Own own = all.get(sent.id());
+          if (own != null) {
+            own.sent = false;
+            own.askedIn = RoundId.NONE;
+          }
+          return own == null;
+        })
         .toList();
   }
 

@@ -41,13 +41,12 @@ final class Batches {
 
   /** Sends the waiting batches, except those whose lock a member of 0.3.0 would not check. */
   void send(GroupMachine group, Now now) {
-    all.forEach(
-        (id, own) -> {
-          if (!own.sent && (own.steps.lock().isEmpty() || group.revision() != Revision.OF_0_3_0)) {
-            own.sent = true;
-            group.batch(new SentRequest(id, TreeMessage.BATCH, own.encoded), now);
-          }
-        });
+    all.forEach((id, own) -> {
+      if (!own.sent && (own.steps.lock().isEmpty() || group.revision() != Revision.OF_0_3_0)) {
+        own.sent = true;
+        group.batch(new SentRequest(id, TreeMessage.BATCH, own.encoded), now);
+      }
+    });
   }
 
   boolean hasUnsent() {
@@ -57,12 +56,11 @@ final class Batches {
   /** The requests that wait to be sent. */
   Map<Long, Steps> unsent() {
     Map<Long, Steps> waiting = new LinkedHashMap<>();
-    all.forEach(
-        (id, own) -> {
-          if (!own.sent) {
-            waiting.put(id, own.steps);
-          }
-        });
+    all.forEach((id, own) -> {
+      if (!own.sent) {
+        waiting.put(id, own.steps);
+      }
+    });
     return waiting;
   }
 

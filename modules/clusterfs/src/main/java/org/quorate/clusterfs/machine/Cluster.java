@@ -72,14 +72,13 @@ record Cluster(
       long version) {
     List<ClusterInfo.Node> known =
         nodes.stream()
-            .map(
-                node ->
-                    new ClusterInfo.Node(
-                        node.name(),
-                        node.nodeid(),
-                        reachable.contains(node.nodeid()),
-                        online.contains(node.nodeid()) || !identity.clustered(),
-                        status.of(node.nodeid()).ip()))
+            .map(node ->
+                new ClusterInfo.Node(
+                    node.name(),
+                    node.nodeid(),
+                    reachable.contains(node.nodeid()),
+                    online.contains(node.nodeid()) || !identity.clustered(),
+                    status.of(node.nodeid()).ip()))
             .toList();
     boolean foreign =
         online.stream().anyMatch(nodeid -> isForeign(status.of(nodeid), nodeid, identity));

@@ -245,11 +245,10 @@ public final class ClusterFs implements Machine {
   private void offerVotes() {
     votes
         .filter(told -> cluster.isCountedIn(told.votes()))
-        .ifPresent(
-            told -> {
-              tree.epochs().device().reported(told.link());
-              tree.epochs().votes(told.votes(), told.asked(), now);
-            });
+        .ifPresent(told -> {
+          tree.epochs().device().reported(told.link());
+          tree.epochs().votes(told.votes(), told.asked(), now);
+        });
   }
 
   private Optional<Votes> countedVotes() {
@@ -504,11 +503,8 @@ public final class ClusterFs implements Machine {
     return unwritable
         .map(Durability::unwritable)
         .or(() -> stalls.absence(now))
-        .orElseGet(
-            () ->
-                identity.clustered()
-                    ? tree.epochs().durability(dcdb.closed())
-                    : Durability.STANDALONE);
+        .orElseGet(() ->
+            identity.clustered() ? tree.epochs().durability(dcdb.closed()) : Durability.STANDALONE);
   }
 
   private Snapshot snapshot() {

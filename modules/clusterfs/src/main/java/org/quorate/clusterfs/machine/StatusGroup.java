@@ -165,9 +165,8 @@ final class StatusGroup implements Application {
     }
     NodeStatus own = table.of(identity.nodeid());
     own.values()
-        .forEach(
-            (key, value) ->
-                send.accept(StatusUpdate.SUBTYPE, new StatusUpdate(key, value.bytes()).encode()));
+        .forEach((key, value) ->
+            send.accept(StatusUpdate.SUBTYPE, new StatusUpdate(key, value.bytes()).encode()));
     return new Round(new HashSet<>(states.keySet()), Optional.empty(), List.of(), false);
   }
 

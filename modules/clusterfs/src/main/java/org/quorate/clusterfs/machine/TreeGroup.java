@@ -227,10 +227,9 @@ final class TreeGroup implements Application {
   @Override
   public void commit(Now now) {
     Index wanted =
-        leader.orElseThrow(
-            () ->
-                new InvalidInput(
-                    "the leader node ended a transfer of /etc/pve files that it never started"));
+        leader.orElseThrow(() ->
+            new InvalidInput(
+                "the leader node ended a transfer of /etc/pve files that it never started"));
     TreeSync.Committed committed = TreeSync.commit(tree, wanted, updates);
     EntryTree before = tree;
     Optional<Long> common = epochs.commonVersion();
@@ -245,9 +244,8 @@ final class TreeGroup implements Application {
     if (!before.isFresh() && !committed.rows().isEmpty()) {
       out.accept(new Command.KeepCopy());
     }
-    common.ifPresent(
-        version ->
-            out.accept(new Command.Discarded(DiscardFinder.discarded(before, version, tree))));
+    common.ifPresent(version ->
+        out.accept(new Command.Discarded(DiscardFinder.discarded(before, version, tree))));
     out.accept(new Command.Persist(rows));
     announce(
         before,

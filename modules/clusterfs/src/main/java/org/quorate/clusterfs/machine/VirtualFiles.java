@@ -74,19 +74,18 @@ final class VirtualFiles {
     }
     TreeMap<Long, String> lines = new TreeMap<>();
     list.guests()
-        .forEach(
-            (id, guest) ->
-                lines.put(
-                    id,
-                    "\""
-                        + id
-                        + "\": { \"node\": "
-                        + quoted(guest.path().node())
-                        + ", \"type\": \""
-                        + guest.path().type().text()
-                        + "\", \"version\": "
-                        + guest.version()
-                        + " }"));
+        .forEach((id, guest) ->
+            lines.put(
+                id,
+                "\""
+                    + id
+                    + "\": { \"node\": "
+                    + quoted(guest.path().node())
+                    + ", \"type\": \""
+                    + guest.path().type().text()
+                    + "\", \"version\": "
+                    + guest.version()
+                    + " }"));
     return head + ",\n\"ids\": {\n" + String.join(",\n", lines.values()) + "}\n\n}\n";
   }
 
@@ -122,20 +121,19 @@ final class VirtualFiles {
     lines.setEmptyValue("{\n\"data\": [\n]\n}\n");
     oldestFirst.reversed().stream()
         .limit(max)
-        .forEach(
-            entry ->
-                lines.add(
-                    ("{\"uid\": %d, \"time\": %d, \"pri\": %d, \"tag\": %s, \"pid\": %d, "
-                            + "\"node\": %s, \"user\": %s, \"msg\": \"%s\"}")
-                        .formatted(
-                            entry.uid(),
-                            entry.time(),
-                            entry.priority(),
-                            quoted(entry.tag()),
-                            entry.pid(),
-                            quoted(entry.node()),
-                            quoted(entry.ident()),
-                            entry.messageInJson())));
+        .forEach(entry ->
+            lines.add(
+                ("{\"uid\": %d, \"time\": %d, \"pri\": %d, \"tag\": %s, \"pid\": %d, "
+                        + "\"node\": %s, \"user\": %s, \"msg\": \"%s\"}")
+                    .formatted(
+                        entry.uid(),
+                        entry.time(),
+                        entry.priority(),
+                        quoted(entry.tag()),
+                        entry.pid(),
+                        quoted(entry.node()),
+                        quoted(entry.ident()),
+                        entry.messageInJson())));
     return lines.toString();
   }
 

@@ -44,26 +44,24 @@ final class RecordRequests {
     HistoryContent content =
         records
             .content(wellFormed(path), number)
-            .orElseThrow(
-                () ->
-                    new InvalidInput(
-                        "the history of '"
-                            + Quoted.of(path)
-                            + "' has no change "
-                            + number
-                            + ": list the history to see the valid numbers"));
+            .orElseThrow(() ->
+                new InvalidInput(
+                    "the history of '"
+                        + Quoted.of(path)
+                        + "' has no change "
+                        + number
+                        + ": list the history to see the valid numbers"));
     ok.set("entry", RecordLines.write(Lines.object(), content.entry()));
     content.previous().ifPresent(previous -> ok.put("previous", previous));
     content
         .bytes()
-        .ifPresent(
-            bytes -> {
-              int from = Math.min(offset, bytes.length);
-              int to = Math.min(bytes.length, from + RecordLines.PIECE_MAX);
-              byte[] piece = Arrays.copyOfRange(bytes, from, to);
-              ok.put("size", bytes.length);
-              ok.put("data", Base64.getEncoder().encodeToString(piece));
-            });
+        .ifPresent(bytes -> {
+          int from = Math.min(offset, bytes.length);
+          int to = Math.min(bytes.length, from + RecordLines.PIECE_MAX);
+          byte[] piece = Arrays.copyOfRange(bytes, from, to);
+          ok.put("size", bytes.length);
+          ok.put("data", Base64.getEncoder().encodeToString(piece));
+        });
     return ok;
   }
 

@@ -154,14 +154,9 @@ final class SocketRequests {
         info.configVersion(),
         view.version(),
         info.nodes().stream()
-            .map(
-                n ->
-                    new ClusterNode(
-                        new NodeName(n.name()),
-                        n.nodeid(),
-                        n.member(),
-                        n.online(),
-                        n.ip().orElse("")))
+            .map(n ->
+                new ClusterNode(
+                    new NodeName(n.name()), n.nodeid(), n.member(), n.online(), n.ip().orElse("")))
             .toList(),
         new OpenEpoch(
             info.durability().epoch(),
@@ -185,40 +180,37 @@ final class SocketRequests {
     }
     for (JsonNode path : paths) {
       view.entryVersion(path.asString())
-          .ifPresent(
-              entry ->
-                  entries
-                      .putObject(path.asString())
-                      .put("inode", entry.inode())
-                      .put("version", entry.version())
-                      .put("writer", entry.writer()));
+          .ifPresent(entry ->
+              entries
+                  .putObject(path.asString())
+                  .put("inode", entry.inode())
+                  .put("version", entry.version())
+                  .put("writer", entry.writer()));
     }
     return ok;
   }
 
   private static ObjectNode holder(ObjectNode ok, Optional<LockHolder> holder) {
     ok.put("held", holder.isPresent());
-    holder.ifPresent(
-        h ->
-            ok.put("nodeid", h.nodeid())
-                .put("digest", h.digest().toString())
-                .put("mtime", h.mtimeSeconds()));
+    holder.ifPresent(h ->
+        ok.put("nodeid", h.nodeid())
+            .put("digest", h.digest().toString())
+            .put("mtime", h.mtimeSeconds()));
     return ok;
   }
 
   private static List<LogEntry> entries(List<LogRecord> records) {
     return records.stream()
-        .map(
-            r ->
-                new LogEntry(
-                    r.uid(),
-                    Instant.ofEpochSecond(r.time()),
-                    r.priority(),
-                    r.tag(),
-                    r.pid(),
-                    r.node(),
-                    r.ident(),
-                    r.message()))
+        .map(r ->
+            new LogEntry(
+                r.uid(),
+                Instant.ofEpochSecond(r.time()),
+                r.priority(),
+                r.tag(),
+                r.pid(),
+                r.node(),
+                r.ident(),
+                r.message()))
         .toList();
   }
 

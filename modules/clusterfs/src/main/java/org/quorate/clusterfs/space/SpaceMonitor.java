@@ -145,11 +145,10 @@ public final class SpaceMonitor implements AutoCloseable {
   private void report(DatabaseSpace space) {
     alarm
         .logEntry(space)
-        .ifPresent(
-            entry -> {
-              LOG.warn("{}", entry);
-              warn.accept(entry);
-            });
+        .ifPresent(entry -> {
+          LOG.warn("{}", entry);
+          warn.accept(entry);
+        });
     boolean outdated = space.level() != DatabaseSpace.Level.OK && checks >= nextPublication;
     if (space.level() != published || outdated) {
       published = space.level();

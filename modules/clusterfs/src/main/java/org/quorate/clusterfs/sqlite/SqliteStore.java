@@ -229,12 +229,11 @@ public final class SqliteStore implements AutoCloseable {
    * @throws IOException if they were not stored
    */
   public synchronized void persist(List<RowChange> changes) throws IOException {
-    write(
-        () -> {
-          for (RowChange change : changes) {
-            apply(change);
-          }
-        });
+    write(() -> {
+      for (RowChange change : changes) {
+        apply(change);
+      }
+    });
   }
 
   private void apply(RowChange change) throws SQLException {
@@ -334,11 +333,10 @@ public final class SqliteStore implements AutoCloseable {
       log.link();
       long logGrowth = Math.max(0, target.logBytes() - log.bytes());
       if (logGrowth > 0 && logGrowth <= availableBytes) {
-        connection.write(
-            () -> {
-              lockForWriting();
-              log.extendTo(target.logBytes());
-            });
+        connection.write(() -> {
+          lockForWriting();
+          log.extendTo(target.logBytes());
+        });
       }
       refillPages(target.pageBytes(), availableBytes - logGrowth);
     } catch (SQLException | IOException failure) {
@@ -355,13 +353,12 @@ public final class SqliteStore implements AutoCloseable {
     if (missing <= targetBytes / 4 || missing > availableBytes) {
       return;
     }
-    connection.write(
-        () -> {
-          PreparedStatement padding = connection.prepared(PADDING);
-          padding.setLong(1, targetBytes);
-          padding.executeUpdate();
-          connection.prepared(REMOVE_PADDING).executeUpdate();
-        });
+    connection.write(() -> {
+      PreparedStatement padding = connection.prepared(PADDING);
+      padding.setLong(1, targetBytes);
+      padding.executeUpdate();
+      connection.prepared(REMOVE_PADDING).executeUpdate();
+    });
     connection.restartLog();
     if (freePageBytes(Long.MAX_VALUE) == 0) {
       throw new IOException(

@@ -673,13 +673,12 @@ public final class GroupMachine implements Participant {
     }
     application
         .checksum()
-        .ifPresent(
-            own -> {
-              verification.remember(request, own);
-              if (sender.equals(self)) {
-                outgoing.verify(request, own, now);
-              }
-            });
+        .ifPresent(own -> {
+          verification.remember(request, own);
+          if (sender.equals(self)) {
+            outgoing.verify(request, own, now);
+          }
+        });
   }
 
   private void compare(GroupMessage.Verify verify) {

@@ -97,13 +97,12 @@ public final class EntryTree {
     PersistentMap<String, Long> names = directories.get(directory.inode());
     List<Entry> out = new ArrayList<>();
     if (names != null) {
-      names.forEach(
-          (name, inode) -> {
-            Entry entry = entries.get(inode);
-            if (entry != null) {
-              out.add(entry);
-            }
-          });
+      names.forEach((name, inode) -> {
+        Entry entry = entries.get(inode);
+        if (entry != null) {
+          out.add(entry);
+        }
+      });
     }
     out.sort(Comparator.comparing(Entry::name));
     return out;

@@ -43,15 +43,14 @@ public record Index(
    */
   public static <K> SortedMap<K, Index> parseAll(SortedMap<K, byte[]> payloads) {
     SortedMap<K, Index> indexes = new TreeMap<>(payloads.comparator());
-    payloads.forEach(
-        (sender, payload) ->
-            indexes.put(
-                sender,
-                indexes.entrySet().stream()
-                    .filter(known -> Arrays.equals(payloads.get(known.getKey()), payload))
-                    .map(Map.Entry::getValue)
-                    .findFirst()
-                    .orElseGet(() -> parse(payload))));
+    payloads.forEach((sender, payload) ->
+        indexes.put(
+            sender,
+            indexes.entrySet().stream()
+                .filter(known -> Arrays.equals(payloads.get(known.getKey()), payload))
+                .map(Map.Entry::getValue)
+                .findFirst()
+                .orElseGet(() -> parse(payload))));
     return indexes;
   }
 

@@ -56,14 +56,13 @@ public final class RawText {
     }
     ByteBuffer out = ByteBuffer.allocate(UTF8_BYTES_MAX * text.length());
     text.codePoints()
-        .forEach(
-            c -> {
-              if (isEscaped(c)) {
-                out.put((byte) c);
-              } else {
-                out.put(Character.toString(c).getBytes(StandardCharsets.UTF_8));
-              }
-            });
+        .forEach(c -> {
+          if (isEscaped(c)) {
+            out.put((byte) c);
+          } else {
+            out.put(Character.toString(c).getBytes(StandardCharsets.UTF_8));
+          }
+        });
     return Arrays.copyOf(out.array(), out.position());
   }
 

@@ -81,11 +81,10 @@ class ClusterFsClientTest {
   @Test
   void aLockHasAHolderAndIsBrokenByItsDigest() throws IOException {
     try (FakeClusterFs daemon =
-        daemon(
-            line ->
-                line.contains("lock-holder")
-                    ? "{\"ok\":true,\"held\":true,\"nodeid\":2,\"digest\":\"ab\",\"mtime\":9}\n"
-                    : "{\"ok\":true,\"broken\":false}\n")) {
+        daemon(line ->
+            line.contains("lock-holder")
+                ? "{\"ok\":true,\"held\":true,\"nodeid\":2,\"digest\":\"ab\",\"mtime\":9}\n"
+                : "{\"ok\":true,\"broken\":false}\n")) {
       assertThat(client().lockHolder("priv/lock/x"))
           .isEqualTo(Optional.of(new LockHolder(2, "ab", Instant.ofEpochSecond(9))));
       assertThat(client().lockBreak("priv/lock/x", "ab")).isFalse();

@@ -46,32 +46,32 @@ class CorosyncConfFileTest {
 
   private static String text(int version) {
     return """
-      logging {
-        to_stderr: no
+    logging {
+      to_stderr: no
+    }
+    nodelist {
+      node {
+        name: a
+        nodeid: 1
+        ring0_addr: 127.0.0.1
+        ring1_addr: 127.0.1.1
       }
-      nodelist {
-        node {
-          name: a
-          nodeid: 1
-          ring0_addr: 127.0.0.1
-          ring1_addr: 127.0.1.1
-        }
-        node {
-          name: b
-          nodeid: 2
-          ring0_addr: 127.0.0.2
-          ring1_addr: 127.0.1.2
-        }
+      node {
+        name: b
+        nodeid: 2
+        ring0_addr: 127.0.0.2
+        ring1_addr: 127.0.1.2
       }
-      quorum {
-        provider: corosync_votequorum
-      }
-      totem {
-        cluster_name: demo
-        config_version: %d
-        version: 2
-      }
-      """
+    }
+    quorum {
+      provider: corosync_votequorum
+    }
+    totem {
+      cluster_name: demo
+      config_version: %d
+      version: 2
+    }
+    """
         .formatted(version);
   }
 

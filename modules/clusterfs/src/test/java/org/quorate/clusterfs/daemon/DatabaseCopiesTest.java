@@ -96,10 +96,9 @@ class DatabaseCopiesTest {
   @Test
   void aCopyThatFailsStopsNothing() {
     try (DatabaseCopies copies =
-        copies(
-            () -> {
-              throw new IOException("disk full");
-            })) {
+        copies(() -> {
+          throw new IOException("disk full");
+        })) {
       for (int i = 0; i < 5; i++) {
         copies.keep();
       }

@@ -152,12 +152,11 @@ class EngineTest {
   void aChangeIsStoredThenPublishedThenAnswered() throws FsException {
     Engine engine =
         engine(
-            new ScriptedMachine(
-                input ->
-                    List.of(
-                        new Command.Complete(id(input), new Outcome.Done(7)),
-                        changed("d"),
-                        persist())));
+            new ScriptedMachine(input ->
+                List.of(
+                    new Command.Complete(id(input), new Outcome.Done(7)),
+                    changed("d"),
+                    persist())));
     assertThat(engine.request(MKDIR)).isEqualTo(7);
     assertThat(engine.view().version()).as("the caller sees its change").isEqualTo(1);
     await().until(() -> happened.size() == 2);
@@ -168,14 +167,13 @@ class EngineTest {
   void beforeASyncOverwritesTheDatabaseWhatItHoldsIsKept() throws FsException {
     Engine engine =
         engine(
-            new ScriptedMachine(
-                input ->
-                    List.of(
-                        persist(),
-                        new Command.KeepCopy(),
-                        new Command.Discarded(List.of()),
-                        persist(),
-                        new Command.Complete(id(input), new Outcome.Done(0)))));
+            new ScriptedMachine(input ->
+                List.of(
+                    persist(),
+                    new Command.KeepCopy(),
+                    new Command.Discarded(List.of()),
+                    persist(),
+                    new Command.Complete(id(input), new Outcome.Done(0)))));
     engine.request(MKDIR);
     assertThat(happened).containsExactly("store 1", "keep a copy", "discarded 0", "store 1");
   }
@@ -191,26 +189,23 @@ class EngineTest {
     for (int i = 0; i < 20; i++) {
       callers.add(
           Thread.ofVirtual()
-              .start(
-                  () -> {
-                    try {
-                      engine.request(MKDIR);
-                    } catch (FsException failed) {
-                      happened.add("failed");
-                    }
-                  }));
+              .start(() -> {
+                try {
+                  engine.request(MKDIR);
+                } catch (FsException failed) {
+                  happened.add("failed");
+                }
+              }));
     }
     // The first caller may be storing its change itself.
     Set<String> waits = Set.of(CompletableFuture.class.getName(), CountDownLatch.class.getName());
     await("all callers wait for their answer")
-        .until(
-            () ->
-                callers.stream()
-                    .allMatch(
-                        caller ->
-                            Arrays.stream(caller.getStackTrace())
-                                .map(StackTraceElement::getClassName)
-                                .anyMatch(waits::contains)));
+        .until(() ->
+            callers.stream()
+                .allMatch(caller ->
+                    Arrays.stream(caller.getStackTrace())
+                        .map(StackTraceElement::getClassName)
+                        .anyMatch(waits::contains)));
     storing.countDown();
     for (Thread caller : callers) {
       caller.join();
@@ -222,11 +217,10 @@ class EngineTest {
   void aDatabaseThatCannotBeWrittenFailsTheChange() {
     storeFails = true;
     ScriptedMachine machine =
-        new ScriptedMachine(
-            input ->
-                input instanceof Input.PersistFailed
-                    ? List.of(new Command.Fatal("no database"))
-                    : List.of(persist(), new Command.Complete(id(input), new Outcome.Done(0))));
+        new ScriptedMachine(input ->
+            input instanceof Input.PersistFailed
+                ? List.of(new Command.Fatal("no database"))
+                : List.of(persist(), new Command.Complete(id(input), new Outcome.Done(0))));
     Engine engine = engine(machine);
     assertThatThrownBy(() -> engine.request(MKDIR))
         .isInstanceOfSatisfying(FsException.class, e -> assertThat(e.errno()).isEqualTo(Errno.EIO));
@@ -237,14 +231,12 @@ class EngineTest {
   @Test
   void whatALeftConnectionStillSaysIsNotHeard() {
     ScriptedMachine machine =
-        new ScriptedMachine(
-            input ->
-                switch (input) {
-                  case Input.QuorumChanged q when q.quorate() ->
-                      List.of(new Command.Join(Group.DCDB));
-                  case Input.QuorumChanged q -> List.of(new Command.Leave(Group.DCDB));
-                  default -> List.of();
-                });
+        new ScriptedMachine(input ->
+            switch (input) {
+              case Input.QuorumChanged q when q.quorate() -> List.of(new Command.Join(Group.DCDB));
+              case Input.QuorumChanged q -> List.of(new Command.Leave(Group.DCDB));
+              default -> List.of();
+            });
     Engine engine = engine(machine);
     Member member = new Member(1, 2);
     engine.quorum(true, Set.of(1));
@@ -349,11 +341,10 @@ class EngineTest {
   void whatMayBeStoredLaterIsStoredWithTheNextChange() {
     Engine engine =
         engine(
-            new ScriptedMachine(
-                input ->
-                    input instanceof Input.QuorumChanged q && q.quorate()
-                        ? List.of(new Command.PersistLater(List.of(new RowChange.Remove(7))))
-                        : List.of(persist())));
+            new ScriptedMachine(input ->
+                input instanceof Input.QuorumChanged q && q.quorate()
+                    ? List.of(new Command.PersistLater(List.of(new RowChange.Remove(7))))
+                    : List.of(persist())));
     engine.quorum(true, Set.of());
     await().pollDelay(50, TimeUnit.MILLISECONDS).until(() -> true);
     assertThat(happened).isEmpty();
@@ -369,11 +360,10 @@ class EngineTest {
     Row second = new Row(7, 0, 6, 1, 2, 4, "x", null);
     Engine engine =
         new Engine(
-            new ScriptedMachine(
-                input ->
-                    List.of(
-                        new Command.Persist(List.of(new RowChange.Put(first))),
-                        new Command.PersistLater(List.of(new RowChange.Put(second))))),
+            new ScriptedMachine(input ->
+                List.of(
+                    new Command.Persist(List.of(new RowChange.Put(first))),
+                    new Command.PersistLater(List.of(new RowChange.Put(second))))),
             stored::add);
     engines.add(engine);
     engine.start(cluster(), listener());
@@ -386,20 +376,18 @@ class EngineTest {
   void callersAreFreedWhenTheEngineStopsOrFails() {
     Engine silent = engine(new ScriptedMachine(input -> List.of()));
     Thread.ofVirtual()
-        .start(
-            () -> {
-              await().pollDelay(50, TimeUnit.MILLISECONDS).until(() -> true);
-              silent.close();
-            });
+        .start(() -> {
+          await().pollDelay(50, TimeUnit.MILLISECONDS).until(() -> true);
+          silent.close();
+        });
     assertThatThrownBy(() -> silent.request(MKDIR)).hasMessageContaining("EIO");
     assertThatThrownBy(() -> silent.request(MKDIR)).hasMessageContaining("EIO");
 
     Engine broken =
         engine(
-            new ScriptedMachine(
-                input -> {
-                  throw new IllegalStateException("a bug");
-                }));
+            new ScriptedMachine(input -> {
+              throw new IllegalStateException("a bug");
+            }));
     assertThatThrownBy(() -> broken.request(MKDIR)).hasMessageContaining("EIO");
     assertThat(happened)
         .anyMatch(h -> h.startsWith("failed the main loop of quorate-clusterfs failed"));

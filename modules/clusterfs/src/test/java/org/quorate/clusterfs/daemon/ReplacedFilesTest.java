@@ -49,17 +49,16 @@ class ReplacedFilesTest {
     AtomicLong reads = new AtomicLong();
     Thread reader =
         Thread.ofPlatform()
-            .start(
-                () -> {
-                  while (!over.get()) {
-                    try {
-                      reads.incrementAndGet();
-                      Files.readAllBytes(file);
-                    } catch (IOException absent) {
-                      failures.add(absent.toString());
-                    }
-                  }
-                });
+            .start(() -> {
+              while (!over.get()) {
+                try {
+                  reads.incrementAndGet();
+                  Files.readAllBytes(file);
+                } catch (IOException absent) {
+                  failures.add(absent.toString());
+                }
+              }
+            });
     for (int i = 0; i < 1500 || reads.get() < 1500; i++) {
       Files.writeString(pve.resolve("new"), "text " + i);
       Files.move(pve.resolve("new"), file, StandardCopyOption.ATOMIC_MOVE);

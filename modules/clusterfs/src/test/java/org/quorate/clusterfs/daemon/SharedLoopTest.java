@@ -70,18 +70,15 @@ class SharedLoopTest implements SharedLoop.Work<Runnable> {
     AtomicInteger done = new AtomicInteger();
     for (List<Integer> list : seen) {
       Thread.ofPlatform()
-          .start(
-              () ->
-                  IntStream.range(0, 5000)
-                      .forEach(
-                          i -> {
-                            loop.add(
-                                () -> {
-                                  list.add(i);
-                                  done.incrementAndGet();
-                                });
-                            loop.visit();
-                          }));
+          .start(() ->
+              IntStream.range(0, 5000)
+                  .forEach(i -> {
+                    loop.add(() -> {
+                      list.add(i);
+                      done.incrementAndGet();
+                    });
+                    loop.visit();
+                  }));
     }
     await().until(() -> done.get() == 20_000);
     assertThat(seen).containsOnly(IntStream.range(0, 5000).boxed().toList());
@@ -90,10 +87,9 @@ class SharedLoopTest implements SharedLoop.Work<Runnable> {
 
   @Test
   void aBugInAVisitorsPassEndsTheLoop() {
-    loop.add(
-        () -> {
-          throw new IllegalStateException("bug");
-        });
+    loop.add(() -> {
+      throw new IllegalStateException("bug");
+    });
     loop.add(() -> happened.add("later"));
     loop.visit();
     await().until(() -> happened.size() == 2);

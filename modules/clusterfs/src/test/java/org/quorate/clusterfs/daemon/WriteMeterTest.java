@@ -66,10 +66,9 @@ class WriteMeterTest {
   @Test
   void aFailureOfTheStoreIsPassedOn() {
     WriteMeter failing =
-        new WriteMeter(
-            changes -> {
-              throw new IOException("disk full");
-            });
+        new WriteMeter(changes -> {
+          throw new IOException("disk full");
+        });
     assertThatThrownBy(() -> failing.apply(FILE)).hasMessage("disk full");
     assertThat(failing.metrics().transactions()).isZero();
     assertThat(failing.metrics().diskBytes()).as("of this process").isNotNegative();

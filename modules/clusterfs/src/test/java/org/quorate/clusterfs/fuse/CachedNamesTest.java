@@ -164,12 +164,11 @@ class CachedNamesTest {
       try {
         for (int i = 0; i < 300; i++) {
           String text = "text " + i;
-          elsewhere(
-              () -> {
-                tree.create("d/g");
-                tree.append("d/g", text.getBytes(UTF_8));
-                tree.rename("d/g", "d/f");
-              });
+          elsewhere(() -> {
+            tree.create("d/g");
+            tree.append("d/g", text.getBytes(UTF_8));
+            tree.rename("d/g", "d/f");
+          });
           for (int read = 0; read < 5; read++) {
             assertThat(Files.readString(file)).isEqualTo(text);
           }

@@ -200,12 +200,11 @@ class FuseOperationsTest {
       throws FsException {
     operations
         .answer(Request.parse(request(opcode, node, body)))
-        .ifPresent(
-            reply -> {
-              ByteBuffer bytes = reply.finish().order(ByteOrder.nativeOrder());
-              assertThat(bytes.getInt(0)).isEqualTo(bytes.remaining());
-              assertThat(bytes.getLong(8)).isEqualTo(77);
-            });
+        .ifPresent(reply -> {
+          ByteBuffer bytes = reply.finish().order(ByteOrder.nativeOrder());
+          assertThat(bytes.getInt(0)).isEqualTo(bytes.remaining());
+          assertThat(bytes.getLong(8)).isEqualTo(77);
+        });
   }
 
   @Property(tries = 200)

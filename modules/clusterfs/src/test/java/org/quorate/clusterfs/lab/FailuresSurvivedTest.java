@@ -72,15 +72,14 @@ class FailuresSurvivedTest {
     patiently()
         .until(() -> counted.matcher(cluster.space(1).run("corosync-quorumtool", "-s")).find());
     patiently()
-        .until(
-            () -> {
-              Path pve = cluster.pve(1);
-              boolean mounted = Files.exists(pve.resolve(".members"));
-              if (mounted) {
-                Files.writeString(pve.resolve("with-" + votes), "written");
-              }
-              return mounted;
-            });
+        .until(() -> {
+          Path pve = cluster.pve(1);
+          boolean mounted = Files.exists(pve.resolve(".members"));
+          if (mounted) {
+            Files.writeString(pve.resolve("with-" + votes), "written");
+          }
+          return mounted;
+        });
   }
 
   private static boolean isRefused(Path file) throws Exception {

@@ -89,14 +89,13 @@ class HistoryLabTest {
     Path file = Path.of(space.root() + "/" + dir.resolve("pve/user.cfg"));
     Thread worker =
         Thread.ofPlatform()
-            .start(
-                () ->
-                    client()
-                        .onBehalf(
-                            UserId.parse("alice@pve"),
-                            () ->
-                                assertThatCode(() -> Files.writeString(file, "hers"))
-                                    .doesNotThrowAnyException()));
+            .start(() ->
+                client()
+                    .onBehalf(
+                        UserId.parse("alice@pve"),
+                        () ->
+                            assertThatCode(() -> Files.writeString(file, "hers"))
+                                .doesNotThrowAnyException()));
     worker.join();
     assertThat(client().history("user.cfg", 1))
         .singleElement()

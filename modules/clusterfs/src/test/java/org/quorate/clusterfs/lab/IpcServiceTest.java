@@ -67,10 +67,9 @@ class IpcServiceTest {
     await()
         .atMost(Duration.ofSeconds(90))
         .ignoreExceptions()
-        .until(
-            () ->
-                client(name).info().quorate()
-                    && Files.exists(Path.of(space.root() + "/" + own, "pve", ".members")));
+        .until(() ->
+            client(name).info().quorate()
+                && Files.exists(Path.of(space.root() + "/" + own, "pve", ".members")));
     return daemon;
   }
 
@@ -271,11 +270,10 @@ class IpcServiceTest {
   void aSecondDaemonGoesOnWithoutTheName() throws Exception {
     start("b");
     await()
-        .untilAsserted(
-            () ->
-                assertThat(dir.resolve("b/log"))
-                    .content()
-                    .contains("the IPC name pve2 is in use by another process: stop the other"));
+        .untilAsserted(() ->
+            assertThat(dir.resolve("b/log"))
+                .content()
+                .contains("the IPC name pve2 is in use by another process: stop the other"));
     assertThat(client("b").durability().writable()).isTrue();
     assertThat(asked(ROOT, request(2)).getFirst()).startsWith("2 0 ");
   }
@@ -293,11 +291,10 @@ class IpcServiceTest {
         .isEqualTo("0");
     start("b");
     await()
-        .untilAsserted(
-            () ->
-                assertThat(dir.resolve("b/log"))
-                    .content()
-                    .contains("libqb.so.100 is missing: install the package libqb100"));
+        .untilAsserted(() ->
+            assertThat(dir.resolve("b/log"))
+                .content()
+                .contains("libqb.so.100 is missing: install the package libqb100"));
     assertThat(client("b").durability().writable()).isTrue();
   }
 }

@@ -46,32 +46,32 @@ class LocalModeTest {
 
   private static String conf(int version) {
     return """
-        totem {
-          version: 2
-          cluster_name: demo
-          config_version: %d
-          interface {
-            linknumber: 0
-          }
-        }
-        nodelist {
-          node {
-            name: pve1
-            nodeid: 1
-            quorum_votes: 1
-            ring0_addr: 127.0.0.1
-          }
-          node {
-            name: pve2
-            nodeid: 2
-            quorum_votes: 1
-            ring0_addr: 127.0.0.2
-          }
-        }
-        quorum {
-          provider: corosync_votequorum
-        }
-        """
+    totem {
+      version: 2
+      cluster_name: demo
+      config_version: %d
+      interface {
+        linknumber: 0
+      }
+    }
+    nodelist {
+      node {
+        name: pve1
+        nodeid: 1
+        quorum_votes: 1
+        ring0_addr: 127.0.0.1
+      }
+      node {
+        name: pve2
+        nodeid: 2
+        quorum_votes: 1
+        ring0_addr: 127.0.0.2
+      }
+    }
+    quorum {
+      provider: corosync_votequorum
+    }
+    """
         .formatted(version);
   }
 

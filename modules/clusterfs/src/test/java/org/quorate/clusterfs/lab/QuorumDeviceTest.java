@@ -98,10 +98,9 @@ class QuorumDeviceTest {
           .contains("instead", "with-the-device-again", "difference.txt");
     }
     patiently()
-        .until(
-            () ->
-                cluster.client(1).logGet(50).stream()
-                    .anyMatch(e -> e.message().contains("discarded during synchronization")));
+        .until(() ->
+            cluster.client(1).logGet(50).stream()
+                .anyMatch(e -> e.message().contains("discarded during synchronization")));
   }
 
   @Test
@@ -130,22 +129,20 @@ class QuorumDeviceTest {
 
   private void awaitReadOnlyBecauseOf1() {
     patiently()
-        .untilAsserted(
-            () ->
-                assertThat(Files.readString(at(2, ".quorate")))
-                    .contains("\"writable\": 0", "nodes [1] may have newer changes"));
+        .untilAsserted(() ->
+            assertThat(Files.readString(at(2, ".quorate")))
+                .contains("\"writable\": 0", "nodes [1] may have newer changes"));
   }
 
   private void awaitWhole() {
     patiently()
-        .until(
-            () -> {
-              boolean writable = true;
-              for (int node = 1; node <= 2; node++) {
-                writable &= cluster.client(node).durability().writable();
-              }
-              return writable && ALL_VOTES.matcher(votes()).find();
-            });
+        .until(() -> {
+          boolean writable = true;
+          for (int node = 1; node <= 2; node++) {
+            writable &= cluster.client(node).durability().writable();
+          }
+          return writable && ALL_VOTES.matcher(votes()).find();
+        });
     cluster.awaitHealthy();
   }
 
@@ -183,11 +180,10 @@ class QuorumDeviceTest {
   /** Writes until the change is acknowledged. */
   private void write(int node, String file) {
     patiently()
-        .until(
-            () -> {
-              Files.writeString(at(node, file), file);
-              return true;
-            });
+        .until(() -> {
+          Files.writeString(at(node, file), file);
+          return true;
+        });
   }
 
   private static ConditionFactory patiently() {

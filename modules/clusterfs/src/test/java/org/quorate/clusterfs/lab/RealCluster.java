@@ -243,17 +243,16 @@ final class RealCluster implements AutoCloseable {
         .atMost(Duration.ofSeconds(60))
         .pollInterval(Duration.ofMillis(50))
         .ignoreExceptions()
-        .until(
-            () -> {
-              for (int i = 1; i <= size; i++) {
-                var info = client(i).info();
-                long there = info.nodes().stream().filter(n -> n.member() && n.online()).count();
-                if (!info.quorate() || !info.synced() || there < size) {
-                  return false;
-                }
-              }
-              return true;
-            });
+        .until(() -> {
+          for (int i = 1; i <= size; i++) {
+            var info = client(i).info();
+            long there = info.nodes().stream().filter(n -> n.member() && n.online()).count();
+            if (!info.quorate() || !info.synced() || there < size) {
+              return false;
+            }
+          }
+          return true;
+        });
   }
 
   String logs() throws IOException {

@@ -106,13 +106,12 @@ final class Space implements AutoCloseable {
     started.forEach(Process::destroyForcibly);
     holder.destroyForcibly();
     Stream.concat(started.stream(), Stream.of(holder))
-        .forEach(
-            process -> {
-              try {
-                process.waitFor(5, TimeUnit.SECONDS);
-              } catch (InterruptedException stop) {
-                Thread.currentThread().interrupt();
-              }
-            });
+        .forEach(process -> {
+          try {
+            process.waitFor(5, TimeUnit.SECONDS);
+          } catch (InterruptedException stop) {
+            Thread.currentThread().interrupt();
+          }
+        });
   }
 }

@@ -144,13 +144,12 @@ class ThreeNodesTest {
         Path file = at(node, "notes");
         String from = "node " + node + " line ";
         writers.add(
-            nodes.submit(
-                () -> {
-                  for (int line = 0; line < 20; line++) {
-                    Files.writeString(file, from + line + "\n", StandardOpenOption.APPEND);
-                  }
-                  return null;
-                }));
+            nodes.submit(() -> {
+              for (int line = 0; line < 20; line++) {
+                Files.writeString(file, from + line + "\n", StandardOpenOption.APPEND);
+              }
+              return null;
+            }));
       }
       for (Future<?> writer : writers) {
         writer.get();
@@ -180,10 +179,9 @@ class ThreeNodesTest {
         .contains("Permission denied");
     assertThat(cluster.space(2).run("touch", "/etc/pve/priv/lock/test")).isEqualTo("0");
     await()
-        .untilAsserted(
-            () ->
-                assertThat(cluster.client(1).lockHolder("priv/lock/test"))
-                    .isEqualTo(cluster.client(2).lockHolder("priv/lock/test")));
+        .untilAsserted(() ->
+            assertThat(cluster.client(1).lockHolder("priv/lock/test"))
+                .isEqualTo(cluster.client(2).lockHolder("priv/lock/test")));
     LockHolder holder = cluster.client(1).lockHolder("priv/lock/test").orElseThrow();
     assertThat(holder.nodeid()).isEqualTo(2);
     assertThat(cluster.client(3).lockBreak("priv/lock/test", holder.digest())).isTrue();
@@ -196,13 +194,12 @@ class ThreeNodesTest {
     cluster.client(1).statusSet("lab", new byte[] {1, 2, 3});
     cluster.client(2).log(6, "root@pam", "lab", "said on two");
     await()
-        .untilAsserted(
-            () -> {
-              assertThat(cluster.client(3).statusGet(new NodeName("pve1"), "lab"))
-                  .hasValueSatisfying(v -> assertThat(v).containsExactly(1, 2, 3));
-              assertThat(cluster.client(3).logGet(20))
-                  .anyMatch(e -> e.message().equals("said on two") && e.node().equals("pve2"));
-            });
+        .untilAsserted(() -> {
+          assertThat(cluster.client(3).statusGet(new NodeName("pve1"), "lab"))
+              .hasValueSatisfying(v -> assertThat(v).containsExactly(1, 2, 3));
+          assertThat(cluster.client(3).logGet(20))
+              .anyMatch(e -> e.message().equals("said on two") && e.node().equals("pve2"));
+        });
   }
 
   @Test
@@ -256,10 +253,9 @@ class ThreeNodesTest {
       cluster.isolate(3, true);
       await()
           .pollInterval(Duration.ofMillis(1))
-          .until(
-              () ->
-                  events.getLast() instanceof ClusterEvent.Info info
-                      && info.info().nodes().stream().filter(n -> n.member()).count() == 2);
+          .until(() ->
+              events.getLast() instanceof ClusterEvent.Info info
+                  && info.info().nodes().stream().filter(n -> n.member()).count() == 2);
       System.out.printf(
           "node cut off: the majority's watcher told after %,d ms%n",
           (System.nanoTime() - cut) / 1_000_000);
@@ -284,15 +280,14 @@ class ThreeNodesTest {
     Path file = at(1, "busy");
     try (ExecutorService writer = Executors.newSingleThreadExecutor()) {
       Future<Integer> written =
-          writer.submit(
-              () -> {
-                int count = 0;
-                while (!over.get()) {
-                  Files.writeString(file, "line " + count++);
-                  Thread.sleep(20); // changes have priority over everything else on the host
-                }
-                return count;
-              });
+          writer.submit(() -> {
+            int count = 0;
+            while (!over.get()) {
+              Files.writeString(file, "line " + count++);
+              Thread.sleep(20); // changes have priority over everything else on the host
+            }
+            return count;
+          });
       try {
         for (String votes : List.of("110", "100", "110", "111")) {
           load(votes);

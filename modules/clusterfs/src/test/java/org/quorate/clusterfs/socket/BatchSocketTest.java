@@ -156,13 +156,12 @@ class BatchSocketTest {
             received.size() == 1
                 ? new BatchResponse(request.steps().list().size(), 0)
                 : new BatchResponse(0, Errno.ESTALE.number());
-    holding.run(
-        () -> {
-          BatchResult result = files.attempt(batch);
-          assertThat(result.done()).isEqualTo(BatchFormat.STEPS_MAX);
-          assertThat(result.unknown()).isZero();
-          assertThat(result.failure()).containsInstanceOf(LockLost.class);
-        });
+    holding.run(() -> {
+      BatchResult result = files.attempt(batch);
+      assertThat(result.done()).isEqualTo(BatchFormat.STEPS_MAX);
+      assertThat(result.unknown()).isZero();
+      assertThat(result.failure()).containsInstanceOf(LockLost.class);
+    });
     assertThat(received).hasSize(2).allMatch(part -> part.steps().lock().equals(Optional.of(LOCK)));
     assertThat(told).containsExactly("checked");
   }

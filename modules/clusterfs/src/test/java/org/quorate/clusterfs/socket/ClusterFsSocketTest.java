@@ -278,20 +278,18 @@ class ClusterFsSocketTest {
   @Test
   void aChangeWhileAWatcherConnectsIsTheLastStateThatItGets() {
     Thread engine = new Thread(() -> socket.infoChanged(new ScriptedMachine.FixedView(6)));
-    duringView.set(
-        () -> {
-          engine.start();
-          await().until(() -> !engine.isAlive() || engine.getState() == Thread.State.BLOCKED);
-        });
+    duringView.set(() -> {
+      engine.start();
+      await().until(() -> !engine.isAlive() || engine.getState() == Thread.State.BLOCKED);
+    });
     List<Long> versions = new CopyOnWriteArrayList<>();
     try (Watch watch =
         client()
-            .watch(
-                event -> {
-                  if (event instanceof ClusterEvent.Info(var info)) {
-                    versions.add(info.version());
-                  }
-                })) {
+            .watch(event -> {
+              if (event instanceof ClusterEvent.Info(var info)) {
+                versions.add(info.version());
+              }
+            })) {
       await().until(() -> versions.size() == 2);
       assertThat(versions).containsExactly(5L, 6L);
     }
@@ -349,11 +347,10 @@ class ClusterFsSocketTest {
       Runnable work =
           () -> {
             Callable<Boolean> access =
-                ChangeAuthor.inherited(
-                    () -> {
-                      during.putAll(announced);
-                      return true;
-                    });
+                ChangeAuthor.inherited(() -> {
+                  during.putAll(announced);
+                  return true;
+                });
             assertThatCode(() -> helpers.submit(access).get()).doesNotThrowAnyException();
           };
       Thread worker = Thread.ofPlatform().start(() -> client().onBehalf(user, work));

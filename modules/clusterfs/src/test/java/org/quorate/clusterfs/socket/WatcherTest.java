@@ -56,10 +56,9 @@ class WatcherTest {
         client.read(first);
         assertThat(UTF_8.decode(first.flip()).toString().lines())
             .map(line -> Lines.parse(line.getBytes(UTF_8)))
-            .map(
-                line ->
-                    new ClusterEvent.Changed(
-                        line.path("path").asString(), line.path("version").asLong()))
+            .map(line ->
+                new ClusterEvent.Changed(
+                    line.path("path").asString(), line.path("version").asLong()))
             .containsExactly(
                 new ClusterEvent.Changed("b", 9_999),
                 new ClusterEvent.Changed("a", 10_000),

@@ -75,12 +75,11 @@ class SqliteStoreTest {
             "CREATE TRIGGER full BEFORE INSERT ON tree WHEN NEW.inode = 5"
                 + " BEGIN SELECT RAISE(ABORT, 'no room'); END");
       }
-      assertThatThrownBy(
-              () ->
-                  store.persist(
-                      List.of(
-                          new RowChange.Remove(0),
-                          new RowChange.Put(new Row(5, 0, 5, 1, 1, 8, "x", null)))))
+      assertThatThrownBy(() ->
+              store.persist(
+                  List.of(
+                      new RowChange.Remove(0),
+                      new RowChange.Put(new Row(5, 0, 5, 1, 1, 8, "x", null)))))
           .isInstanceOf(IOException.class)
           .hasMessageContaining("cannot write to the database");
       assertThat(store.load()).hasSize(1);

@@ -58,15 +58,14 @@ class DiscardFinderTest {
     write("storage.cfg", "dir: mine\n", 2);
     assertThat(DiscardFinder.discarded(own, common, other))
         .singleElement()
-        .satisfies(
-            file -> {
-              assertThat(file.path()).isEqualTo("storage.cfg");
-              assertThat(file.kind()).isEqualTo(Kind.CHANGED);
-              assertThat(file.writer()).isEqualTo(2);
-              assertThat(file.mtime()).isEqualTo(1000);
-              assertThat(file.own()).asString().isEqualTo("dir: mine\n");
-              assertThat(file.kept()).asString().isEqualTo("dir: local\n");
-            });
+        .satisfies(file -> {
+          assertThat(file.path()).isEqualTo("storage.cfg");
+          assertThat(file.kind()).isEqualTo(Kind.CHANGED);
+          assertThat(file.writer()).isEqualTo(2);
+          assertThat(file.mtime()).isEqualTo(1000);
+          assertThat(file.own()).asString().isEqualTo("dir: mine\n");
+          assertThat(file.kept()).asString().isEqualTo("dir: local\n");
+        });
   }
 
   @Test

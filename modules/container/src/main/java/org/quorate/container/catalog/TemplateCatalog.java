@@ -199,13 +199,12 @@ public final class TemplateCatalog {
     }
     Appliance appliance =
         find(template)
-            .orElseThrow(
-                () ->
-                    new Refused(
-                        Message.of(
-                            "ct.catalog.not-offered",
-                            "no mirror offers the template '{template}': see 'pveam available'",
-                            Quoted.of(template))));
+            .orElseThrow(() ->
+                new Refused(
+                    Message.of(
+                        "ct.catalog.not-offered",
+                        "no mirror offers the template '{template}': see 'pveam available'",
+                        Quoted.of(template))));
     VolumeId volume = new VolumeId(storage, Content.TEMPLATES.word() + "/" + template);
     Path file = storages.path(volume);
     if (Files.isRegularFile(file)) {

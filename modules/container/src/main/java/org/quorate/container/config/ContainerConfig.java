@@ -227,12 +227,11 @@ public final class ContainerConfig implements EditableConfig<ContainerConfig> {
   /** A snapshot's notes, options and raw lines as a configuration of their own. */
   public Optional<ContainerConfig> atSnapshot(String name) {
     return snapshot(name)
-        .map(
-            values ->
-                empty()
-                    .withDescription(snapshotDescription(name))
-                    .withValues(values)
-                    .withRawLines(snapshotRawLines(name)));
+        .map(values ->
+            empty()
+                .withDescription(snapshotDescription(name))
+                .withValues(values)
+                .withRawLines(snapshotRawLines(name)));
   }
 
   public List<RawLine> snapshotRawLines(String name) {
@@ -404,12 +403,11 @@ public final class ContainerConfig implements EditableConfig<ContainerConfig> {
   /** The volumes of {@code rootfs}, {@code mpN} and {@code unusedN} among these options, by key. */
   public static SortedMap<String, VolumeId> volumesIn(Map<String, String> values) {
     SortedMap<String, VolumeId> found = new TreeMap<>();
-    values.forEach(
-        (key, value) -> {
-          if (MountPoint.isKey(key) || isUnusedKey(key)) {
-            MountPoint.volumeIn(value).ifPresent(volume -> found.put(key, volume));
-          }
-        });
+    values.forEach((key, value) -> {
+      if (MountPoint.isKey(key) || isUnusedKey(key)) {
+        MountPoint.volumeIn(value).ifPresent(volume -> found.put(key, volume));
+      }
+    });
     return found;
   }
 
@@ -456,13 +454,12 @@ public final class ContainerConfig implements EditableConfig<ContainerConfig> {
             .mapToObj(index -> UNUSED + index)
             .filter(free -> get(free).isEmpty())
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new Refused(
-                        Message.of(
-                            "ct.volume.unused-limit",
-                            "cannot keep '{volume}' as an unused volume: all entries are taken. Remove unused volumes first.",
-                            volume)));
+            .orElseThrow(() ->
+                new Refused(
+                    Message.of(
+                        "ct.volume.unused-limit",
+                        "cannot keep '{volume}' as an unused volume: all entries are taken. Remove unused volumes first.",
+                        volume)));
     return with(key, volume.toString());
   }
 

@@ -57,11 +57,10 @@ public record ContainerOption(String name, int family, OptionKind kind) {
   /** As {@link #of}; throws {@link InvalidInput} for an unknown key. */
   public static ContainerOption require(String key) {
     return of(key)
-        .orElseThrow(
-            () ->
-                new InvalidInput(
-                    Message.of(
-                        "ct.option.unknown", "'{key}' is not a container option", Quoted.of(key))));
+        .orElseThrow(() ->
+            new InvalidInput(
+                Message.of(
+                    "ct.option.unknown", "'{key}' is not a container option", Quoted.of(key))));
   }
 
   /** A regular expression for the keys of this option. */

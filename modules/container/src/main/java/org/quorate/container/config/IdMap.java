@@ -172,11 +172,8 @@ public record IdMap(List<Range> ranges) {
     return ranges.isEmpty()
         ? OptionalLong.of(id)
         : ranges.stream()
-            .filter(
-                range ->
-                    range.kind == kind
-                        && id >= range.container
-                        && id < range.container + range.count)
+            .filter(range ->
+                range.kind == kind && id >= range.container && id < range.container + range.count)
             .mapToLong(range -> range.host + id - range.container)
             .findFirst();
   }

@@ -49,11 +49,9 @@ public final class RootOnly {
     // A skipped line or section may take effect after an edit, or on another reader.
     config
         .problems()
-        .forEach(
-            problem ->
-                found.add(
-                    Message.of(
-                        "ct.root-only.unreadable", "line {line} (unreadable)", problem.line())));
+        .forEach(problem ->
+            found.add(
+                Message.of("ct.root-only.unreadable", "line {line} (unreadable)", problem.line())));
     return found.stream().distinct().toList();
   }
 
@@ -64,21 +62,20 @@ public final class RootOnly {
         .flatMap(keys -> keys.stream())
         .distinct()
         .sorted()
-        .forEach(
-            key -> {
-              List<String> values = new ArrayList<>();
-              values.add(config.get(key).orElse(""));
-              Optional.ofNullable(config.pending().values().get(key)).ifPresent(values::add);
-              Optional.ofNullable(change.set().get(key)).ifPresent(values::add);
-              if (change.delete().contains(key) || config.pending().deletes().contains(key)) {
-                values.add("");
-              }
-              if (key.equals(Features.KEY)) {
-                inFeatures(values, config.isUnprivileged()).ifPresent(found::add);
-              } else {
-                values.forEach(value -> inOption(key, value).ifPresent(found::add));
-              }
-            });
+        .forEach(key -> {
+          List<String> values = new ArrayList<>();
+          values.add(config.get(key).orElse(""));
+          Optional.ofNullable(config.pending().values().get(key)).ifPresent(values::add);
+          Optional.ofNullable(change.set().get(key)).ifPresent(values::add);
+          if (change.delete().contains(key) || config.pending().deletes().contains(key)) {
+            values.add("");
+          }
+          if (key.equals(Features.KEY)) {
+            inFeatures(values, config.isUnprivileged()).ifPresent(found::add);
+          } else {
+            values.forEach(value -> inOption(key, value).ifPresent(found::add));
+          }
+        });
     return found.stream().distinct().toList();
   }
 
@@ -114,9 +111,8 @@ public final class RootOnly {
   private static List<Message> inRawLines(List<RawLine> lines) {
     return lines.stream()
         .filter(line -> !isHarmless(line))
-        .map(
-            line ->
-                Message.of("ct.root-only.raw-key", "{key} (a raw LXC line)", Quoted.of(line.key())))
+        .map(line ->
+            Message.of("ct.root-only.raw-key", "{key} (a raw LXC line)", Quoted.of(line.key())))
         .toList();
   }
 
@@ -146,9 +142,8 @@ public final class RootOnly {
       return inFeatures(List.of("", value), true);
     }
     return reason(key, value)
-        .map(
-            reason ->
-                Message.of("ct.root-only.option", "{key} ({reason})", Quoted.of(key), reason));
+        .map(reason ->
+            Message.of("ct.root-only.option", "{key} ({reason})", Quoted.of(key), reason));
   }
 
   private static Optional<Message> reason(String key, String value) {
@@ -163,15 +158,14 @@ public final class RootOnly {
     }
     try {
       return MountPoint.of(key, value)
-          .flatMap(
-              mount ->
-                  switch (mount.kind()) {
-                    case BIND -> Optional.of(Message.of("ct.root-only.bind-mount", "a bind mount"));
-                    case DEVICE ->
-                        Optional.of(Message.of("ct.root-only.device-mount", "a device mount"));
-                    case NEW, VOLUME ->
-                        mount.idMap().map(map -> Message.of("ct.root-only.idmap", "an ID map"));
-                  });
+          .flatMap(mount ->
+              switch (mount.kind()) {
+                case BIND -> Optional.of(Message.of("ct.root-only.bind-mount", "a bind mount"));
+                case DEVICE ->
+                    Optional.of(Message.of("ct.root-only.device-mount", "a device mount"));
+                case NEW, VOLUME ->
+                    mount.idMap().map(map -> Message.of("ct.root-only.idmap", "an ID map"));
+              });
     } catch (InvalidInput invalid) {
       return Optional.of(Message.of("ct.root-only.invalid", "an invalid value"));
     }

@@ -73,19 +73,18 @@ public final class ContainerReassignment extends VolumeHandover<ContainerConfig>
 
   private static void requireFreePath(MountPoint given, VmId vmid, ContainerConfig taker) {
     for (Map<String, String> values : List.of(taker.values(), taker.pending().values())) {
-      values.forEach(
-          (key, value) -> {
-            if (MountPoint.of(key, value).map(MountPoint::path).equals(Optional.of(given.path()))) {
-              throw new Refused(
-                  Message.of(
-                      "ct.reassign.same-path",
-                      "{key} of CT {vmid} already has the path '{path}': change it, or reassign {source} as unusedN",
-                      key,
-                      vmid,
-                      given.path(),
-                      given.key()));
-            }
-          });
+      values.forEach((key, value) -> {
+        if (MountPoint.of(key, value).map(MountPoint::path).equals(Optional.of(given.path()))) {
+          throw new Refused(
+              Message.of(
+                  "ct.reassign.same-path",
+                  "{key} of CT {vmid} already has the path '{path}': change it, or reassign {source} as unusedN",
+                  key,
+                  vmid,
+                  given.path(),
+                  given.key()));
+        }
+      });
     }
   }
 

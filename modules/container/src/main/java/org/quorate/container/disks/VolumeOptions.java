@@ -27,11 +27,10 @@ final class VolumeOptions {
     }
     return mountPoint(vmid, config, key)
         .volume()
-        .orElseThrow(
-            () ->
-                new InvalidInput(
-                    Message.of(
-                        "ct.volume.host-path", "{key} is a path of the host, not a volume", key)));
+        .orElseThrow(() ->
+            new InvalidInput(
+                Message.of(
+                    "ct.volume.host-path", "{key} is a path of the host, not a volume", key)));
   }
 
   private static InvalidInput missing(VmId vmid, String key) {
@@ -59,16 +58,15 @@ final class VolumeOptions {
   private static Map<String, String> renamed(Map<String, String> values, VolumeId old, Volume now) {
     Map<String, String> changed = new TreeMap<>();
     ContainerConfig.volumesIn(values)
-        .forEach(
-            (key, volume) -> {
-              if (volume.isSameAs(old)) {
-                changed.put(
-                    key,
-                    MountPoint.of(key, values.getOrDefault(key, ""))
-                        .map(mount -> mount.allocated(now.id(), now.size()).toString())
-                        .orElse(now.id().toString()));
-              }
-            });
+        .forEach((key, volume) -> {
+          if (volume.isSameAs(old)) {
+            changed.put(
+                key,
+                MountPoint.of(key, values.getOrDefault(key, ""))
+                    .map(mount -> mount.allocated(now.id(), now.size()).toString())
+                    .orElse(now.id().toString()));
+          }
+        });
     return changed;
   }
 }

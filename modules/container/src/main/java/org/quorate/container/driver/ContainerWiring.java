@@ -96,10 +96,9 @@ public final class ContainerWiring {
     journal.register(ReassignmentRecord.CONTAINER_KIND, reassignment::recover);
     journal.register(ContainerDisks.RESIZE, disks::recoverResize);
     journal.register(ContainerFreeze.KIND, freeze::recover);
-    detect(
-        (vmid, config) ->
-            GuestSnapshots.detect(ContainerSnapshots.KIND, vmid, config)
-                .or(() -> GuestTemplates.detect(ContainerTemplates.KIND, vmid, config)));
+    detect((vmid, config) ->
+        GuestSnapshots.detect(ContainerSnapshots.KIND, vmid, config)
+            .or(() -> GuestTemplates.detect(ContainerTemplates.KIND, vmid, config)));
     journal.register(ContainerSnapshots.KIND, snapshots::recover);
     journal.register(ContainerTemplates.KIND, templates::recover);
     scheduler.watching("container-cleanup", Duration.ZERO, CLEANUP_PERIOD, this::cleanUp);

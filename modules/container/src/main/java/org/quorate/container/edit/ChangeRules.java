@@ -68,19 +68,18 @@ final class ChangeRules {
               GuestType.CONTAINER.command("clone", vmid)));
     }
     ContainerConfig.volumesIn(config.values())
-        .forEach(
-            (key, volume) -> {
-              String value = change.set().get(key);
-              boolean replaced =
-                  value != null && MountPoint.volumeIn(value).filter(volume::isSameAs).isEmpty();
-              if (replaced || change.delete().contains(key)) {
-                ProtectionOption.requireOff(
-                    vmid,
-                    config,
-                    Message.of(
-                        "guest.protected.remove-volume", "remove its volume '{volume}'", volume));
-              }
-            });
+        .forEach((key, volume) -> {
+          String value = change.set().get(key);
+          boolean replaced =
+              value != null && MountPoint.volumeIn(value).filter(volume::isSameAs).isEmpty();
+          if (replaced || change.delete().contains(key)) {
+            ProtectionOption.requireOff(
+                vmid,
+                config,
+                Message.of(
+                    "guest.protected.remove-volume", "remove its volume '{volume}'", volume));
+          }
+        });
   }
 
   private static void requireKnown(ContainerConfig config, ConfigChange change) {
@@ -136,10 +135,9 @@ final class ChangeRules {
     try {
       if (MountPoint.isKey(key)) {
         MountPoint.volumeIn(value)
-            .ifPresent(
-                volume ->
-                    claims.add(
-                        Message.of("ct.conflict.volume", "the volume '{volume}'", volume.own())));
+            .ifPresent(volume ->
+                claims.add(
+                    Message.of("ct.conflict.volume", "the volume '{volume}'", volume.own())));
         claims.add(
             Message.of(
                 "ct.conflict.path", "the path '{path}'", MountPoint.parse(key, value).path()));

@@ -45,13 +45,12 @@ public record CreationRequest(
   public SortedMap<String, String> volumeOptions() {
     SortedMap<String, String> all = new TreeMap<>(options);
     all.putIfAbsent(MountPoint.ROOTFS, DEFAULT_ROOT_GIB);
-    all.replaceAll(
-        (key, value) ->
-            MountPoint.isKey(key)
-                ? value.replaceFirst(
-                    "(^|,)((?:volume=)?)([0-9]+(?:\\.[0-9]+)?)(?=,|$)",
-                    "$1$2" + storage.orElse(DEFAULT_STORAGE) + ":$3")
-                : value);
+    all.replaceAll((key, value) ->
+        MountPoint.isKey(key)
+            ? value.replaceFirst(
+                "(^|,)((?:volume=)?)([0-9]+(?:\\.[0-9]+)?)(?=,|$)",
+                "$1$2" + storage.orElse(DEFAULT_STORAGE) + ":$3")
+            : value);
     return all;
   }
 

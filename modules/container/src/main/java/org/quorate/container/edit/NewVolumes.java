@@ -26,13 +26,11 @@ public final class NewVolumes extends RecordedVolumes<ContainerConfig> {
   @Override
   protected void requireRemovable(
       VmId guest, ContainerConfig config, Collection<VolumeId> volumes) {
-    volumes.forEach(
-        volume ->
-            ProtectionOption.requireOff(
-                guest,
-                config,
-                Message.of(
-                    "guest.protected.remove-volume", "remove its volume '{volume}'", volume)));
+    volumes.forEach(volume ->
+        ProtectionOption.requireOff(
+            guest,
+            config,
+            Message.of("guest.protected.remove-volume", "remove its volume '{volume}'", volume)));
   }
 
   @Override

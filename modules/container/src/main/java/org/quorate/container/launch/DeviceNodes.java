@@ -62,14 +62,13 @@ final class DeviceNodes {
 
   private static int mapped(Device device, String property, OptionalLong id) {
     return (int)
-        id.orElseThrow(
-            () ->
-                new InvalidInput(
-                    Message.of(
-                        "ct.device.unmapped",
-                        "{key}: {property} is not in the container's ID map",
-                        device.key(),
-                        property)));
+        id.orElseThrow(() ->
+            new InvalidInput(
+                Message.of(
+                    "ct.device.unmapped",
+                    "{key}: {property} is not in the container's ID map",
+                    device.key(),
+                    property)));
   }
 
   /** The encoding of makedev(3). */

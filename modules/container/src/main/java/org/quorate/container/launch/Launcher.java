@@ -121,12 +121,12 @@ public record Launcher(ContainerNetwork network, CpuSets cpuSets) {
   /** The shell commands that move the shell into the cgroup that proves the container's end. */
   static String joinCgroup(LaunchFiles files) {
     return """
-        group=%s
-        if [ -e $group/unified/cgroup.procs ]; then group=$group/unified
-        elif [ ! -e $group/cgroup.controllers ]; then group=$group/freezer; fi
-        group=$group/%s/launcher
-        mkdir -p $group && echo $$ >$group/cgroup.procs || exit
-        """
+    group=%s
+    if [ -e $group/unified/cgroup.procs ]; then group=$group/unified
+    elif [ ! -e $group/cgroup.controllers ]; then group=$group/freezer; fi
+    group=$group/%s/launcher
+    mkdir -p $group && echo $$ >$group/cgroup.procs || exit
+    """
         .formatted(ContainerCgroup.ROOT, ContainerCgroup.of(files.vmid()).monitorName());
   }
 
@@ -137,36 +137,35 @@ public record Launcher(ContainerNetwork network, CpuSets cpuSets) {
     start.addAll(List.of("-l", debug ? "DEBUG" : "ERROR"));
     config
         .entrypoint()
-        .ifPresent(
-            line -> {
-              start.add("--");
-              start.addAll(ShellWords.split(line));
-            });
+        .ifPresent(line -> {
+          start.add("--");
+          start.addAll(ShellWords.split(line));
+        });
     ContainerCgroup cgroup = ContainerCgroup.of(files.vmid());
     return """
-        exec </dev/null >/dev/null 2>>%1$s
-        cd %2$s || exit
-        umask 022
-        trap ': >ended' EXIT
-        %3$s: >launched
-        while :; do
-          (cd / && chmod g+x %9$s && exec %4$s) 2>/dev/null
-          for client in *.dhcp; do
-            [ ! -e "$client" ] || { %8$s; }
-          done
-          [ -e reboot ] || break
-          rm reboot
-          : >%1$s
-          for attempt in 1 2 3 4 5 6 7 8 9 10; do
-            left=$(ls -d %5$s/%6$s %5$s/*/%6$s %5$s/%7$s %5$s/*/%7$s 2>/dev/null)
-            [ -z "$left" ] && break
-            find $left -depth -type d -delete 2>/dev/null || sleep 0.1
-          done
-        done
-        : >ended
-        # Whatever a hook has left running would count as the container.
-        [ ! -e $group/../cgroup.kill ] || echo 1 >$group/../cgroup.kill
-        """
+    exec </dev/null >/dev/null 2>>%1$s
+    cd %2$s || exit
+    umask 022
+    trap ': >ended' EXIT
+    %3$s: >launched
+    while :; do
+      (cd / && chmod g+x %9$s && exec %4$s) 2>/dev/null
+      for client in *.dhcp; do
+        [ ! -e "$client" ] || { %8$s; }
+      done
+      [ -e reboot ] || break
+      rm reboot
+      : >%1$s
+      for attempt in 1 2 3 4 5 6 7 8 9 10; do
+        left=$(ls -d %5$s/%6$s %5$s/*/%6$s %5$s/%7$s %5$s/*/%7$s 2>/dev/null)
+        [ -z "$left" ] && break
+        find $left -depth -type d -delete 2>/dev/null || sleep 0.1
+      done
+    done
+    : >ended
+    # Whatever a hook has left running would count as the container.
+    [ ! -e $group/../cgroup.kill ] || echo 1 >$group/../cgroup.kill
+    """
         .formatted(
             Shell.quoted(files.log()),
             Shell.quoted(files.run("")),

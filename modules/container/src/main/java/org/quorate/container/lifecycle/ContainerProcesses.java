@@ -59,12 +59,11 @@ public record ContainerProcesses(ContainerPaths paths, Path cgroups) {
     requireRunning(vmid);
     return cgroup(vmid)
         .initPid()
-        .orElseThrow(
-            () ->
-                new Refused(
-                    Message.of(
-                        "ct.in-transition",
-                        "{guest} is starting or stopping: try again",
-                        GuestType.CONTAINER.label(vmid))));
+        .orElseThrow(() ->
+            new Refused(
+                Message.of(
+                    "ct.in-transition",
+                    "{guest} is starting or stopping: try again",
+                    GuestType.CONTAINER.label(vmid))));
   }
 }

@@ -180,11 +180,9 @@ public final class ContainerStartCheck {
     if (absent.isPresent()) {
       absent
           .get()
-          .forEach(
-              need ->
-                  found.add(
-                      need.obstacle(
-                          Message.of("ct.host.path.absent", "does not exist on this node"))));
+          .forEach(need ->
+              found.add(
+                  need.obstacle(Message.of("ct.host.path.absent", "does not exist on this node"))));
     } else {
       found.add(
           needs

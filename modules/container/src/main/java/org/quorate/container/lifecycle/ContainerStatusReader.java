@@ -154,9 +154,8 @@ public final class ContainerStatusReader {
             root.flatMap(MountPoint::size).map(size -> size.bytes()).orElse(0L),
             Optional.empty());
     boolean ownFileSystem =
-        root.filter(
-                mount ->
-                    mount.kind() != MountPoint.Kind.BIND && !mount.source().endsWith(".subvol"))
+        root.filter(mount ->
+                mount.kind() != MountPoint.Kind.BIND && !mount.source().endsWith(".subvol"))
             .isPresent();
     return new Stopped(version, guest, config.swapBytes(), ownFileSystem);
   }

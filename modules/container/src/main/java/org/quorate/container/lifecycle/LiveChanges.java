@@ -66,10 +66,8 @@ public record LiveChanges(ContainerStore store, ContainerProcesses processes, La
   /** A raw line overrides the option, as it does at a start. */
   private static boolean isRaw(ContainerConfig config, String file) {
     return config.rawLines().stream()
-        .anyMatch(
-            line ->
-                line.key().equals("lxc.cgroup2." + file)
-                    || line.key().equals("lxc.cgroup." + file));
+        .anyMatch(line ->
+            line.key().equals("lxc.cgroup2." + file) || line.key().equals("lxc.cgroup." + file));
   }
 
   /**

@@ -50,13 +50,12 @@ record Acl(List<Entry> entries) {
     return new Acl(
         entries.stream()
             .filter(removed.negate())
-            .map(
-                entry ->
-                    switch (entry.tag()) {
-                      case 'g' -> new Entry('g', entry.qualifier(), entry.permissions() & groups);
-                      case 'o' -> new Entry('o', "", entry.permissions() & others);
-                      default -> entry;
-                    })
+            .map(entry ->
+                switch (entry.tag()) {
+                  case 'g' -> new Entry('g', entry.qualifier(), entry.permissions() & groups);
+                  case 'o' -> new Entry('o', "", entry.permissions() & others);
+                  default -> entry;
+                })
             .toList());
   }
 

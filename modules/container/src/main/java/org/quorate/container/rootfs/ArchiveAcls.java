@@ -162,12 +162,11 @@ final class ArchiveAcls {
     String bytes =
         ESCAPE
             .matcher(name)
-            .replaceAll(
-                escape ->
-                    Matcher.quoteReplacement(
-                        escape.group(1).equals("\\")
-                            ? "\\"
-                            : Character.toString(Integer.parseInt(escape.group(1), 8))));
+            .replaceAll(escape ->
+                Matcher.quoteReplacement(
+                    escape.group(1).equals("\\")
+                        ? "\\"
+                        : Character.toString(Integer.parseInt(escape.group(1), 8))));
     return TreeFile.text(bytes);
   }
 

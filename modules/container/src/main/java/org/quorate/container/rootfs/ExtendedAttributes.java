@@ -111,10 +111,9 @@ final class ExtendedAttributes {
 
   private static boolean matches(List<String> patterns, String name) {
     return patterns.stream()
-        .anyMatch(
-            pattern ->
-                pattern.endsWith("*")
-                    ? name.regionMatches(0, pattern, 0, pattern.length() - 1)
-                    : name.equals(pattern));
+        .anyMatch(pattern ->
+            pattern.endsWith("*")
+                ? name.regionMatches(0, pattern, 0, pattern.length() - 1)
+                : name.equals(pattern));
   }
 }

@@ -61,16 +61,15 @@ public final class PaxHeaders {
             .add(BigDecimal.valueOf(file.modified().getNano(), 9));
     records.append(record("mtime", seconds.toPlainString()));
     new TreeMap<>(file.attributes())
-        .forEach(
-            (key, value) -> {
-              String escaped = key.replace("%", "%25").replace("=", "%3D");
-              records.append(
-                  key.startsWith(MappedAttributes.ACL)
-                      ? record(
-                          ArchiveAcls.TEXT + escaped.substring(MappedAttributes.ACL.length()),
-                          ArchiveAcls.decode(value))
-                      : record("SCHILY.xattr." + escaped, value));
-            });
+        .forEach((key, value) -> {
+          String escaped = key.replace("%", "%25").replace("=", "%3D");
+          records.append(
+              key.startsWith(MappedAttributes.ACL)
+                  ? record(
+                      ArchiveAcls.TEXT + escaped.substring(MappedAttributes.ACL.length()),
+                      ArchiveAcls.decode(value))
+                  : record("SCHILY.xattr." + escaped, value));
+        });
   }
 
   private static String sparseMap(long size, List<DataRange> ranges) {

@@ -70,11 +70,10 @@ record TreeCommand(
     goOn.run();
     try (StreamProcess program = ConfinedTar.confine(root, copy, ids, argv)) {
       FutureTask<Boolean> exchanged =
-          new FutureTask<>(
-              () -> {
-                exchange(program, input, separator, output);
-                return true;
-              });
+          new FutureTask<>(() -> {
+            exchange(program, input, separator, output);
+            return true;
+          });
       Thread.ofPlatform().daemon().name("tree-output").start(exchanged);
       await(program, accepted);
       var unused = Uninterruptible.resultOf(exchanged);

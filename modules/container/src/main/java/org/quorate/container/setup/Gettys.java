@@ -46,15 +46,13 @@ final class Gettys {
         .map(Gettys::getty)
         .flatMap(Optional::stream)
         .forEach(getty -> active.add(getty.group(2)));
-    lines.replaceAll(
-        line ->
-            getty(line)
-                .map(
-                    getty ->
-                        Integer.parseInt(getty.group(2)) > ttys
-                            ? "#" + getty.group(1)
-                            : active.add(getty.group(2)) ? getty.group(1) : line)
-                .orElse(line));
+    lines.replaceAll(line ->
+        getty(line)
+            .map(getty ->
+                Integer.parseInt(getty.group(2)) > ttys
+                    ? "#" + getty.group(1)
+                    : active.add(getty.group(2)) ? getty.group(1) : line)
+            .orElse(line));
     return Lines.join(lines);
   }
 

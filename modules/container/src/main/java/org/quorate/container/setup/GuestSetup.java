@@ -61,10 +61,8 @@ public final class GuestSetup {
     boolean customized =
         config.entrypoint().isPresent()
             || config.rawLines().stream()
-                .anyMatch(
-                    line ->
-                        line.key().startsWith("lxc.apparmor.")
-                            || line.key().equals("lxc.init.cmd"));
+                .anyMatch(line ->
+                    line.key().startsWith("lxc.apparmor.") || line.key().equals("lxc.init.cmd"));
     if (customized || !config.isUnprivileged() || config.features().nesting()) {
       return Optional.empty();
     }
@@ -72,10 +70,9 @@ public final class GuestSetup {
       return guest
           .readLink("/sbin/init")
           .filter(init -> init.endsWith("/systemd"))
-          .map(
-              _ ->
-                  "CT %s runs systemd without nesting, so some of its services may fail: add nesting=1 to the option 'features'"
-                      .formatted(vmid));
+          .map(_ ->
+              "CT %s runs systemd without nesting, so some of its services may fail: add nesting=1 to the option 'features'"
+                  .formatted(vmid));
     } catch (IOException unreadable) {
       return Optional.empty(); // LXC reports an init that it cannot run
     }

@@ -134,12 +134,11 @@ public record GuestSystem(String type, int major) {
     return release
         .lines()
         .filter(line -> line.startsWith(name + "="))
-        .map(
-            line ->
-                line.substring(name.length() + 1)
-                    .replaceAll("[\"']", "")
-                    .strip()
-                    .toLowerCase(Locale.ROOT))
+        .map(line ->
+            line.substring(name.length() + 1)
+                .replaceAll("[\"']", "")
+                .strip()
+                .toLowerCase(Locale.ROOT))
         .findFirst()
         .orElse("");
   }

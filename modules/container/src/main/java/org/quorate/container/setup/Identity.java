@@ -113,13 +113,10 @@ final class Identity {
         0644,
         text -> {
           List<String> lines = Lines.of(text);
-          lines.replaceAll(
-              line -> {
-                Matcher job = PERIODIC.matcher(line);
-                return line.length() < 256 && job.matches()
-                    ? random.nextInt(60) + job.group(1)
-                    : line;
-              });
+          lines.replaceAll(line -> {
+            Matcher job = PERIODIC.matcher(line);
+            return line.length() < 256 && job.matches() ? random.nextInt(60) + job.group(1) : line;
+          });
           return Lines.join(lines);
         });
   }

@@ -126,25 +126,22 @@ final class Ifupdown {
     List<String> lines = new ArrayList<>();
     lines.add("iface %s %s %s".formatted(name, ip.version6() ? "inet6" : "inet", ip.method()));
     ip.cidr()
-        .ifPresent(
-            cidr -> {
-              lines.add("\taddress " + cidr.text());
-              lines.add(
-                  "\tnetmask "
-                      + (ip.version6() ? Integer.toString(cidr.prefix()) : cidr.netmask()));
-            });
+        .ifPresent(cidr -> {
+          lines.add("\taddress " + cidr.text());
+          lines.add(
+              "\tnetmask " + (ip.version6() ? Integer.toString(cidr.prefix()) : cidr.netmask()));
+        });
     ip.nearGateway().ifPresent(gateway -> lines.add("\tgateway " + gateway));
     ip.farGateway()
-        .ifPresent(
-            gateway -> {
-              String route = ip.version6() ? "ip -6 route" : "ip route";
-              lines.add(Lines.BEGIN);
-              lines.add("\tpost-up %s add %s dev %s".formatted(route, gateway, name));
-              lines.add("\tpost-up %s add default via %s dev %s".formatted(route, gateway, name));
-              lines.add("\tpre-down %s del default via %s dev %s".formatted(route, gateway, name));
-              lines.add("\tpre-down %s del %s dev %s".formatted(route, gateway, name));
-              lines.add(Lines.END);
-            });
+        .ifPresent(gateway -> {
+          String route = ip.version6() ? "ip -6 route" : "ip route";
+          lines.add(Lines.BEGIN);
+          lines.add("\tpost-up %s add %s dev %s".formatted(route, gateway, name));
+          lines.add("\tpost-up %s add default via %s dev %s".formatted(route, gateway, name));
+          lines.add("\tpre-down %s del default via %s dev %s".formatted(route, gateway, name));
+          lines.add("\tpre-down %s del %s dev %s".formatted(route, gateway, name));
+          lines.add(Lines.END);
+        });
     return lines;
   }
 

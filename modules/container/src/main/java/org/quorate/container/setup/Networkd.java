@@ -50,9 +50,8 @@ final class Networkd {
     }
     for (Addressing ip : List.of(v4, v6)) {
       ip.farGateway()
-          .ifPresent(
-              gateway ->
-                  lines.addAll(List.of("", "[Route]", "Gateway=" + gateway, "GatewayOnLink=yes")));
+          .ifPresent(gateway ->
+              lines.addAll(List.of("", "[Route]", "Gateway=" + gateway, "GatewayOnLink=yes")));
     }
     return lines;
   }

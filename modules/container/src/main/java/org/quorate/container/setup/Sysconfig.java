@@ -21,13 +21,12 @@ final class Sysconfig {
       contents.put("ifcfg-" + net.name(), redHat(net, resolver));
       for (Addressing ip : Addressing.both(net)) {
         ip.farGateway()
-            .ifPresent(
-                gateway ->
-                    contents.put(
-                        (ip.version6() ? "route6-" : "route-") + net.name(),
-                        List.of(
-                            gateway + " dev " + net.name(),
-                            "default via " + gateway + " dev " + net.name())));
+            .ifPresent(gateway ->
+                contents.put(
+                    (ip.version6() ? "route6-" : "route-") + net.name(),
+                    List.of(
+                        gateway + " dev " + net.name(),
+                        "default via " + gateway + " dev " + net.name())));
       }
     }
     NetworkSetup.replaceFiles(

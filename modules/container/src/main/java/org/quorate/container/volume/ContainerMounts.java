@@ -363,10 +363,9 @@ public final class ContainerMounts {
             .flatMap(record -> VolumeUsers.volume(record).stream())
             .toList();
     VolumeRelease.Outcome outcome =
-        Uninterruptible.get(
-            () ->
-                new VolumeRelease(records)
-                    .release(vmid, which, VolumeRelease.Mode.ORDERLY, releaseLimit));
+        Uninterruptible.get(() ->
+            new VolumeRelease(records)
+                .release(vmid, which, VolumeRelease.Mode.ORDERLY, releaseLimit));
     if (!outcome.released()) {
       throw new IOException("cannot release the volumes of CT " + vmid + ": " + outcome.reason());
     }

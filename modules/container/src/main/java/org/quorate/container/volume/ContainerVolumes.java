@@ -156,10 +156,9 @@ public record ContainerVolumes(Storages storages, ContainerMounts mounts) {
 
   static VmId owner(VolumeId id) {
     return id.owner()
-        .orElseThrow(
-            () ->
-                new InvalidInput(
-                    Message.of("ct.volume.no-owner", "'{volume}' belongs to no guest", id)));
+        .orElseThrow(() ->
+            new InvalidInput(
+                Message.of("ct.volume.no-owner", "'{volume}' belongs to no guest", id)));
   }
 
   /**
@@ -231,10 +230,9 @@ public record ContainerVolumes(Storages storages, ContainerMounts mounts) {
   public Volume existing(VolumeId id) throws IOException {
     return storages
         .find(id)
-        .orElseThrow(
-            () ->
-                new Refused(
-                    Message.of(
-                        "ct.volume.absent", "volume '{volume}' does not exist on this node", id)));
+        .orElseThrow(() ->
+            new Refused(
+                Message.of(
+                    "ct.volume.absent", "volume '{volume}' does not exist on this node", id)));
   }
 }

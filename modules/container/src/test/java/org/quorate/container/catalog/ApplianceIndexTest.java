@@ -65,13 +65,12 @@ class ApplianceIndexTest {
   @Property
   void anyIndexYieldsOnlyPlainNamesWithChecksums(@ForAll("indexes") String text) {
     assertThat(ApplianceIndex.parse(MIRROR, text).appliances())
-        .allSatisfy(
-            one -> {
-              assertThat(one.template()).matches("\\w[\\w.+-]*");
-              assertThat(one.location().getScheme()).isEqualTo("http");
-              assertThat(one.sha512()).matches("[0-9a-f]{128}");
-              assertThat(one.fields().values()).noneMatch(value -> value.contains("\u001b"));
-            });
+        .allSatisfy(one -> {
+          assertThat(one.template()).matches("\\w[\\w.+-]*");
+          assertThat(one.location().getScheme()).isEqualTo("http");
+          assertThat(one.sha512()).matches("[0-9a-f]{128}");
+          assertThat(one.fields().values()).noneMatch(value -> value.contains("\u001b"));
+        });
   }
 
   Generator<String> indexes() {

@@ -41,13 +41,13 @@ class ContainerOptionTest {
       delimiter = '|',
       textBlock =
           """
-      mp0|size=1G,mp=/data//x/,volume=local:8|local:8,mp=/data/x,size=1G
-      net0|ip=dhcp,bridge=vmbr0,name=eth0|name=eth0,bridge=vmbr0,ip=dhcp,type=veth
-      nameserver|192.0.2.1,192.0.2.2|192.0.2.1 192.0.2.2
-      onboot|yes|1
-      mp0|/a,mp=a,idmap=u:0:5:1;g:0:5:1|/a,mp=/a,idmap=u:0:5:1;g:0:5:1
-      features|''|''
-      """)
+          mp0|size=1G,mp=/data//x/,volume=local:8|local:8,mp=/data/x,size=1G
+          net0|ip=dhcp,bridge=vmbr0,name=eth0|name=eth0,bridge=vmbr0,ip=dhcp,type=veth
+          nameserver|192.0.2.1,192.0.2.2|192.0.2.1 192.0.2.2
+          onboot|yes|1
+          mp0|/a,mp=a,idmap=u:0:5:1;g:0:5:1|/a,mp=/a,idmap=u:0:5:1;g:0:5:1
+          features|''|''
+          """)
   void valuesAreStoredInOneForm(String key, String given, String stored) {
     assertThat(ContainerOption.normal(key, given)).isEqualTo(stored);
   }
@@ -57,30 +57,30 @@ class ContainerOptionTest {
       delimiter = '|',
       textBlock =
           """
-      memory|15
-      tty|7
-      hostname|a_b
-      timezone|../../etc/shadow
-      mp0|local:8
-      mp0|local:8,mp=/
-      mp0|local:8,mp=/a/../..
-      mp0|local:8,mp=/a,mountoptions=suid
-      mp0|local:8,mp=/a,idmap=container
-      mp0|local:8,mp=/a,idmap=u:1:2
-      rootfs|local:8G
-      net0|name=lo
-      features|nesting
-      mp256|local:8,mp=/a
-      rootfs|local:8,mp=/a
-      net0|bridge=vmbr0
-      net0|name=../x
-      net0|name=eth0,ip=192.0.2.1
-      net0|name=eth0,type=phys
-      dev0|/dev/../etc/shadow
-      features|mount=a)b
-      env|HOME
-      lxc.hook.pre-start|/bin/id
-      """)
+          memory|15
+          tty|7
+          hostname|a_b
+          timezone|../../etc/shadow
+          mp0|local:8
+          mp0|local:8,mp=/
+          mp0|local:8,mp=/a/../..
+          mp0|local:8,mp=/a,mountoptions=suid
+          mp0|local:8,mp=/a,idmap=container
+          mp0|local:8,mp=/a,idmap=u:1:2
+          rootfs|local:8G
+          net0|name=lo
+          features|nesting
+          mp256|local:8,mp=/a
+          rootfs|local:8,mp=/a
+          net0|bridge=vmbr0
+          net0|name=../x
+          net0|name=eth0,ip=192.0.2.1
+          net0|name=eth0,type=phys
+          dev0|/dev/../etc/shadow
+          features|mount=a)b
+          env|HOME
+          lxc.hook.pre-start|/bin/id
+          """)
   void anInvalidValueIsRefusedWithItsKey(String key, String value) {
     assertThatThrownBy(() -> ContainerOption.normal(key, value))
         .isInstanceOf(InvalidInput.class)
@@ -131,10 +131,9 @@ class ContainerOptionTest {
 
   Generator<Map.Entry<String, String>> options() {
     return Generators.randoms()
-        .map(
-            random -> {
-              Map.Entry<String, String> option = VALID.get(random.nextInt(VALID.size()));
-              return Map.entry(option.getKey(), Damage.to(option.getValue(), random));
-            });
+        .map(random -> {
+          Map.Entry<String, String> option = VALID.get(random.nextInt(VALID.size()));
+          return Map.entry(option.getKey(), Damage.to(option.getValue(), random));
+        });
   }
 }

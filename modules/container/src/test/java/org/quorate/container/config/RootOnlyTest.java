@@ -28,18 +28,18 @@ class RootOnlyTest {
       delimiter = '|',
       textBlock =
           """
-      mp0|/etc,mp=/host
-      mp0|mp=/host,volume=/etc
-      mp0|/dev/sda,mp=/disk
-      mp0|local:1,mp=/a,idmap=passthrough
-      mp0|/etc,mp=/host,size=invalid
-      rootfs|/
-      unused0|/etc
-      dev0|/dev/kvm
-      hookscript|local:snippets/a.sh
-      features|nesting=1,keyctl=1
-      features|mount=nfs
-      """)
+          mp0|/etc,mp=/host
+          mp0|mp=/host,volume=/etc
+          mp0|/dev/sda,mp=/disk
+          mp0|local:1,mp=/a,idmap=passthrough
+          mp0|/etc,mp=/host,size=invalid
+          rootfs|/
+          unused0|/etc
+          dev0|/dev/kvm
+          hookscript|local:snippets/a.sh
+          features|nesting=1,keyctl=1
+          features|mount=nfs
+          """)
   void whatReachesTheHostIsRootsWhereverItStands(String key, String value) {
     String line = key + ": " + value + "\n";
     assertThat(RootOnly.inOptions(Map.of(key, value))).singleElement().asString().startsWith(key);

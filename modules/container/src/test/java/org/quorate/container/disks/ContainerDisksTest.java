@@ -173,10 +173,8 @@ class ContainerDisksTest {
       assertThatThrownBy(() -> node.move(CT, "mp0", SECOND, delete))
           .hasMessageContaining("mounted");
     }
-    assertThatThrownBy(
-            () ->
-                node.disks.give(
-                    new DriveSlot(CT, "mp0", ANY), new DriveSlot(OTHER, "mp0", ANY), node))
+    assertThatThrownBy(() ->
+            node.disks.give(new DriveSlot(CT, "mp0", ANY), new DriveSlot(OTHER, "mp0", ANY), node))
         .hasMessageContaining("mounted");
     assertThat(node.allocated(CT)).hasSize(2);
   }

@@ -284,10 +284,9 @@ class VolumeRulesTest {
           return true;
         };
     try (var fresh = node.wiring.edit.newVolumes.of(CT)) {
-      fresh.create(
-          claim ->
-              node.storages.allocateForContainer(
-                  STORE, CT, size, id -> claim.claim(id) && rival.claim(id)));
+      fresh.create(claim ->
+          node.storages.allocateForContainer(
+              STORE, CT, size, id -> claim.claim(id) && rival.claim(id)));
       assertThat(node.allocated(CT)).hasSize(4);
       fresh.undo();
     }

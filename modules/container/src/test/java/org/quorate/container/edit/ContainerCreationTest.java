@@ -90,12 +90,12 @@ class ContainerCreationTest {
       delimiter = '|',
       textBlock =
           """
-      store:vztmpl/absent.tar|does not exist
-      store:backup/vzdump-lxc-1.tar|pct restore
-      vms:vztmpl/a.tar|vztmpl
-      store:vztmpl/../../a.tar|is not a volume
-      /|is not a file
-      """)
+          store:vztmpl/absent.tar|does not exist
+          store:backup/vzdump-lxc-1.tar|pct restore
+          vms:vztmpl/a.tar|vztmpl
+          store:vztmpl/../../a.tar|is not a volume
+          /|is not a file
+          """)
   void aWrongTemplateIsRefused(String template, String message) throws Exception {
     assertRefused(request(template, Map.of(), false), message);
     assertThat(node.wiring.store.local()).isEmpty();

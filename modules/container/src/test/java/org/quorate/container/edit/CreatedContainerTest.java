@@ -356,11 +356,10 @@ class CreatedContainerTest {
             .start();
     try {
       await("tar runs")
-          .until(
-              () ->
-                  daemon
-                      .descendants()
-                      .anyMatch(child -> child.info().command().orElse("").endsWith("/tar")));
+          .until(() ->
+              daemon
+                  .descendants()
+                  .anyMatch(child -> child.info().command().orElse("").endsWith("/tar")));
     } finally {
       daemon.destroyForcibly().waitFor();
     }

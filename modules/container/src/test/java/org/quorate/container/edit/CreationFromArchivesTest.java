@@ -71,7 +71,8 @@ class CreationFromArchivesTest {
     String settings =
         """
         {"config":{"Entrypoint":["/bin/sh","-c"],"User":"33:44","WorkingDir":"/tmp","Env":["A=b c"],
-         "Cmd":["echo $A $(id -u) $(id -g) $(cat /note) >seen; exec sleep 600"]}}""";
+         "Cmd":["echo $A $(id -u) $(id -g) $(cat /note) >seen; exec sleep 600"]}}\
+        """;
     byte[] base = Files.readAllBytes(BusyboxTemplate.archive());
     Files.write(
         archive, ImageArchive.oci(settings, base, new Tar().file("note", "upper").gzip()).bytes());

@@ -181,10 +181,9 @@ public final class ContainerHost implements Progress {
   /** Each as {@code eth0 192.0.2.1/24}. */
   List<String> addresses() throws IOException, InterruptedException {
     return containers.interfaces().of(CT).stream()
-        .flatMap(
-            link ->
-                link.addresses().stream()
-                    .map(one -> link.name() + " " + one.address() + "/" + one.prefix()))
+        .flatMap(link ->
+            link.addresses().stream()
+                .map(one -> link.name() + " " + one.address() + "/" + one.prefix()))
         .toList();
   }
 

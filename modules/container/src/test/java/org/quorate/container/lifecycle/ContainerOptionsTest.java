@@ -164,10 +164,8 @@ class ContainerOptionsTest {
     host.nics.repair(host);
     assertThat(host.log).contains("CT 100: net0 is connected to bridge 'ctbr0' again");
     await()
-        .untilAsserted(
-            () ->
-                assertThat(host.inside("ping -c 1 -W 30 198.51.100.1"))
-                    .contains("1 packets received"));
+        .untilAsserted(() ->
+            assertThat(host.inside("ping -c 1 -W 30 198.51.100.1")).contains("1 packets received"));
   }
 
   @Test
@@ -258,16 +256,13 @@ class ContainerOptionsTest {
         .hasMessageContaining("control character");
 
     host.inside("ln -s " + source + " /link");
-    assertThatThrownBy(
-            () ->
-                files.pull(
-                    CT, "/link", dir.resolve("leak"), ContainerFiles.Attributes.DEFAULT, 022))
+    assertThatThrownBy(() ->
+            files.pull(CT, "/link", dir.resolve("leak"), ContainerFiles.Attributes.DEFAULT, 022))
         .hasMessageContaining("no such regular file");
     assertThat(dir).isDirectoryNotContaining("glob:**/leak*");
-    assertThatThrownBy(
-            () ->
-                files.push(
-                    CT, dir.resolve("pve/storage.cfg"), "/link", ContainerFiles.Attributes.DEFAULT))
+    assertThatThrownBy(() ->
+            files.push(
+                CT, dir.resolve("pve/storage.cfg"), "/link", ContainerFiles.Attributes.DEFAULT))
         .isInstanceOf(IOException.class);
     assertThat(source).hasContent("text");
 
@@ -289,11 +284,10 @@ class ContainerOptionsTest {
     try (var keyboard = terminal.outputWriter()) {
       await()
           .pollInterval(Duration.ofSeconds(1))
-          .untilAsserted(
-              () -> {
-                keyboard.append(typed).append('\n').flush();
-                assertThat(screen).content().contains(shown);
-              });
+          .untilAsserted(() -> {
+            keyboard.append(typed).append('\n').flush();
+            assertThat(screen).content().contains(shown);
+          });
     } finally {
       terminal.destroyForcibly();
     }

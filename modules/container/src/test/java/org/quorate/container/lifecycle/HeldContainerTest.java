@@ -142,12 +142,11 @@ class HeldContainerTest {
 
     await()
         .atMost(LIMIT)
-        .untilAsserted(
-            () ->
-                assertThat(run("ip", "neigh", "show", "dev", "ctbr0"))
-                    .contains(
-                        ADDRESS + " lladdr 02:00:00:00:01:00",
-                        linkLocal + " lladdr 02:00:00:00:01:00"));
+        .untilAsserted(() ->
+            assertThat(run("ip", "neigh", "show", "dev", "ctbr0"))
+                .contains(
+                    ADDRESS + " lladdr 02:00:00:00:01:00",
+                    linkLocal + " lladdr 02:00:00:00:01:00"));
     await().atMost(LIMIT).until(() -> beats() > beats + 1 && answers());
     assertThat(host.inside(SETTINGS)).isEqualTo(settings);
     assertThat(PORT.resolve("carrier_changes")).hasContent(carrierChanges);
@@ -186,14 +185,13 @@ class HeldContainerTest {
     CountDownLatch locked = new CountDownLatch(1);
     CountDownLatch held = new CountDownLatch(1);
     var operation =
-        new FutureTask<>(
-            () -> {
-              try (var _ = host.wiring.run.locker.lock(CT)) {
-                locked.countDown();
-                held.await();
-                return Files.writeString(volume.resolve("late"), "never written");
-              }
-            });
+        new FutureTask<>(() -> {
+          try (var _ = host.wiring.run.locker.lock(CT)) {
+            locked.countDown();
+            held.await();
+            return Files.writeString(volume.resolve("late"), "never written");
+          }
+        });
     Thread.ofPlatform().daemon().start(operation);
     await().atMost(LIMIT).until(() -> locked.getCount() == 0);
     holdAndDrain();

@@ -110,10 +110,8 @@ class KilledDaemonTest {
     host.endFromInside("reboot", "-f");
     await().until(() -> files.lastInitPid() != 0 && files.lastInitPid() != before);
     await()
-        .untilAsserted(
-            () ->
-                assertThat(host.inside("ping -c 1 -W 30 198.51.100.1"))
-                    .contains("1 packets received"));
+        .untilAsserted(() ->
+            assertThat(host.inside("ping -c 1 -W 30 198.51.100.1")).contains("1 packets received"));
 
     assertThat(host.driver.shutdown(CT, LIMIT, false, false, host)).isTrue();
     host.assertStopped();
@@ -126,11 +124,10 @@ class KilledDaemonTest {
     assertThat(host.driver.running(CT)).isFalse();
     assertThat(host.wiring.run.cleanup.mounts().isMounted(CT)).isTrue();
     await()
-        .untilAsserted(
-            () -> {
-              host.wiring.run.exitWatcher.run();
-              host.assertStopped();
-            });
+        .untilAsserted(() -> {
+          host.wiring.run.exitWatcher.run();
+          host.assertStopped();
+        });
     host.driver.start(CT, StartOptions.DEFAULT, host);
     assertThat(host.phases()).hasContent("pre-start\npre-start\npost-start");
   }

@@ -87,17 +87,14 @@ class RunningContainerTest {
     host.endFromInside("reboot", "-f");
     await()
         .pollInterval(Duration.ofMillis(20))
-        .until(
-            () -> {
-              assertThat(cgroup.isRunning()).as("runs throughout its reboot").isTrue();
-              long now = processes.files(CT).lastInitPid();
-              return now != 0 && now != before;
-            });
+        .until(() -> {
+          assertThat(cgroup.isRunning()).as("runs throughout its reboot").isTrue();
+          long now = processes.files(CT).lastInitPid();
+          return now != 0 && now != before;
+        });
     await()
-        .untilAsserted(
-            () ->
-                assertThat(host.inside("ping -c 1 -W 30 198.51.100.1"))
-                    .contains("1 packets received"));
+        .untilAsserted(() ->
+            assertThat(host.inside("ping -c 1 -W 30 198.51.100.1")).contains("1 packets received"));
     boolean unified = ContainerCgroup.isUnified(ContainerCgroup.ROOT);
     assertThat(cgroup.read(unified ? "memory.max" : "memory.limit_in_bytes"))
         .contains("2147483648");
@@ -135,11 +132,10 @@ class RunningContainerTest {
       await().until(() -> !host.wiring.run.cleanup.isSettled(watch));
     }
     await()
-        .untilAsserted(
-            () -> {
-              host.wiring.run.exitWatcher.run();
-              assertThat(host.phases()).hasContent("pre-start\npost-start\npost-stop");
-            });
+        .untilAsserted(() -> {
+          host.wiring.run.exitWatcher.run();
+          assertThat(host.phases()).hasContent("pre-start\npost-start\npost-stop");
+        });
     host.assertStopped();
   }
 

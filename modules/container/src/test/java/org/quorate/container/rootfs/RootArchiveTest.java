@@ -387,14 +387,13 @@ class RootArchiveTest {
     InputStream archive = new Tar().file("large", new byte[32 << 20]).stream();
     TestRoot.run("mount", "-t", "tmpfs", "-o", "size=1m", "volume", guest.root);
     try {
-      assertThatThrownBy(
-              () ->
-                  RootArchive.unpack(
-                      archive,
-                      guest.root,
-                      guest.owned(true),
-                      UnpackOptions.BACKUP.ignoringErrors(true).limitedTo(16 << 20),
-                      guest))
+      assertThatThrownBy(() ->
+              RootArchive.unpack(
+                  archive,
+                  guest.root,
+                  guest.owned(true),
+                  UnpackOptions.BACKUP.ignoringErrors(true).limitedTo(16 << 20),
+                  guest))
           .hasMessageContaining("no space is left");
       assertThat(archive.available()).isPositive();
     } finally {

@@ -107,9 +107,8 @@ class TarReaderTest {
             new Tar().header("name", 'L', 1L << 30, ""), "the headers of an entry exceed",
             new Tar().extended("size", "-1").file("a", ""), "invalid number",
             new Tar().header("volume", 'M', 0, ""), "unsupported type");
-    reasons.forEach(
-        (tar, reason) ->
-            assertThatThrownBy(() -> entries(tar.bytes())).hasMessageContaining(reason));
+    reasons.forEach((tar, reason) ->
+        assertThatThrownBy(() -> entries(tar.bytes())).hasMessageContaining(reason));
   }
 
   @Test
@@ -153,11 +152,10 @@ class TarReaderTest {
     }
     try {
       assertThat(entries(archive))
-          .allSatisfy(
-              entry -> {
-                assertThat(entry.bytes()).isBetween(0L, (long) archive.length);
-                assertThat(entry.path()).startsWith("/").doesNotContain("//", "/./", "\0");
-              });
+          .allSatisfy(entry -> {
+            assertThat(entry.bytes()).isBetween(0L, (long) archive.length);
+            assertThat(entry.path()).startsWith("/").doesNotContain("//", "/./", "\0");
+          });
     } catch (IOException refused) {
       assertThat(refused).hasMessageStartingWith("the archive ");
     }

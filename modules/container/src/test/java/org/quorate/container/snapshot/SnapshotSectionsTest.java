@@ -44,7 +44,8 @@ class SnapshotSectionsTest {
             protection: 1
             rootfs: tank:subvol-100-disk-0
             unused0: tank:subvol-100-disk-2
-            unused1: tank:subvol-100-disk-3""");
+            unused1: tank:subvol-100-disk-3\
+            """);
     assertThat(back.pending().isEmpty()).isTrue();
   }
 

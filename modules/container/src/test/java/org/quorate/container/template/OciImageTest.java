@@ -131,9 +131,8 @@ class OciImageTest {
                 new ImageArchive().index("\"digest\":\"sha256:../../host/file\"").bytes(),
             "is missing",
                 new ImageArchive().index("\"digest\":\"sha256:" + "0".repeat(64) + '"').bytes());
-    reasons.forEach(
-        (reason, bytes) ->
-            assertThatThrownBy(() -> verified(bytes, "amd64")).hasMessageContaining(reason));
+    reasons.forEach((reason, bytes) ->
+        assertThatThrownBy(() -> verified(bytes, "amd64")).hasMessageContaining(reason));
   }
 
   @Test
@@ -142,7 +141,8 @@ class OciImageTest {
         applied(
             """
             {"Entrypoint":["/start.sh"],"Cmd":["nginx","-g","daemon off;"],"Env":["PATH=/bin","A=b c"],
-             "WorkingDir":"/srv/www","User":"nginx:www","StopSignal":"QUIT"}""",
+             "WorkingDir":"/srv/www","User":"nginx:www","StopSignal":"QUIT"}\
+            """,
             "net0: name=eth0,ip=dhcp");
     assertThat(config.text().lines())
         .contains(

@@ -160,9 +160,8 @@ class TemplateInstallationTest {
         UnpackOptions.TEMPLATE
             .within(new ArchiveLimits(1000, 64 << 20, 200, 1 << 20))
             .ignoringErrors(true);
-    reasons.forEach(
-        (reason, bytes) ->
-            assertThatThrownBy(() -> install(bytes, options)).hasMessageContaining(reason));
+    reasons.forEach((reason, bytes) ->
+        assertThatThrownBy(() -> install(bytes, options)).hasMessageContaining(reason));
     assertThat(guest.root).isEmptyDirectory();
   }
 

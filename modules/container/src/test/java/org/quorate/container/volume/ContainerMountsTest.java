@@ -160,11 +160,10 @@ class ContainerMountsTest {
             DiskSize.parse("16M"),
             IdMap.UNPRIVILEGED,
             creation ->
-                creation.run(
-                    id -> {
-                      assertThat(node.allocated(CT)).isEmpty();
-                      return recorded.add(id);
-                    }),
+                creation.run(id -> {
+                  assertThat(node.allocated(CT)).isEmpty();
+                  return recorded.add(id);
+                }),
             node);
 
     assertThat(recorded).containsExactly(made.id());
@@ -368,10 +367,9 @@ class ContainerMountsTest {
     VolumeId source = node.volume(CT, "rootfs");
     StorageId second = new StorageId("second");
 
-    assertThatThrownBy(
-            () ->
-                node.volumes.copy(
-                    source, Optional.empty(), second, OTHER, 0, VolumeNode.UNRECORDED, node))
+    assertThatThrownBy(() ->
+            node.volumes.copy(
+                source, Optional.empty(), second, OTHER, 0, VolumeNode.UNRECORDED, node))
         .hasMessageContaining("already mounted");
     node.mounts.release(CT);
     Volume made =

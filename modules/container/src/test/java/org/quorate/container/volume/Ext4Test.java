@@ -56,11 +56,10 @@ class Ext4Test {
     try {
       Ext4.read(image)
           .flatMap(Ext4::mark)
-          .ifPresent(
-              mark -> {
-                assertThat(mark.offset()).isBetween(1L, (long) content.length - BLOCK);
-                assertThat(mark.host()).matches("[!-~]{0,64}");
-              });
+          .ifPresent(mark -> {
+            assertThat(mark.offset()).isBetween(1L, (long) content.length - BLOCK);
+            assertThat(mark.host()).matches("[!-~]{0,64}");
+          });
     } finally {
       Files.delete(image);
     }
@@ -69,15 +68,14 @@ class Ext4Test {
   Generator<byte[]> damaged() {
     int[] fields = {0x4, 0x18, 0x60, 0x64, 0x150, 0x168, 0x16c, MARK - BLOCK + 16};
     return Generators.randoms()
-        .map(
-            random -> {
-              ByteBuffer image = mounted();
-              for (int left = random.nextInt(5); left > 0; left--) {
-                int value = random.nextInt() >> random.nextInt(Integer.SIZE);
-                image.putInt(BLOCK + fields[random.nextInt(fields.length)], value);
-              }
-              int length = random.nextInt(4) == 0 ? random.nextInt(image.limit()) : image.limit();
-              return Arrays.copyOf(image.array(), length);
-            });
+        .map(random -> {
+          ByteBuffer image = mounted();
+          for (int left = random.nextInt(5); left > 0; left--) {
+            int value = random.nextInt() >> random.nextInt(Integer.SIZE);
+            image.putInt(BLOCK + fields[random.nextInt(fields.length)], value);
+          }
+          int length = random.nextInt(4) == 0 ? random.nextInt(image.limit()) : image.limit();
+          return Arrays.copyOf(image.array(), length);
+        });
   }
 }

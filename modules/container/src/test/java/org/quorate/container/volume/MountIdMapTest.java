@@ -51,9 +51,8 @@ class MountIdMapTest {
       assertThat(extents.subList(0, i))
           .noneMatch(
               two -> one.disk() < two.disk() + two.count() && two.disk() < one.disk() + one.count())
-          .noneMatch(
-              two ->
-                  one.host() < two.host() + two.count() && two.host() < one.host() + one.count());
+          .noneMatch(two ->
+              one.host() < two.host() + two.count() && two.host() < one.host() + one.count());
     }
   }
 
@@ -61,16 +60,14 @@ class MountIdMapTest {
     return Generators.oneOf(
         Generators.strings("ug:;0159 ", 0, 20),
         Generators.randoms()
-            .map(
-                random ->
-                    Stream.generate(
-                            () ->
-                                "u:%d:%d:%d"
-                                    .formatted(
-                                        random.nextInt(70_000),
-                                        random.nextInt(200_000),
-                                        1 + random.nextInt(20_000)))
-                        .limit(1 + random.nextInt(3))
-                        .collect(Collectors.joining(";"))));
+            .map(random ->
+                Stream.generate(() ->
+                        "u:%d:%d:%d"
+                            .formatted(
+                                random.nextInt(70_000),
+                                random.nextInt(200_000),
+                                1 + random.nextInt(20_000)))
+                    .limit(1 + random.nextInt(3))
+                    .collect(Collectors.joining(";"))));
   }
 }

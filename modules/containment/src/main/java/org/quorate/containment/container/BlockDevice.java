@@ -79,10 +79,9 @@ public record BlockDevice(Path path, String number, long sequence) {
   public boolean isShared() {
     try {
       return stack().stream()
-          .noneMatch(
-              layer ->
-                  String.valueOf(layer.getFileName()).matches("zd[0-9].*")
-                      || Sysfs.read(layer, "dm/uuid").matches("LVM-.*-tpool"));
+          .noneMatch(layer ->
+              String.valueOf(layer.getFileName()).matches("zd[0-9].*")
+                  || Sysfs.read(layer, "dm/uuid").matches("LVM-.*-tpool"));
     } catch (IOException unknown) {
       return true;
     }

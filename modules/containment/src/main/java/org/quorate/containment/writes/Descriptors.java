@@ -227,11 +227,10 @@ final class Descriptors {
   private boolean holds(MountEntry mount, Path link) {
     if (FileSystemKind.of(mount.type()) != FileSystemKind.LOCAL) {
       return earlier.stream()
-          .anyMatch(
-              one ->
-                  one instanceof FileTarget file
-                      && file.number().equals(mount.number())
-                      && file.type().equals(mount.type()));
+          .anyMatch(one ->
+              one instanceof FileTarget file
+                  && file.number().equals(mount.number())
+                  && file.type().equals(mount.type()));
     }
     try {
       return PathHandle.status(link).fileSystem().equals(mount.number());

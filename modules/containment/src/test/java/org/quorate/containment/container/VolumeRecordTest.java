@@ -48,9 +48,8 @@ class VolumeRecordTest {
   Generator<String> damaged() {
     String text = RECORD.text();
     return Generators.integers(0, text.length() - 1)
-        .flatMap(
-            at ->
-                Generators.strings(0, 3)
-                    .map(noise -> text.substring(0, at) + noise + text.substring(at + 1)));
+        .flatMap(at ->
+            Generators.strings(0, 3)
+                .map(noise -> text.substring(0, at) + noise + text.substring(at + 1)));
   }
 }

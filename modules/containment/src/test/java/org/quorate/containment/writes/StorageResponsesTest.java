@@ -39,12 +39,11 @@ class StorageResponsesTest {
     Thread.ofVirtual().start(response);
 
     await()
-        .until(
-            () ->
-                ProcessHandle.current()
-                    .children()
-                    .filter(child -> child.info().commandLine().orElse("").contains("if=" + fifo))
-                    .anyMatch(ProcessHandle::destroyForcibly));
+        .until(() ->
+            ProcessHandle.current()
+                .children()
+                .filter(child -> child.info().commandLine().orElse("").contains("if=" + fifo))
+                .anyMatch(ProcessHandle::destroyForcibly));
 
     assertThat(response.get()).isFalse();
   }

@@ -108,11 +108,10 @@ public final class Cmap implements AutoCloseable {
       MemorySegment bytes = arena.allocate(JAVA_LONG);
       MemorySegment type = arena.allocate(JAVA_INT);
       CsResult result =
-          handle.requestPatiently(
-              h -> {
-                bytes.set(JAVA_LONG, 0, VALUE_BYTES); // in: buffer size, out: length
-                return functions.get().call(h, name, value, bytes, type);
-              });
+          handle.requestPatiently(h -> {
+            bytes.set(JAVA_LONG, 0, VALUE_BYTES); // in: buffer size, out: length
+            return functions.get().call(h, name, value, bytes, type);
+          });
       if (result.equals(CsResult.NOT_EXIST)) {
         return Optional.empty();
       }

@@ -20,15 +20,14 @@ final class NodeListKeys {
 
   static List<CmapNode> nodes(Map<String, String> values) {
     SortedMap<Integer, Map<String, String>> byPosition = new TreeMap<>();
-    values.forEach(
-        (key, value) -> {
-          Matcher parts = KEY.matcher(key);
-          if (parts.matches()) {
-            byPosition
-                .computeIfAbsent(Integer.valueOf(parts.group(1)), p -> new TreeMap<>())
-                .put(parts.group(2), value);
-          }
-        });
+    values.forEach((key, value) -> {
+      Matcher parts = KEY.matcher(key);
+      if (parts.matches()) {
+        byPosition
+            .computeIfAbsent(Integer.valueOf(parts.group(1)), p -> new TreeMap<>())
+            .put(parts.group(2), value);
+      }
+    });
     return byPosition.values().stream()
         .flatMap(NodeListKeys::node)
         .sorted(Comparator.comparingLong(n -> Integer.toUnsignedLong(n.nodeId())))
@@ -37,13 +36,12 @@ final class NodeListKeys {
 
   private static Stream<CmapNode> node(Map<String, String> keys) {
     SortedMap<Integer, String> links = new TreeMap<>();
-    keys.forEach(
-        (key, value) -> {
-          Matcher ring = RING.matcher(key);
-          if (ring.matches()) {
-            links.put(Integer.valueOf(ring.group(1)), value);
-          }
-        });
+    keys.forEach((key, value) -> {
+      Matcher ring = RING.matcher(key);
+      if (ring.matches()) {
+        links.put(Integer.valueOf(ring.group(1)), value);
+      }
+    });
     String nodeId = keys.get("nodeid");
     if (nodeId == null || !nodeId.matches("\\d{1,10}") || Long.parseLong(nodeId) >> 32 != 0) {
       return Stream.empty();

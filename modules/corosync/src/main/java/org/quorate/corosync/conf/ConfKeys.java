@@ -65,9 +65,8 @@ public final class ConfKeys {
         Stream.concat(
                 wanted.keySet().stream(),
                 running.keySet().stream().filter(ONLY_FROM_FILE.asMatchPredicate()))
-            .filter(
-                key ->
-                    !wanted.getOrDefault(key, "").equals(normalized(running.getOrDefault(key, ""))))
+            .filter(key ->
+                !wanted.getOrDefault(key, "").equals(normalized(running.getOrDefault(key, ""))))
             .collect(Collectors.toCollection(TreeSet::new));
     for (String option : START_OPTIONS) {
       String implied =

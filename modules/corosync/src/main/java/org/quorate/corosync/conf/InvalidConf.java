@@ -125,11 +125,10 @@ public final class InvalidConf {
 
   private List<String> voters() {
     return nodes.stream()
-        .map(
-            node ->
-                node.getOrDefault("name", node.getOrDefault("ring0_addr", ""))
-                    + " "
-                    + node.getOrDefault("quorum_votes", "1"))
+        .map(node ->
+            node.getOrDefault("name", node.getOrDefault("ring0_addr", ""))
+                + " "
+                + node.getOrDefault("quorum_votes", "1"))
         .sorted()
         .toList();
   }

@@ -39,15 +39,14 @@ record ListedNode(ConfItem.Section section) {
     SortedMap<Integer, LinkAddress> links = new TreeMap<>();
     section
         .keys()
-        .forEach(
-            key -> {
-              Matcher ring = RING.matcher(key.name());
-              if (ring.matches()) {
-                links.put(
-                    Integer.valueOf(ring.group(1)),
-                    at(key.lineNumber(), () -> new LinkAddress(key.value())));
-              }
-            });
+        .forEach(key -> {
+          Matcher ring = RING.matcher(key.name());
+          if (ring.matches()) {
+            links.put(
+                Integer.valueOf(ring.group(1)),
+                at(key.lineNumber(), () -> new LinkAddress(key.value())));
+          }
+        });
     return links;
   }
 
@@ -64,12 +63,11 @@ record ListedNode(ConfItem.Section section) {
             new ConfNode(
                 name(),
                 nodeId()
-                    .orElseThrow(
-                        () ->
-                            new InvalidInput(
-                                Message.of(
-                                    "corosync.node-id-missing",
-                                    "The node has no id: add a line 'nodeid: NUMBER'"))),
+                    .orElseThrow(() ->
+                        new InvalidInput(
+                            Message.of(
+                                "corosync.node-id-missing",
+                                "The node has no id: add a line 'nodeid: NUMBER'"))),
                 votes,
                 links()));
   }

@@ -22,11 +22,10 @@ public record LocalNode(Optional<Integer> nodeId, boolean named) {
     return nodes.stream()
         .filter(node -> node.name().equals(host))
         .findFirst()
-        .or(
-            () ->
-                nodes.stream()
-                    .filter(node -> !node.isNamed() && ownAddress.test(node.called()))
-                    .findFirst())
+        .or(() ->
+            nodes.stream()
+                .filter(node -> !node.isNamed() && ownAddress.test(node.called()))
+                .findFirst())
         .map(node -> new LocalNode(node.nodeId(), node.isNamed()));
   }
 }

@@ -23,28 +23,27 @@ public final class OwnLinks {
       Map<Integer, List<String>> members, List<Cidr> own) {
     SortedMap<Integer, LinkAddress> links = new TreeMap<>();
     new TreeMap<>(members)
-        .forEach(
-            (link, there) -> {
-              List<String> fitting =
-                  own.stream()
-                      .filter(address -> there.stream().anyMatch(address::isInSameNetwork))
-                      .map(Cidr::text)
-                      .distinct()
-                      .toList();
-              if (fitting.size() != 1) {
-                throw new InvalidInput(
-                    Message.of(
-                        "join.not-one-address",
-                        "this host has {addresses} in the network of {members}: specify one with --link{link}",
-                        fitting.isEmpty()
-                            ? Message.of("link.has-no-address", "no address")
-                            : Message.of(
-                                "link.has-addresses", "several addresses ({addresses})", fitting),
-                        there,
-                        link));
-              }
-              links.put(link, new LinkAddress(fitting.getFirst()));
-            });
+        .forEach((link, there) -> {
+          List<String> fitting =
+              own.stream()
+                  .filter(address -> there.stream().anyMatch(address::isInSameNetwork))
+                  .map(Cidr::text)
+                  .distinct()
+                  .toList();
+          if (fitting.size() != 1) {
+            throw new InvalidInput(
+                Message.of(
+                    "join.not-one-address",
+                    "this host has {addresses} in the network of {members}: specify one with --link{link}",
+                    fitting.isEmpty()
+                        ? Message.of("link.has-no-address", "no address")
+                        : Message.of(
+                            "link.has-addresses", "several addresses ({addresses})", fitting),
+                    there,
+                    link));
+          }
+          links.put(link, new LinkAddress(fitting.getFirst()));
+        });
     return links;
   }
 

@@ -80,12 +80,11 @@ public final class StartRules {
     return WITHOUT_DEVICE.stream()
         .filter(this::isOn)
         .findFirst()
-        .map(
-            option ->
-                Message.of(
-                    "corosync.rule.device-incompatible",
-                    "quorum.device is not compatible with {option}",
-                    option));
+        .map(option ->
+            Message.of(
+                "corosync.rule.device-incompatible",
+                "quorum.device is not compatible with {option}",
+                option));
   }
 
   private Optional<Message> network() {

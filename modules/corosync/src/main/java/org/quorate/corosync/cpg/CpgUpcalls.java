@@ -87,23 +87,21 @@ final class CpgUpcalls {
       long leftCount,
       MemorySegment joined,
       long joinedCount) {
-    guard.accept(
-        () ->
-            listener.membership(
-                changes(members, memberCount).stream().map(CpgChange::member).toList(),
-                changes(left, leftCount),
-                changes(joined, joinedCount)));
+    guard.accept(() ->
+        listener.membership(
+            changes(members, memberCount).stream().map(CpgChange::member).toList(),
+            changes(left, leftCount),
+            changes(joined, joinedCount)));
   }
 
   private static List<CpgChange> changes(MemorySegment addresses, long count) {
     MemorySegment all = addresses.reinterpret(count * ADDRESS_BYTES);
     return LongStream.range(0, count)
         .map(i -> i * ADDRESS_BYTES)
-        .mapToObj(
-            at ->
-                new CpgChange(
-                    new CpgMember(all.get(JAVA_INT, at), all.get(JAVA_INT, at + 4)),
-                    CpgChange.Reason.of(all.get(JAVA_INT, at + 8))))
+        .mapToObj(at ->
+            new CpgChange(
+                new CpgMember(all.get(JAVA_INT, at), all.get(JAVA_INT, at + 4)),
+                CpgChange.Reason.of(all.get(JAVA_INT, at + 8))))
         .toList();
   }
 }

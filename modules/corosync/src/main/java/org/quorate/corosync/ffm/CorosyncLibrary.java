@@ -42,14 +42,13 @@ public enum CorosyncLibrary {
         new NativeFunction(
             symbols()
                 .find(name)
-                .orElseThrow(
-                    () ->
-                        new CorosyncUnavailable(
-                            "The library "
-                                + soName
-                                + " has no function "
-                                + name
-                                + ": install the package corosync, version 3.1 or newer")),
+                .orElseThrow(() ->
+                    new CorosyncUnavailable(
+                        "The library "
+                            + soName
+                            + " has no function "
+                            + name
+                            + ": install the package corosync, version 3.1 or newer")),
             name,
             parameters);
     functions.put(name, made);

@@ -36,12 +36,11 @@ public final class LargeStack {
     FutureTask<T> task = new FutureTask<>(call::get);
     CountDownLatch began = new CountDownLatch(1);
     Future<?> running =
-        THREADS.submit(
-            () -> {
-              Thread.currentThread().setName(name);
-              began.countDown();
-              task.run();
-            });
+        THREADS.submit(() -> {
+          Thread.currentThread().setName(name);
+          began.countDown();
+          task.run();
+        });
     boolean interrupted = false;
     while (!task.isDone()) {
       try {

@@ -61,15 +61,12 @@ final class QuorumUpcalls {
   @SuppressWarnings("unused") // called by libquorum
   private void quorumNotify(
       long handle, int quorate, MemorySegment ring, int count, MemorySegment list) {
-    guard.run(
-        () ->
-            listener.changed(
-                new QuorumState(
-                    quorate != 0,
-                    new RingId(ring.get(JAVA_INT, 0), ring.get(JAVA_LONG, 8)),
-                    Arrays.stream(list.reinterpret(count * 4L).toArray(JAVA_INT))
-                        .boxed()
-                        .toList())));
+    guard.run(() ->
+        listener.changed(
+            new QuorumState(
+                quorate != 0,
+                new RingId(ring.get(JAVA_INT, 0), ring.get(JAVA_LONG, 8)),
+                Arrays.stream(list.reinterpret(count * 4L).toArray(JAVA_INT)).boxed().toList())));
   }
 
   @SuppressWarnings({

@@ -80,11 +80,10 @@ public final class StatusReader {
       VoteInfo votes =
           voteQuorum
               .info(local)
-              .orElseThrow(
-                  () ->
-                      new CorosyncUnavailable(
-                          "Corosync has no quorum provider: set 'provider: corosync_votequorum' in the quorum"
-                              + " section of corosync.conf"));
+              .orElseThrow(() ->
+                  new CorosyncUnavailable(
+                      "Corosync has no quorum provider: set 'provider: corosync_votequorum' in the quorum"
+                          + " section of corosync.conf"));
       return new ClusterStatus(
           cmap.clusterName(),
           cmap.configVersion(),

@@ -95,13 +95,12 @@ public final class StatusText {
         + head
         + "Name\n"
         + status.members().stream()
-            .map(
-                m ->
-                    "%10s %10d ".formatted(ids.of(m.nodeId()), m.votes())
-                        + (device ? "%10s ".formatted(m.device()) : "")
-                        + names.of(m)
-                        + (m.local() ? " (local)" : "")
-                        + "\n")
+            .map(m ->
+                "%10s %10d ".formatted(ids.of(m.nodeId()), m.votes())
+                    + (device ? "%10s ".formatted(m.device()) : "")
+                    + names.of(m)
+                    + (m.local() ? " (local)" : "")
+                    + "\n")
             .collect(Collectors.joining());
   }
 

@@ -71,11 +71,10 @@ public record TokenAdvice(double latencyMs, long runtimeMs, long grownMs) {
     }
     String advice =
         longer()
-            .map(
-                token ->
-                    "too short for this latency: set 'token: "
-                        + token
-                        + "' in the totem section of /etc/pve/corosync.conf, and increment its config_version")
+            .map(token ->
+                "too short for this latency: set 'token: "
+                    + token
+                    + "' in the totem section of /etc/pve/corosync.conf, and increment its config_version")
             .orElse("sufficient for this latency");
     return String.format(
         Locale.ROOT,

@@ -91,9 +91,8 @@ record CorosyncValidator(List<String> program, Duration limit) implements ConfVa
             .lines()
             .filter(line -> !line.isBlank() && !line.contains("Corosync Cluster Engine"))
             .filter(line -> !line.matches(".*\\b(debug|info|notice|warning) +\\[.*"))
-            .map(
-                line ->
-                    line.replaceFirst("^.*?\\[[A-Z ]{6}\\] ", "").replace("/dev/stdin:", "line "))
+            .map(line ->
+                line.replaceFirst("^.*?\\[[A-Z ]{6}\\] ", "").replace("/dev/stdin:", "line "))
             .map(line -> line.strip().replaceFirst("\\.$", ""))
             .collect(Collectors.joining(", "));
     return said.isEmpty()

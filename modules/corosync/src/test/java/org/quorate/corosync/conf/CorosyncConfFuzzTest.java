@@ -85,9 +85,8 @@ class CorosyncConfFuzzTest {
 
   Generator<String> damaged() {
     Generator<Integer> at = Generators.integers(0, VALID.length() - 1);
-    return at.flatMap(
-        i ->
-            Generators.strings("{}:#\n \t\r1a\u00e9", 0, 3)
-                .map(inserted -> VALID.substring(0, i) + inserted + VALID.substring(i + 1)));
+    return at.flatMap(i ->
+        Generators.strings("{}:#\n \t\r1a\u00e9", 0, 3)
+            .map(inserted -> VALID.substring(0, i) + inserted + VALID.substring(i + 1)));
   }
 }

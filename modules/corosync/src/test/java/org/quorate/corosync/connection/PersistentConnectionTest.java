@@ -66,12 +66,10 @@ class PersistentConnectionTest {
   @Test
   void aNewConnectionThatFailsTooIsNotKept() {
     try (PersistentConnection<Line> kept = new PersistentConnection<>(this::open)) {
-      assertThatThrownBy(
-              () ->
-                  kept.ask(
-                      line -> {
-                        throw new CorosyncUnavailable("busy");
-                      }))
+      assertThatThrownBy(() ->
+              kept.ask(line -> {
+                throw new CorosyncUnavailable("busy");
+              }))
           .hasMessage("busy");
     }
     assertThat(story).containsExactly("opened 1", "closed 1");

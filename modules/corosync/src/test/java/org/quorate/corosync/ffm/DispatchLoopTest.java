@@ -66,10 +66,9 @@ class DispatchLoopTest {
 
   @Test
   void aListenerThatFailsLosesTheConnectionAndHearsNoMore() throws InterruptedException {
-    guard.run(
-        () -> {
-          throw new IllegalStateException("confused");
-        });
+    guard.run(() -> {
+      throw new IllegalStateException("confused");
+    });
     AtomicBoolean heard = new AtomicBoolean();
     guard.run(() -> heard.set(true));
     answers.add(CsResult.OK);

@@ -173,10 +173,9 @@ class RenewalTest {
             .text();
     String list =
         Arrays.stream(nodes)
-            .map(
-                n ->
-                    "  node {\n    name: node%d\n    nodeid: %d\n    ring0_addr: 10.0.0.%d\n  }\n"
-                        .formatted(n, n, n))
+            .map(n ->
+                "  node {\n    name: node%d\n    nodeid: %d\n    ring0_addr: 10.0.0.%d\n  }\n"
+                    .formatted(n, n, n))
             .collect(Collectors.joining());
     return CorosyncConf.parse(
         frame

@@ -76,21 +76,21 @@ class CorosyncValidatorTest {
       delimiter = '|',
       textBlock =
           """
-  totem {;token: 1;} | token timeout
-  totem {;keyfile: /none;secauth: on;} | Could not open /none
-  totem { | line 26: Missing closing brace
-  totem {;config_version: x;} | is not a number
-  totem {;netmtu: 10;} | netmtu
-  logging {;to_logfile: yes;logfile: /none/log;} | open logfile
-  logging {;to_syslog: maybe;} | yes or no
-  system {;state_dir: /none;} | state directory
-  quorum {;provider: other;} | provider
-  quorum {;two_node: 1;device {;model: net;};} | not compatible with two_node
-  quorum {;auto_tie_breaker: 1;device {;model: net;};} | not compatible with auto_tie_breaker
-  quorum {;expected_votes: 3;device {;model: net;};} | votes is required
-  quorum {;expected_votes: 2;device {;model: net;votes: 1;};} | too high
-  nodelist {;node {;ring0_addr: 127.0.0.2;};} | two nodes have
-  """)
+          totem {;token: 1;} | token timeout
+          totem {;keyfile: /none;secauth: on;} | Could not open /none
+          totem { | line 26: Missing closing brace
+          totem {;config_version: x;} | is not a number
+          totem {;netmtu: 10;} | netmtu
+          logging {;to_logfile: yes;logfile: /none/log;} | open logfile
+          logging {;to_syslog: maybe;} | yes or no
+          system {;state_dir: /none;} | state directory
+          quorum {;provider: other;} | provider
+          quorum {;two_node: 1;device {;model: net;};} | not compatible with two_node
+          quorum {;auto_tie_breaker: 1;device {;model: net;};} | not compatible with auto_tie_breaker
+          quorum {;expected_votes: 3;device {;model: net;};} | votes is required
+          quorum {;expected_votes: 2;device {;model: net;votes: 1;};} | too high
+          nodelist {;node {;ring0_addr: 127.0.0.2;};} | two nodes have
+          """)
   void anInvalidFileIsRejected(String added, String reason) throws IOException {
     assertThat(error(VALID + added.replace(';', '\n') + "\n").orElseThrow()).contains(reason);
   }
@@ -108,10 +108,8 @@ class CorosyncValidatorTest {
             List.of("sh", "-c", "exec sleep 60"),
             List.of("sh", "-c", "kill -9 $$"),
             List.of("sh", "-c", "exit 127"))) {
-      assertThatThrownBy(
-              () ->
-                  new CorosyncValidator(program, Duration.ofMillis(200))
-                      .error(VALID.getBytes(UTF_8)))
+      assertThatThrownBy(() ->
+              new CorosyncValidator(program, Duration.ofMillis(200)).error(VALID.getBytes(UTF_8)))
           .isInstanceOf(IOException.class)
           .hasMessageStartingWith("cannot test corosync.conf");
     }

@@ -117,9 +117,8 @@ public record Manifest(
         file -> fields.addAll(List.of(file.filename(), String.valueOf(file.size()), file.csum())));
     new TreeMap<>(attributes).forEach((name, value) -> fields.addAll(List.of(name, value)));
     StringBuilder text = new StringBuilder();
-    fields.forEach(
-        field ->
-            text.append(field.getBytes(StandardCharsets.UTF_8).length).append(':').append(field));
+    fields.forEach(field ->
+        text.append(field.getBytes(StandardCharsets.UTF_8).length).append(':').append(field));
     ContentDigest mac = key.sign(text.toString().getBytes(StandardCharsets.UTF_8));
     return new Manifest(
         quorate, backup, uuid, files, attributes, key.fingerprint(), mac.toString());

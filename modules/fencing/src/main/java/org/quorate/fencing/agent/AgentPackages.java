@@ -21,7 +21,8 @@ final class AgentPackages {
           ifmib ilo2 ilo_moonshot ilo_mp ilo_ssh intelmodular ipdu ipmilan ironic kdump kubevirt
           ldom lpar mpath netio nutanix_ahv openstack ovh ovm powerman pve raritan raritan_px3
           rcd_serial redfish rhevm rsa rsb sanbox2 sbd scsi skalar vbox virsh vmware vmware_rest
-          vmware_soap vmware_vcloud wti xenapi"""
+          vmware_soap vmware_vcloud wti xenapi\
+          """
               .split("\\s+"));
 
   /** Its other agents, with the last part of their package's name. */

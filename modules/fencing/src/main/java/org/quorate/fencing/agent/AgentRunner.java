@@ -101,16 +101,15 @@ public final class AgentRunner {
         .flatMap(List::stream)
         .map(FenceSwitch::agent)
         .distinct()
-        .forEach(
-            agent -> {
-              try {
-                judge(agent, METADATA_LIMIT, new AtomicReference<>());
-              } catch (IOException | InvalidInput wrong) {
-                LOG.warn("ha/fence.cfg: {}", ErrorText.describe(wrong));
-              } catch (InterruptedException stop) {
-                Thread.currentThread().interrupt();
-              }
-            });
+        .forEach(agent -> {
+          try {
+            judge(agent, METADATA_LIMIT, new AtomicReference<>());
+          } catch (IOException | InvalidInput wrong) {
+            LOG.warn("ha/fence.cfg: {}", ErrorText.describe(wrong));
+          } catch (InterruptedException stop) {
+            Thread.currentThread().interrupt();
+          }
+        });
   }
 
   /**

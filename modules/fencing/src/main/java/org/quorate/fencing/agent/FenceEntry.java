@@ -85,13 +85,12 @@ public record FenceEntry(
   /** The inverse of {@link #options(String)}. */
   public static String words(Map<String, String> options) {
     StringBuilder words = new StringBuilder();
-    options.forEach(
-        (key, value) ->
-            words
-                .append(words.isEmpty() ? "" : " ")
-                .append(key)
-                .append('=')
-                .append(FenceTokenizer.quoted(value)));
+    options.forEach((key, value) ->
+        words
+            .append(words.isEmpty() ? "" : " ")
+            .append(key)
+            .append('=')
+            .append(FenceTokenizer.quoted(value)));
     return words.toString();
   }
 

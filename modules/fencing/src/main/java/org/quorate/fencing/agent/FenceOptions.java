@@ -59,10 +59,9 @@ public record FenceOptions(OptionalInt delaySeconds, boolean powerOn) {
         on == null
             ? powerOn
             : Flag.parse(on)
-                .orElseThrow(
-                    () ->
-                        new InvalidInput(
-                            Message.of("fence.invalid-power-on", "'power-on' must be 0 or 1"))));
+                .orElseThrow(() ->
+                    new InvalidInput(
+                        Message.of("fence.invalid-power-on", "'power-on' must be 0 or 1"))));
   }
 
   private static OptionalInt delay(String text) {

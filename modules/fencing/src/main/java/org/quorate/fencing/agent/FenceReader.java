@@ -177,10 +177,9 @@ final class FenceReader {
               Quoted.of(agent)));
     }
     NoProof.named(agent)
-        .ifPresent(
-            why -> {
-              throw new InvalidInput(why.sentence(agent));
-            });
+        .ifPresent(why -> {
+          throw new InvalidInput(why.sentence(agent));
+        });
     Device device = new Device(agent, options(words.subList(3, words.size())), name.priority());
     devicePriorities.put(name.text(), name.priority());
     if (devices.put(name.text(), device) != null) {
@@ -244,21 +243,19 @@ final class FenceReader {
   /** The devices as they are written. */
   List<FenceEntry> entries() {
     List<FenceEntry> entries = new ArrayList<>();
-    devices.forEach(
-        (name, device) ->
-            entries.add(
-                new FenceEntry(
-                    name,
-                    device.priority(),
-                    device.agent(),
-                    device.options(),
-                    connections.stream()
-                        .filter(connection -> connection.device().equals(name))
-                        .map(
-                            connection ->
-                                new FenceEntry.Connection(
-                                    connection.node(), connection.priority(), connection.options()))
-                        .toList())));
+    devices.forEach((name, device) ->
+        entries.add(
+            new FenceEntry(
+                name,
+                device.priority(),
+                device.agent(),
+                device.options(),
+                connections.stream()
+                    .filter(connection -> connection.device().equals(name))
+                    .map(connection ->
+                        new FenceEntry.Connection(
+                            connection.node(), connection.priority(), connection.options()))
+                    .toList())));
     return entries;
   }
 
@@ -303,16 +300,15 @@ final class FenceReader {
           .filter(other -> other.line() != one.line())
           .filter(other -> !other.node().equals(one.node()) || priority(other) == priority(one))
           .findFirst()
-          .ifPresent(
-              other ->
-                  refuse(
-                      one,
-                      Message.of(
-                          "fence.shared-outlet",
-                          "'{one}' is the same outlet or BMC as '{other}' of node '{node}': correct the address or the plug",
-                          Quoted.of(switchName(one)),
-                          Quoted.of(switchName(other)),
-                          other.node())));
+          .ifPresent(other ->
+              refuse(
+                  one,
+                  Message.of(
+                      "fence.shared-outlet",
+                      "'{one}' is the same outlet or BMC as '{other}' of node '{node}': correct the address or the plug",
+                      Quoted.of(switchName(one)),
+                      Quoted.of(switchName(other)),
+                      other.node())));
     }
   }
 

@@ -87,12 +87,11 @@ public record FenceSwitch(String name, String agent, Map<String, String> options
   public String fingerprint() {
     StringBuilder text = new StringBuilder(name + "\n" + agent + "\n");
     new TreeMap<>(options)
-        .forEach(
-            (key, value) ->
-                text.append(key)
-                    .append('=')
-                    .append(FenceEntry.isSecret(key) ? "" : value)
-                    .append('\n'));
+        .forEach((key, value) ->
+            text.append(key)
+                .append('=')
+                .append(FenceEntry.isSecret(key) ? "" : value)
+                .append('\n'));
     return digest(text.toString());
   }
 

@@ -114,13 +114,12 @@ final class IpmiSession implements AutoCloseable {
         new ArrayList<>(List.of("stdbuf", "-oL", "ipmitool", "-I", "lanplus", "-E"));
     device
         .options()
-        .forEach(
-            (key, value) -> {
-              String flag = FLAGS.get(key);
-              if (flag != null) {
-                argv.addAll(List.of(flag, value));
-              }
-            });
+        .forEach((key, value) -> {
+          String flag = FLAGS.get(key);
+          if (flag != null) {
+            argv.addAll(List.of(flag, value));
+          }
+        });
     argv.addAll(List.of("exec", "/dev/stdin"));
     ProcessBuilder builder =
         new ProcessBuilder(argv).redirectError(ProcessBuilder.Redirect.DISCARD);

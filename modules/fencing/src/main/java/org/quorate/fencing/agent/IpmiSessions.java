@@ -44,11 +44,10 @@ final class IpmiSessions {
           new IpmiSession(device, options.prepare(device, FenceAction.STATUS).environment());
       open.put(device, session);
       CompletableFuture.delayedExecutor(LIFE_SECONDS, TimeUnit.SECONDS, Thread::startVirtualThread)
-          .execute(
-              () -> {
-                session.closeWhenIdle();
-                open.remove(device);
-              });
+          .execute(() -> {
+            session.closeWhenIdle();
+            open.remove(device);
+          });
     } catch (IOException | InvalidInput problem) {
       LOG.debug(
           "cannot open an IPMI session to {}: {}", device.name(), ErrorText.describe(problem));

@@ -59,12 +59,11 @@ final class PrestartedAgents {
 
   /** Pre-starts agents for these devices, and stops the waiting agents of other devices. */
   synchronized void expect(Set<FenceSwitch> devices) {
-    waiting.forEach(
-        (device, ready) -> {
-          if (!devices.contains(device)) {
-            ready.forEach(one -> one.process().destroyForcibly());
-          }
-        });
+    waiting.forEach((device, ready) -> {
+      if (!devices.contains(device)) {
+        ready.forEach(one -> one.process().destroyForcibly());
+      }
+    });
     waiting.keySet().retainAll(devices);
     for (FenceSwitch device : devices) {
       if (!waiting.containsKey(device)) {

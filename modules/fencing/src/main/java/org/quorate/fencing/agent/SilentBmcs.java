@@ -58,13 +58,12 @@ final class SilentBmcs {
   /** Calls {@code silent} at most once, if the device is silent now or in the next ten seconds. */
   synchronized void watch(FenceSwitch device, Runnable silent) {
     BmcProbe.of(device)
-        .ifPresent(
-            probe -> {
-              Series series = running.computeIfAbsent(probe, this::begin);
-              series.left = PROBES;
-              series.listeners.add(silent);
-              tellIfSilent(series);
-            });
+        .ifPresent(probe -> {
+          Series series = running.computeIfAbsent(probe, this::begin);
+          series.left = PROBES;
+          series.listeners.add(silent);
+          tellIfSilent(series);
+        });
   }
 
   private Series begin(BmcProbe probe) {

@@ -120,11 +120,10 @@ final class Connections {
     List<Ports> ranges =
         opened.stream().filter(Ports.class::isInstance).map(Ports.class::cast).toList();
     var unused =
-        abort(
-            one ->
-                opened.contains(one.flow())
-                    ? reconnects(one.flow())
-                    : ranges.stream().anyMatch(ports -> isStalled(one, ports)));
+        abort(one ->
+            opened.contains(one.flow())
+                ? reconnects(one.flow())
+                : ranges.stream().anyMatch(ports -> isStalled(one, ports)));
   }
 
   /**
@@ -147,10 +146,9 @@ final class Connections {
         list().stream().filter(which).map(Connection::flow).collect(Collectors.toSet());
     List<String> filters =
         flows.stream()
-            .map(
-                flow ->
-                    "( src [%s]:%s and dst [%s]:%s )"
-                        .formatted(flow.source(), flow.sourcePort(), flow.address(), flow.port()))
+            .map(flow ->
+                "( src [%s]:%s and dst [%s]:%s )"
+                    .formatted(flow.source(), flow.sourcePort(), flow.address(), flow.port()))
             .toList();
     for (int from = 0; from < filters.size(); from += FLOWS_PER_FILTER) {
       List<String> part = filters.subList(from, Math.min(filters.size(), from + FLOWS_PER_FILTER));

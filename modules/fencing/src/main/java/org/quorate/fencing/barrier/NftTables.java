@@ -112,10 +112,9 @@ final class NftTables {
       String flows =
           only(Flow.class, traffic)
               .filter(flow -> protocol(flow.address()).equals(ip))
-              .map(
-                  flow ->
-                      "%s . %s . %s . %s"
-                          .formatted(flow.source(), flow.sourcePort(), flow.address(), flow.port()))
+              .map(flow ->
+                  "%s . %s . %s . %s"
+                      .formatted(flow.source(), flow.sourcePort(), flow.address(), flow.port()))
               .collect(Collectors.joining(", "));
       if (!flows.isEmpty()) {
         rules.add(

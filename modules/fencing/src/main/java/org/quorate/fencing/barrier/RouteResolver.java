@@ -95,11 +95,9 @@ final class RouteResolver {
   private List<MountEntry> mountsOf(String file) throws IOException {
     List<MountEntry> above =
         mounts().stream()
-            .filter(
-                mount ->
-                    !file.isEmpty()
-                        && (mount.point().equals("/")
-                            || (file + "/").startsWith(mount.point() + "/")))
+            .filter(mount ->
+                !file.isEmpty()
+                    && (mount.point().equals("/") || (file + "/").startsWith(mount.point() + "/")))
             .filter(mount -> !mount.type().equals("autofs"))
             .toList();
     int deepest = above.stream().mapToInt(mount -> mount.point().length()).max().orElse(0);

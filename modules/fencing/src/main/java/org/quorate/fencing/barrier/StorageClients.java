@@ -133,9 +133,8 @@ final class StorageClients {
         new String(TABLE.readBytes(proc.resolve("self/mountstats")), StandardCharsets.UTF_8);
     return Stream.of(table.split("\ndevice "))
         .filter(entry -> entry.contains("pnfs=") && !entry.contains("pnfs=not configured"))
-        .anyMatch(
-            entry ->
-                MountEntry.unescaped(entry).contains(" mounted on " + mount.point() + " with "));
+        .anyMatch(entry ->
+            MountEntry.unescaped(entry).contains(" mounted on " + mount.point() + " with "));
   }
 
   private static boolean isLocal(String server) throws IOException {

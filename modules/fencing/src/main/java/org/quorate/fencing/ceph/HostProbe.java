@@ -27,12 +27,11 @@ interface HostProbe {
               one, CompletableFuture.supplyAsync(() -> answers(one), Thread::startVirtualThread));
         }
         Set<String> hosts = new HashSet<>();
-        asked.forEach(
-            (one, answer) -> {
-              if (answer.join()) {
-                hosts.add(one.host());
-              }
-            });
+        asked.forEach((one, answer) -> {
+          if (answer.join()) {
+            hosts.add(one.host());
+          }
+        });
         return hosts;
       };
 

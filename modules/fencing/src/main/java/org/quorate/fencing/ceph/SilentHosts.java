@@ -91,13 +91,12 @@ final class SilentHosts {
           probe.answering(
               hosts.values().stream().flatMap(its -> its.endpoints().stream()).toList()));
     }
-    hosts.forEach(
-        (node, its) -> {
-          if (its.monitors().stream().anyMatch(quorum.members()::contains)
-              || its.endpoints().stream().map(Endpoint::host).anyMatch(answering::contains)) {
-            aliveMs.put(node, nowMs);
-          }
-        });
+    hosts.forEach((node, its) -> {
+      if (its.monitors().stream().anyMatch(quorum.members()::contains)
+          || its.endpoints().stream().map(Endpoint::host).anyMatch(answering::contains)) {
+        aliveMs.put(node, nowMs);
+      }
+    });
     hosts.keySet().removeIf(node -> nowMs - aliveMs.getOrDefault(node, nowMs) < SILENCE.toMillis());
     hosts.keySet().removeIf(stillLost.negate());
     if (!hosts.isEmpty()) {
@@ -111,11 +110,10 @@ final class SilentHosts {
 
   private void markDown(Map<NodeName, HostDaemons> hosts, long nowMs) throws IOException {
     List<String> words = new ArrayList<>(List.of("osd", "down"));
-    hosts.forEach(
-        (node, its) -> {
-          words.addAll(its.markableOsds());
-          marks.add(new Mark(node, nowMs)); // a command that times out may have taken effect
-        });
+    hosts.forEach((node, its) -> {
+      words.addAll(its.markableOsds());
+      marks.add(new Mark(node, nowMs)); // a command that times out may have taken effect
+    });
     var unused = ceph.run("ceph", words.toArray(String[]::new));
     done.addAll(hosts.keySet());
     LOG.info("{} does not answer: ceph {}", hosts.keySet(), String.join(" ", words));

@@ -418,11 +418,10 @@ final class LedgerStep {
     }
     List<DeviceRun> runs =
         fencing.runs().stream()
-            .map(
-                run ->
-                    peers(fencing.runs(), run).stream().anyMatch(LedgerStep::givenUp)
-                        ? giveUp(run)
-                        : drive(run))
+            .map(run ->
+                peers(fencing.runs(), run).stream().anyMatch(LedgerStep::givenUp)
+                    ? giveUp(run)
+                    : drive(run))
             .toList();
     long at = now.monotonicMs();
     if (!runs.equals(fencing.runs())) {

@@ -105,7 +105,8 @@ class AgentRunnerTest {
         """
         echo '2026-01-01 10:00:00,123 ERROR: Failed: You have to enter fence address'
         echo "2026-01-01 10:00:00,124 ERROR: Please use '-h' for usage"
-        exit 1""");
+        exit 1\
+        """);
     assertThat(run(device(Map.of()), OFF).detail())
         .isEqualTo("exit code 1: Failed: You have to enter fence address");
   }

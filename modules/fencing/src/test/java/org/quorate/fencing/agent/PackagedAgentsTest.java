@@ -53,16 +53,15 @@ class PackagedAgentsTest {
     RECORDED
         .lines()
         .map(line -> line.split("\\|", -1))
-        .forEach(
-            agent -> {
-              StringBuilder metadata = new StringBuilder(agent[1]);
-              for (String action : (agent[2] + " metadata manpage validate-all").split(" ", -1)) {
-                metadata.append("\n\t<action name=\"").append(action).append("\" />");
-              }
-              assertThat(NoProof.in(metadata.toString()))
-                  .as(agent[0])
-                  .isEqualTo(NoProof.named(agent[0]));
-            });
+        .forEach(agent -> {
+          StringBuilder metadata = new StringBuilder(agent[1]);
+          for (String action : (agent[2] + " metadata manpage validate-all").split(" ", -1)) {
+            metadata.append("\n\t<action name=\"").append(action).append("\" />");
+          }
+          assertThat(NoProof.in(metadata.toString()))
+              .as(agent[0])
+              .isEqualTo(NoProof.named(agent[0]));
+        });
   }
 
   /** All that are installed, by their real metadata. */

@@ -78,12 +78,11 @@ class NftBarrierTest {
     host = new KernelTree(dir);
     records = HoldRecords.below(dir);
     barrier = new NftBarrier(records, dir, "inet");
-    undo.push(
-        () -> {
-          barrier.unblock(FIRST);
-          barrier.unblock(SECOND);
-          assertThat(sh("nft list tables")).doesNotContain("quorate_barrier");
-        });
+    undo.push(() -> {
+      barrier.unblock(FIRST);
+      barrier.unblock(SECOND);
+      assertThat(sh("nft list tables")).doesNotContain("quorate_barrier");
+    });
   }
 
   @AfterEach
@@ -111,11 +110,10 @@ class NftBarrierTest {
     ProcessHandle.current()
         .children()
         .filter(child -> child.info().commandLine().orElse("").endsWith("nft --interactive"))
-        .forEach(
-            child -> {
-              child.destroyForcibly();
-              child.onExit().join();
-            });
+        .forEach(child -> {
+          child.destroyForcibly();
+          child.onExit().join();
+        });
   }
 
   @Test
@@ -264,11 +262,10 @@ class NftBarrierTest {
         links.add(link("127.0.0.1", port));
         routes.addAll(links.getLast().route());
       }
-      blocks.add(
-          () -> {
-            barrier.block(guest, routes);
-            return barrier.blocks(guest);
-          });
+      blocks.add(() -> {
+        barrier.block(guest, routes);
+        return barrier.blocks(guest);
+      });
     }
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
       assertThat(threads.invokeAll(blocks)).allMatch(Future::resultNow);

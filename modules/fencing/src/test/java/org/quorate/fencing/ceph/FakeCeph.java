@@ -50,8 +50,9 @@ final class FakeCeph implements Monitors, HostProbe {
 
   private static String listens(String host, int port) {
     return """
-        "public_addrs":{"addrvec":[{"type":"v2","addr":"%s:%d","nonce":0},
-                                   {"type":"v1","addr":"%s:6789","nonce":0}]}"""
+    "public_addrs":{"addrvec":[{"type":"v2","addr":"%s:%d","nonce":0},
+                               {"type":"v1","addr":"%s:6789","nonce":0}]}\
+    """
         .formatted(host, port, host);
   }
 
@@ -59,10 +60,9 @@ final class FakeCeph implements Monitors, HostProbe {
   public MonitorQuorum quorum() throws IOException {
     String monitors =
         Stream.of(1, 2, 3)
-            .map(
-                n ->
-                    "{\"rank\":%d,\"name\":\"mon%d\",%s}"
-                        .formatted(n - 1, n, listens("10.0.0." + n, 3300)))
+            .map(n ->
+                "{\"rank\":%d,\"name\":\"mon%d\",%s}"
+                    .formatted(n - 1, n, listens("10.0.0." + n, 3300)))
             .collect(Collectors.joining(","));
     return MonitorQuorum.of(
         CephCommands.parse(
@@ -108,13 +108,15 @@ final class FakeCeph implements Monitors, HostProbe {
     asked.add(line);
     return line.startsWith("node ls")
         ? """
-          {"mon":{"node1":["mon1"],"node2.example.org":["mon2"],"node3":["mon3"]},
-           "osd":{"node1":[0],"node2.example.org":[1,4],"node20":[2]},
-           "mgr":{"node2.example.org":["node2"]}%s}"""
+        {"mon":{"node1":["mon1"],"node2.example.org":["mon2"],"node3":["mon3"]},
+         "osd":{"node1":[0],"node2.example.org":[1,4],"node20":[2]},
+         "mgr":{"node2.example.org":["node2"]}%s}\
+        """
             .formatted(metadataServers)
         : """
-          {%s"osds":[{"osd":0,"up":1,%s},{"osd":1,"up":1,"state":["exists","%s"],%s},
-           {"osd":2,"up":1,%s},{"osd":4,"up":0,%s}]}"""
+        {%s"osds":[{"osd":0,"up":1,%s},{"osd":1,"up":1,"state":["exists","%s"],%s},
+         {"osd":2,"up":1,%s},{"osd":4,"up":0,%s}]}\
+        """
             .formatted(
                 flags,
                 listens("10.0.0.1", 6800),

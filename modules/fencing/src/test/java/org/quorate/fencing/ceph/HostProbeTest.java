@@ -24,7 +24,8 @@ class HostProbeTest {
   void ipv6AddressesAreReadAndAnOsdThatNeverRanHasNone() throws IOException {
     String daemon =
         """
-        {"public_addrs":{"addrvec":[{"addr":"[fd00::2]:3300"},{"addr":"0.0.0.0:0"},{"addr":"-"}]}}""";
+        {"public_addrs":{"addrvec":[{"addr":"[fd00::2]:3300"},{"addr":"0.0.0.0:0"},{"addr":"-"}]}}\
+        """;
     List<Endpoint> endpoints = Endpoint.of(CephCommands.parse("test", daemon));
     assertThat(endpoints).containsExactly(new Endpoint("[fd00::2]", 3300));
     assertThat(endpoints.getFirst().address().getAddress())

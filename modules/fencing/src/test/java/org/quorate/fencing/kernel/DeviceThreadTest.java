@@ -51,14 +51,13 @@ class DeviceThreadTest {
 
   private static boolean has(Path thread, Path file) {
     try (Stream<Path> open = Files.list(thread.resolve("fd"))) {
-      return open.anyMatch(
-          one -> {
-            try {
-              return Files.readSymbolicLink(one).equals(file);
-            } catch (IOException closed) {
-              return false;
-            }
-          });
+      return open.anyMatch(one -> {
+        try {
+          return Files.readSymbolicLink(one).equals(file);
+        } catch (IOException closed) {
+          return false;
+        }
+      });
     } catch (IOException ended) {
       return false;
     }

@@ -158,26 +158,21 @@ class LedgerTransitionsTest {
       }
       ledger
           .provenOff()
-          .ifPresent(
-              proven -> {
-                assertThat(ledger.view().quorate() && !ledger.view().member()).isTrue();
-                if (proven.proof() == Proof.FENCE_AGENT && proven.at().monotonicMs() > checkedMs) {
-                  checkedMs = proven.at().monotonicMs();
-                  boolean oneLevelProven =
-                      ledger.devices().stream()
-                          .map(FenceDevice::priority)
-                          .distinct()
-                          .anyMatch(
-                              priority ->
-                                  ledger.devices().stream()
-                                      .filter(device -> device.priority() == priority)
-                                      .allMatch(
-                                          d ->
-                                              d.verified()
-                                                  && steps.getOrDefault(d.name(), 0) >= 3));
-                  assertThat(oneLevelProven).isTrue();
-                }
-              });
+          .ifPresent(proven -> {
+            assertThat(ledger.view().quorate() && !ledger.view().member()).isTrue();
+            if (proven.proof() == Proof.FENCE_AGENT && proven.at().monotonicMs() > checkedMs) {
+              checkedMs = proven.at().monotonicMs();
+              boolean oneLevelProven =
+                  ledger.devices().stream()
+                      .map(FenceDevice::priority)
+                      .distinct()
+                      .anyMatch(priority ->
+                          ledger.devices().stream()
+                              .filter(device -> device.priority() == priority)
+                              .allMatch(d -> d.verified() && steps.getOrDefault(d.name(), 0) >= 3));
+              assertThat(oneLevelProven).isTrue();
+            }
+          });
     }
 
     private long checkedMs;

@@ -65,10 +65,8 @@ public final class FirewallFile {
     Map<String, String> values = new LinkedHashMap<>();
     for (Setting setting : settings()) {
       FirewallOption.find(path.kind(), setting.name())
-          .ifPresent(
-              option ->
-                  values.put(
-                      option.name(), option.canonical(setting.value()).orElse(setting.value())));
+          .ifPresent(option ->
+              values.put(option.name(), option.canonical(setting.value()).orElse(setting.value())));
     }
     return Collections.unmodifiableMap(values);
   }
@@ -96,12 +94,11 @@ public final class FirewallFile {
 
   public List<IpSet> ipSets() {
     return merged(Section.Type.IPSET).stream()
-        .map(
-            set ->
-                new IpSet(
-                    set.name(),
-                    set.header().comment(),
-                    set.entries().stream().map(IpSetEntry::parse).toList()))
+        .map(set ->
+            new IpSet(
+                set.name(),
+                set.header().comment(),
+                set.entries().stream().map(IpSetEntry::parse).toList()))
         .toList();
   }
 
@@ -111,12 +108,11 @@ public final class FirewallFile {
 
   public List<SecurityGroup> groups() {
     return merged(Section.Type.GROUP).stream()
-        .map(
-            group ->
-                new SecurityGroup(
-                    group.name(),
-                    group.header().comment(),
-                    group.entries().stream().map(RuleEntry::parse).toList()))
+        .map(group ->
+            new SecurityGroup(
+                group.name(),
+                group.header().comment(),
+                group.entries().stream().map(RuleEntry::parse).toList()))
         .toList();
   }
 

@@ -32,17 +32,15 @@ public final class IcmpTypes {
   /** Reads a list with commas, or throws {@link InvalidInput}. */
   static List<Service> list(int protocol, String text) {
     return Stream.of(text.split(",", Ports.LIST_MAX))
-        .map(
-            item ->
-                service(protocol, item)
-                    .orElseThrow(
-                        () ->
-                            new InvalidInput(
-                                Message.of(
-                                    "firewall-file.icmp-type",
-                                    "'{value}' is not an ICMP type of this protocol: use a name"
-                                        + " such as echo-request, TYPE or TYPE/CODE",
-                                    Quoted.of(item)))))
+        .map(item ->
+            service(protocol, item)
+                .orElseThrow(() ->
+                    new InvalidInput(
+                        Message.of(
+                            "firewall-file.icmp-type",
+                            "'{value}' is not an ICMP type of this protocol: use a name"
+                                + " such as echo-request, TYPE or TYPE/CODE",
+                            Quoted.of(item)))))
         .toList();
   }
 }

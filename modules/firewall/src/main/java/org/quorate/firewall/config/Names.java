@@ -125,14 +125,13 @@ final class Names {
     for (String item : text.split(",", -1)) {
       ranges.add(
           AddressRange.parse(item)
-              .orElseThrow(
-                  () ->
-                      new InvalidInput(
-                          Message.of(
-                              "firewall-file.address",
-                              "'{value}' is not valid here: use addresses, networks and ranges with"
-                                  + " commas between them, or one alias, or one +set",
-                              Quoted.of(item)))));
+              .orElseThrow(() ->
+                  new InvalidInput(
+                      Message.of(
+                          "firewall-file.address",
+                          "'{value}' is not valid here: use addresses, networks and ranges with"
+                              + " commas between them, or one alias, or one +set",
+                          Quoted.of(item)))));
       if (ranges.getLast().family() != ranges.getFirst().family()) {
         throw new InvalidInput(
             Message.of(

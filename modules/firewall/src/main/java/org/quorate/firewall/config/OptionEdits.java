@@ -35,13 +35,11 @@ public final class OptionEdits {
   private static FirewallOption require(FirewallFile file, String name, String parameter) {
     FileKind kind = file.path().kind();
     return FirewallOption.find(kind, name)
-        .orElseThrow(
-            () ->
-                Refused.parameter(
-                    parameter,
-                    Words.notOneOf(
-                        name,
-                        FirewallOption.of(kind).stream().map(FirewallOption::name).toList())));
+        .orElseThrow(() ->
+            Refused.parameter(
+                parameter,
+                Words.notOneOf(
+                    name, FirewallOption.of(kind).stream().map(FirewallOption::name).toList())));
   }
 
   private static List<Line> lines(FirewallFile file, String name) {

@@ -33,13 +33,12 @@ public final class Protocols {
 
   static int require(String text) {
     return number(text)
-        .orElseThrow(
-            () ->
-                new InvalidInput(
-                    Message.of(
-                        "firewall-file.protocol",
-                        "'{value}' is not a protocol: use a name such as tcp, or a number up to"
-                            + " 255",
-                        Quoted.of(text))));
+        .orElseThrow(() ->
+            new InvalidInput(
+                Message.of(
+                    "firewall-file.protocol",
+                    "'{value}' is not a protocol: use a name such as tcp, or a number up to"
+                        + " 255",
+                    Quoted.of(text))));
   }
 }

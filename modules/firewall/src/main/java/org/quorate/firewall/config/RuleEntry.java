@@ -82,12 +82,11 @@ public record RuleEntry(
     String verdict = isGroup() ? action : Words.upper(action);
     line.append(
         macro.isEmpty() ? verdict : Words.requireName("macro", macro) + "(" + verdict + ")");
-    options.forEach(
-        (option, value) ->
-            line.append(' ')
-                .append(option.flag())
-                .append(' ')
-                .append(Words.requireWord(option.key(), value)));
+    options.forEach((option, value) ->
+        line.append(' ')
+            .append(option.flag())
+            .append(' ')
+            .append(Words.requireWord(option.key(), value)));
     for (String word : Words.split(unparsed)) {
       line.append(' ').append(Words.requireWord("action", word));
     }

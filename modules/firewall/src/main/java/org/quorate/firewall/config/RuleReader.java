@@ -57,11 +57,10 @@ record RuleReader(FirewallFile file, Names names, Optional<Map<String, List<Filt
         break;
       }
       if (entry.isGroup()) {
-        found.forEach(
-            rule ->
-                onDevice(rule, entry.get(RuleOption.IFACE))
-                    .filter(this::applies)
-                    .ifPresent(rules::add));
+        found.forEach(rule ->
+            onDevice(rule, entry.get(RuleOption.IFACE))
+                .filter(this::applies)
+                .ifPresent(rules::add));
       } else if (!applies(found.getFirst())) {
         problems.notice(line, forwardInGuest());
       } else if (RuleFamilies.of(entry, found.getFirst()).isEmpty()) {
@@ -77,15 +76,14 @@ record RuleReader(FirewallFile file, Names names, Optional<Map<String, List<Filt
   Map<String, Message> errors(RuleEntry entry) {
     RuleFields fields = new RuleFields(entry);
     single(fields)
-        .ifPresent(
-            rule -> {
-              if (!applies(rule)) {
-                fields.reject("type", forwardInGuest());
-              } else if (RuleFamilies.of(entry, rule).isEmpty()) {
-                fields.reject(
-                    fields.has(RuleOption.DEST) ? "dest" : "source", RuleFamilies.contradiction());
-              }
-            });
+        .ifPresent(rule -> {
+          if (!applies(rule)) {
+            fields.reject("type", forwardInGuest());
+          } else if (RuleFamilies.of(entry, rule).isEmpty()) {
+            fields.reject(
+                fields.has(RuleOption.DEST) ? "dest" : "source", RuleFamilies.contradiction());
+          }
+        });
     return fields.errors();
   }
 

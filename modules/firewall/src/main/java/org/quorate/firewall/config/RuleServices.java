@@ -94,17 +94,11 @@ final class RuleServices {
       return wanted.icmpType().equals(ofMacro.icmpType()) ? Optional.of(wanted) : Optional.empty();
     }
     return Ports.common(ofMacro.sourcePorts(), wanted.sourcePorts())
-        .flatMap(
-            from ->
-                Ports.common(ofMacro.destinationPorts(), wanted.destinationPorts())
-                    .map(
-                        to ->
-                            new Service(
-                                ofMacro.protocol(),
-                                from,
-                                to,
-                                ofMacro.icmpType(),
-                                ofMacro.icmpCode())));
+        .flatMap(from ->
+            Ports.common(ofMacro.destinationPorts(), wanted.destinationPorts())
+                .map(to ->
+                    new Service(
+                        ofMacro.protocol(), from, to, ofMacro.icmpType(), ofMacro.icmpCode())));
   }
 
   private static Message needsProtocol(List<String> protocols) {

@@ -42,10 +42,9 @@ final class StrayLines {
     boolean hides =
         mayHideSwitch(section)
             || section.entries().stream()
-                .anyMatch(
-                    line ->
-                        isOption(kind, line)
-                            || (section.type() == Section.Type.UNKNOWN && isRuleOrAddress(line)));
+                .anyMatch(line ->
+                    isOption(kind, line)
+                        || (section.type() == Section.Type.UNKNOWN && isRuleOrAddress(line)));
     if (hides) {
       problems.error(
           section.header(),

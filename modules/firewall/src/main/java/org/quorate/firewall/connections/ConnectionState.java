@@ -87,17 +87,15 @@ public final class ConnectionState {
     List<String> lasting = new ArrayList<>();
     List<String> others = new ArrayList<>();
     AtomicInteger found = new AtomicInteger();
-    ConntrackTable.forEach(
-        entry ->
-            (own.isPresent() ? entry.ofGuest(own.get()) : entry.notOfHost(host))
-                .ifPresent(
-                    connection -> {
-                      found.incrementAndGet();
-                      List<String> lines = entry.isEstablished() ? lasting : others;
-                      if (lines.size() < limit) {
-                        lines.add(connection.line());
-                      }
-                    }));
+    ConntrackTable.forEach(entry ->
+        (own.isPresent() ? entry.ofGuest(own.get()) : entry.notOfHost(host))
+            .ifPresent(connection -> {
+              found.incrementAndGet();
+              List<String> lines = entry.isEstablished() ? lasting : others;
+              if (lines.size() < limit) {
+                lines.add(connection.line());
+              }
+            }));
     List<String> lines = Stream.concat(lasting.stream(), others.stream()).limit(limit).toList();
     return new Export(lines, found.get() - lines.size());
   }

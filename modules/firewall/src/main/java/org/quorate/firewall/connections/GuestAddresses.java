@@ -89,10 +89,9 @@ final class GuestAddresses {
     try {
       apply(
           addresses.stream()
-              .map(
-                  address ->
-                      "add element %s %s { \"tap%si0\" . %s }\n"
-                          .formatted(TABLE, address.family(), vmid, address))
+              .map(address ->
+                  "add element %s %s { \"tap%si0\" . %s }\n"
+                      .formatted(TABLE, address.family(), vmid, address))
               .collect(Collectors.joining()));
     } catch (IOException failed) {
       if (of(vmid).isPresent()) {

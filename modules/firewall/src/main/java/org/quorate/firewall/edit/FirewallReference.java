@@ -42,23 +42,21 @@ public record FirewallReference(
   private static List<FirewallReference> definedIn(FirewallFile file, Scope scope) {
     return Stream.concat(
             file.aliases().stream()
-                .map(
-                    alias ->
-                        new FirewallReference(
-                            Type.ALIAS,
-                            alias.name(),
-                            alias.name(),
-                            scope,
-                            RowValues.text(alias.comment()))),
+                .map(alias ->
+                    new FirewallReference(
+                        Type.ALIAS,
+                        alias.name(),
+                        alias.name(),
+                        scope,
+                        RowValues.text(alias.comment()))),
             file.ipSets().stream()
-                .map(
-                    set ->
-                        new FirewallReference(
-                            Type.IPSET,
-                            set.name(),
-                            "+" + set.name(),
-                            scope,
-                            RowValues.text(set.comment()))))
+                .map(set ->
+                    new FirewallReference(
+                        Type.IPSET,
+                        set.name(),
+                        "+" + set.name(),
+                        scope,
+                        RowValues.text(set.comment()))))
         .toList();
   }
 }

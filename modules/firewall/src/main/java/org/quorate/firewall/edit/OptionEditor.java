@@ -16,14 +16,13 @@ public record OptionEditor(FirewallStore store) {
   public Map<String, OptionValue> read(FirewallPath path) throws IOException {
     Map<String, String> stored = store.read(path).options();
     Map<String, OptionValue> shown = new LinkedHashMap<>();
-    stored.forEach(
-        (name, value) ->
-            shown.put(
-                name,
-                OptionValue.of(
-                    value.matches("[0-9]{1,18}") && !isText(path, name)
-                        ? Long.valueOf(value)
-                        : value)));
+    stored.forEach((name, value) ->
+        shown.put(
+            name,
+            OptionValue.of(
+                value.matches("[0-9]{1,18}") && !isText(path, name)
+                    ? Long.valueOf(value)
+                    : value)));
     shown.put("digest", OptionValue.of(EditRequest.digestOf(stored)));
     return shown;
   }

@@ -31,9 +31,8 @@ public record RuleEditor(FirewallStore store) {
     RuleInspector inspector = store.resolver().inspector(file, list);
     String digest = EditRequest.digestOf(rules);
     return IntStream.range(0, rules.size())
-        .mapToObj(
-            i ->
-                new FirewallRule(i, RuleSettings.of(rules.get(i), lines.get(i), inspector, digest)))
+        .mapToObj(i ->
+            new FirewallRule(i, RuleSettings.of(rules.get(i), lines.get(i), inspector, digest)))
         .toList();
   }
 

@@ -25,13 +25,12 @@ public final class ConntrackUsage {
   static Optional<Message> warning(Path sysctls) {
     try {
       return reachedLimit(sysctls, WARNING_PERCENT)
-          .map(
-              max ->
-                  Message.of(
-                      "nftables.conntrack-filling",
-                      "at least {percent} % of the {max} conntrack entries are in use",
-                      WARNING_PERCENT,
-                      max));
+          .map(max ->
+              Message.of(
+                  "nftables.conntrack-filling",
+                  "at least {percent} % of the {max} conntrack entries are in use",
+                  WARNING_PERCENT,
+                  max));
     } catch (IOException unreadable) {
       return Optional.of(ErrorText.message(unreadable));
     }

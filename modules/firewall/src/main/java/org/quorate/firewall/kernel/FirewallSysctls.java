@@ -70,20 +70,19 @@ final class FirewallSysctls {
     Map<String, String> values = new TreeMap<>(original);
     wanted.forEach((name, value) -> values.put(name, value.toString()));
     List<Message> failures = new ArrayList<>();
-    values.forEach(
-        (name, value) -> {
-          try {
-            set(name, value);
-          } catch (IOException refused) {
-            failures.add(
-                Message.of(
-                    "nftables.sysctl",
-                    "cannot set {name} to {value}: {reason}",
-                    name.replace('/', '.'),
-                    value,
-                    ErrorText.reason(refused)));
-          }
-        });
+    values.forEach((name, value) -> {
+      try {
+        set(name, value);
+      } catch (IOException refused) {
+        failures.add(
+            Message.of(
+                "nftables.sysctl",
+                "cannot set {name} to {value}: {reason}",
+                name.replace('/', '.'),
+                value,
+                ErrorText.reason(refused)));
+      }
+    });
     original.keySet().retainAll(wanted.keySet());
     return failures;
   }

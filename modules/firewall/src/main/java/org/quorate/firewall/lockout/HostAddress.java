@@ -23,15 +23,13 @@ public record HostAddress(String device, Address address, int prefix) {
 
   public static List<HostAddress> ofThisHost() throws IOException {
     return NetworkInterface.networkInterfaces()
-        .flatMap(
-            device ->
-                device.getInterfaceAddresses().stream()
-                    .map(
-                        one ->
-                            new HostAddress(
-                                device.getName(),
-                                Address.of(one.getAddress().getAddress()),
-                                one.getNetworkPrefixLength())))
+        .flatMap(device ->
+            device.getInterfaceAddresses().stream()
+                .map(one ->
+                    new HostAddress(
+                        device.getName(),
+                        Address.of(one.getAddress().getAddress()),
+                        one.getNetworkPrefixLength())))
         .toList();
   }
 
@@ -46,9 +44,8 @@ public record HostAddress(String device, Address address, int prefix) {
       return List.of();
     }
     if (all.stream()
-        .anyMatch(
-            one ->
-                one.address.equals(peer) || (one.device.equals(LOOPBACK) && one.reaches(peer)))) {
+        .anyMatch(one ->
+            one.address.equals(peer) || (one.device.equals(LOOPBACK) && one.reaches(peer)))) {
       return List.of(LOOPBACK);
     }
     if (holders.stream().anyMatch(one -> one.reaches(peer))) {

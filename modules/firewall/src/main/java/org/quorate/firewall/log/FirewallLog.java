@@ -104,21 +104,20 @@ public final class FirewallLog implements AutoCloseable {
   public Page read(LogQuery query) throws IOException {
     Deque<Line> kept = new ArrayDeque<>();
     int[] total = {0};
-    file.read(
-        line -> {
-          if (!query.matches(line)) {
-            return;
-          }
-          total[0]++;
-          if (query.start() < 0) {
-            kept.add(new Line(total[0], line));
-            if (kept.size() > -query.start()) {
-              kept.remove();
-            }
-          } else if (total[0] > query.start() && kept.size() < query.limit()) {
-            kept.add(new Line(total[0], line));
-          }
-        });
+    file.read(line -> {
+      if (!query.matches(line)) {
+        return;
+      }
+      total[0]++;
+      if (query.start() < 0) {
+        kept.add(new Line(total[0], line));
+        if (kept.size() > -query.start()) {
+          kept.remove();
+        }
+      } else if (total[0] > query.start() && kept.size() < query.limit()) {
+        kept.add(new Line(total[0], line));
+      }
+    });
     return new Page(total[0], kept.stream().limit(query.limit()).toList());
   }
 

@@ -51,12 +51,11 @@ final class LogLine {
     packet
         .value(NFULA_HWHEADER)
         .or(() -> packet.value(NFULA_L2HDR))
-        .ifPresent(
-            header ->
-                line.append(
-                    " MAC="
-                        + HexFormat.ofDelimiter(":")
-                            .formatHex(PacketText.bytes(header, 0, header.limit()))));
+        .ifPresent(header ->
+            line.append(
+                " MAC="
+                    + HexFormat.ofDelimiter(":")
+                        .formatHex(PacketText.bytes(header, 0, header.limit()))));
     packet.value(NFULA_PAYLOAD).ifPresent(payload -> line.append(PacketText.of(payload)));
     return Optional.of(line.toString());
   }

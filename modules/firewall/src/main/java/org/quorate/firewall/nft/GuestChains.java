@@ -202,13 +202,12 @@ final class GuestChains {
   private String dropOtherTargets(List<AddressRange> own) {
     Stream<String> ranges =
         own.stream()
-            .map(
-                range ->
-                    "0x"
-                        + range.first().value().toString(16)
-                        + (range.first().equals(range.last())
-                            ? ""
-                            : "-0x" + range.last().value().toString(16)));
+            .map(range ->
+                "0x"
+                    + range.first().value().toString(16)
+                    + (range.first().equals(range.last())
+                        ? ""
+                        : "-0x" + range.last().value().toString(16)));
     if (own.size() <= Matches.EXPANSION_MAX) {
       return ranges.map(range -> "@th,64,128 != " + range + " ").collect(Collectors.joining())
           + "drop";

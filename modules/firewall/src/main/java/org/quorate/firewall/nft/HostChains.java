@@ -171,29 +171,22 @@ final class HostChains {
             "ip saddr != 0.0.0.0 fib saddr type { broadcast, multicast } ", "ip6 saddr ff00::/8 ");
     host.protections()
         .smurfs()
-        .ifPresent(
-            level ->
-                rules.addAll(
-                    verdicts.rule(
-                        new Verdicts.Place(0, "host-smurfs"), smurfs, Action.DROP, level)));
+        .ifPresent(level ->
+            rules.addAll(
+                verdicts.rule(new Verdicts.Place(0, "host-smurfs"), smurfs, Action.DROP, level)));
     host.protections()
         .tcpFlags()
-        .ifPresent(
-            level ->
-                rules.addAll(
-                    verdicts.rule(
-                        new Verdicts.Place(0, "host-tcpflags"),
-                        ILLEGAL_FLAGS,
-                        Action.DROP,
-                        level)));
+        .ifPresent(level ->
+            rules.addAll(
+                verdicts.rule(
+                    new Verdicts.Place(0, "host-tcpflags"), ILLEGAL_FLAGS, Action.DROP, level)));
     host.protections()
         .synFlood()
         .map(Verdicts::rate)
-        .ifPresent(
-            rate -> {
-              rules.add(synLimit("ip", "ipv4_addr", rate));
-              rules.add(synLimit("ip6", "ipv6_addr", rate));
-            });
+        .ifPresent(rate -> {
+          rules.add(synLimit("ip", "ipv4_addr", rate));
+          rules.add(synLimit("ip6", "ipv6_addr", rate));
+        });
     return rules;
   }
 

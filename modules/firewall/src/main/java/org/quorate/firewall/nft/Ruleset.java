@@ -138,12 +138,11 @@ public final class Ruleset {
     for (NftTable table : NftTable.values()) {
       if (uses(objects, table)) {
         script.append("table " + table.text() + " {\n");
-        objects.forEach(
-            (name, definition) -> {
-              if (name.table() == table) {
-                declare(name, definition, script);
-              }
-            });
+        objects.forEach((name, definition) -> {
+          if (name.table() == table) {
+            declare(name, definition, script);
+          }
+        });
         script.append("}\n");
       }
     }

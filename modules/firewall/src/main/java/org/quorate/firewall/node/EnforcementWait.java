@@ -49,10 +49,9 @@ public record EnforcementWait(
     return nodes.get().stream()
         .flatMap(node -> reports.apply(node).stream())
         .map(report -> report.status().state())
-        .anyMatch(
-            state ->
-                state == FirewallStatus.State.DISABLED // a report from before it was enabled
-                    || state == FirewallStatus.State.WAITING
-                    || state == FirewallStatus.State.UNKNOWN);
+        .anyMatch(state ->
+            state == FirewallStatus.State.DISABLED // a report from before it was enabled
+                || state == FirewallStatus.State.WAITING
+                || state == FirewallStatus.State.UNKNOWN);
   }
 }

@@ -41,10 +41,9 @@ public record FirewallReport(
         status.problems().stream()
             .sorted(Comparator.comparing(FirewallProblem::kind))
             .limit(PROBLEMS_MAX)
-            .map(
-                one ->
-                    new FirewallProblem(
-                        one.kind(), one.subject(), one.line(), one.text().shortened(TEXT_MAX)))
+            .map(one ->
+                new FirewallProblem(
+                    one.kind(), one.subject(), one.line(), one.text().shortened(TEXT_MAX)))
             .toList();
     return new FirewallReport(
         new FirewallStatus(status.state(), status.hostFiltered(), status.guests(), worst),

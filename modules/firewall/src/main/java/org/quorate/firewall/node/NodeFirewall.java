@@ -235,12 +235,9 @@ public final class NodeFirewall implements AutoCloseable {
                   admitted.of(vmid).stream().map(GuestInterface::index).toList());
       return Optional.of(Message.joined("; ", conflicts)).filter(_ -> !conflicts.isEmpty());
     }
-    return error.map(
-        why ->
-            Message.of(
-                "firewall.node.last-valid",
-                "the last valid firewall settings apply: {problem}",
-                why));
+    return error.map(why ->
+        Message.of(
+            "firewall.node.last-valid", "the last valid firewall settings apply: {problem}", why));
   }
 
   /** Whether the cluster enforces its firewall, and that of this guest of any node is on. */
@@ -274,13 +271,12 @@ public final class NodeFirewall implements AutoCloseable {
   public FirewallStatus status() {
     return command(() -> jobs.await(settings.waitLimit()))
         .map(this::statusAfter)
-        .orElseGet(
-            () ->
-                new FirewallStatus(
-                    State.UNKNOWN,
-                    false,
-                    0,
-                    List.of(FirewallProblem.ofNode(FirewallProblem.Kind.NOT_LOADED, timedOut()))));
+        .orElseGet(() ->
+            new FirewallStatus(
+                State.UNKNOWN,
+                false,
+                0,
+                List.of(FirewallProblem.ofNode(FirewallProblem.Kind.NOT_LOADED, timedOut()))));
   }
 
   private FirewallStatus statusAfter(Round round) {
@@ -370,11 +366,9 @@ public final class NodeFirewall implements AutoCloseable {
     StoredGuest stored =
         planner
             .find(guest)
-            .orElseThrow(
-                () ->
-                    Refused.missing(
-                        Message.of(
-                            "firewall.node.no-guest", "guest {vmid} does not exist", guest)));
+            .orElseThrow(() ->
+                Refused.missing(
+                    Message.of("firewall.node.no-guest", "guest {vmid} does not exist", guest)));
     return rules(stored.node(), replaced, guest::equals);
   }
 

@@ -44,10 +44,9 @@ public final class NodeNetworks {
     return NetworkInterface.networkInterfaces()
         .flatMap(device -> device.getInterfaceAddresses().stream())
         .filter(own -> own.getNetworkPrefixLength() > 0)
-        .map(
-            own ->
-                AddressRange.network(
-                    Address.of(own.getAddress().getAddress()), own.getNetworkPrefixLength()))
+        .map(own ->
+            AddressRange.network(
+                Address.of(own.getAddress().getAddress()), own.getNetworkPrefixLength()))
         .filter(network -> network.contains(address))
         .min(
             Comparator.<AddressRange, Boolean>comparing(AddressRange.of(address)::equals)

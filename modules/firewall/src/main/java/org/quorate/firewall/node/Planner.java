@@ -109,32 +109,26 @@ record Planner(Tree tree, FirewallCluster cluster) {
           devices
               .unreadable()
               .values()
-              .forEach(
-                  why ->
-                      problems.add(
-                          new FirewallProblem(
-                              FirewallProblem.Kind.UNREADABLE,
-                              stored.orElseThrow().path(),
-                              0,
-                              why)));
+              .forEach(why ->
+                  problems.add(
+                      new FirewallProblem(
+                          FirewallProblem.Kind.UNREADABLE, stored.orElseThrow().path(), 0, why)));
         }
       }
       Optional<RuleSource> source =
           choice.lacksRules()
               ? earlier
-                  .filter(
-                      old ->
-                          identity.continues(old.identity())
-                              || (runs && !Collections.disjoint(ports, old.ports())))
+                  .filter(old ->
+                      identity.continues(old.identity())
+                          || (runs && !Collections.disjoint(ports, old.ports())))
                   .map(NodePlan.Guest::source)
               : choice.filter();
       if (source.isPresent() && !ports.isEmpty()) {
         guests.put(vmid, new NodePlan.Guest(vmid, identity, source.get(), ports));
         lingering |=
             ports.stream()
-                .anyMatch(
-                    port ->
-                        !admitted.contains(port) && !(local && devices.filtered().contains(port)));
+                .anyMatch(port ->
+                    !admitted.contains(port) && !(local && devices.filtered().contains(port)));
       }
     }
     NodePlan plan =

@@ -83,22 +83,20 @@ record Round(Intent intent, Enforcer.Loaded loaded, List<FirewallProblem> reject
                 .map(FirewallProblem::text)
                 .findFirst()
                 .or(loaded::failure)
-                .orElseGet(
-                    () ->
-                        Message.of(
-                            "firewall.node.overtaken", "another change came first, try again"))));
+                .orElseGet(() ->
+                    Message.of(
+                        "firewall.node.overtaken", "another change came first, try again"))));
   }
 
   static Optional<Message> neverValid(Choice choice) {
     return choice
         .error()
         .filter(_ -> choice.lacksRules())
-        .map(
-            error ->
-                Message.of(
-                    "firewall.node.never-valid",
-                    "there are no valid firewall rules: {problem}",
-                    error));
+        .map(error ->
+            Message.of(
+                "firewall.node.never-valid",
+                "there are no valid firewall rules: {problem}",
+                error));
   }
 
   static Message stopped() {

@@ -54,13 +54,12 @@ final class SavedPlans {
       return new NodePlan(clusters.getFirst(), host, network, required, new TreeMap<>())
           .withGuests(
               guests.stream()
-                  .map(
-                      one ->
-                          new NodePlan.Guest(
-                              new VmId(one.vmid()),
-                              new GuestIdentity(one.identity()),
-                              new RuleSource(one.text(), clusters.get(one.cluster())),
-                              one.ports()))
+                  .map(one ->
+                      new NodePlan.Guest(
+                          new VmId(one.vmid()),
+                          new GuestIdentity(one.identity()),
+                          new RuleSource(one.text(), clusters.get(one.cluster())),
+                          one.ports()))
                   .toList());
     }
   }
@@ -81,10 +80,8 @@ final class SavedPlans {
   /** Whether an earlier daemon or the boot may have loaded rules. */
   boolean exist() {
     return Stream.of(PLAN, RULESET)
-        .anyMatch(
-            name ->
-                Files.exists(settings.untilReboot(name))
-                    || Files.exists(settings.persistent(name)));
+        .anyMatch(name ->
+            Files.exists(settings.untilReboot(name)) || Files.exists(settings.persistent(name)));
   }
 
   NodePlan restore() {

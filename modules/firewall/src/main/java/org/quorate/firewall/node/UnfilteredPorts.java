@@ -27,34 +27,31 @@ record UnfilteredPorts(Path interfaces, FirewallCluster cluster) {
     SortedMap<VmId, List<Message>> found = new TreeMap<>();
     intent
         .guests()
-        .forEach(
-            (vmid, guest) -> {
-              for (int index : guest.unbridged()) {
-                if (guest.local()
-                    && guest.choice().enabled()
-                    && isConnected(guest.type(), vmid, index)) {
-                  found.computeIfAbsent(vmid, _ -> new ArrayList<>()).add(noBridge(vmid, index));
-                }
-              }
-            });
+        .forEach((vmid, guest) -> {
+          for (int index : guest.unbridged()) {
+            if (guest.local()
+                && guest.choice().enabled()
+                && isConnected(guest.type(), vmid, index)) {
+              found.computeIfAbsent(vmid, _ -> new ArrayList<>()).add(noBridge(vmid, index));
+            }
+          }
+        });
     for (NodePlan.Guest guest : intent.plan().guests().values()) {
       for (GuestInterface port : guest.ports()) {
         otherMaster(port.port())
-            .ifPresent(
-                master ->
-                    found
-                        .computeIfAbsent(guest.vmid(), _ -> new ArrayList<>())
-                        .add(notABridge(guest.vmid(), port, master)));
+            .ifPresent(master ->
+                found
+                    .computeIfAbsent(guest.vmid(), _ -> new ArrayList<>())
+                    .add(notABridge(guest.vmid(), port, master)));
       }
     }
     return found.entrySet().stream()
-        .map(
-            guest ->
-                new FirewallProblem(
-                    FirewallProblem.Kind.UNFILTERED,
-                    FirewallPath.guest(guest.getKey()).path(),
-                    0,
-                    Message.joined("; ", guest.getValue())))
+        .map(guest ->
+            new FirewallProblem(
+                FirewallProblem.Kind.UNFILTERED,
+                FirewallPath.guest(guest.getKey()).path(),
+                0,
+                Message.joined("; ", guest.getValue())))
         .toList();
   }
 

@@ -152,9 +152,8 @@ final class UpgradeGate {
     }
     offSinceNs = OptionalLong.of(offSinceNs.orElseGet(nanos));
     boolean explicit =
-        text.filter(
-                file ->
-                    FirewallFile.parse(FirewallPath.CLUSTER, file).options().containsKey("enable"))
+        text.filter(file ->
+                FirewallFile.parse(FirewallPath.CLUSTER, file).options().containsKey("enable"))
             .isPresent();
     if (!explicit && tree.exists(WAITING)) {
       return true;

@@ -97,22 +97,17 @@ final class VersionChooser {
         cluster
             .source()
             .map(RuleSource::text)
-            .map(
-                text ->
-                    decide(
-                        versions,
-                        text,
-                        _ ->
-                            Stream.concat(
-                                Stream.of(text),
-                                history.stream().filter(old -> resolver(old).enabled()))))
-            .orElseGet(
-                () ->
-                    new Choice(
-                        Basis.NONE,
-                        Optional.empty(),
-                        current(versions).enabled(),
-                        cluster.problems()));
+            .map(text ->
+                decide(
+                    versions,
+                    text,
+                    _ ->
+                        Stream.concat(
+                            Stream.of(text),
+                            history.stream().filter(old -> resolver(old).enabled()))))
+            .orElseGet(() ->
+                new Choice(
+                    Basis.NONE, Optional.empty(), current(versions).enabled(), cluster.problems()));
     chosen.put(versions.path(), new Chosen(versions, choice));
     return choice;
   }
@@ -128,9 +123,8 @@ final class VersionChooser {
         versions
             .lastValid()
             .filter(text -> !text.isBlank())
-            .map(
-                text ->
-                    text.equals(file.text()) ? file : FirewallFile.parse(versions.path(), text));
+            .map(text ->
+                text.equals(file.text()) ? file : FirewallFile.parse(versions.path(), text));
     if (saved.isPresent()) {
       FirewallFile last = saved.get();
       boolean unsettled = !versions.settled() && looksHalfWritten(file, last);

@@ -29,16 +29,15 @@ public record FirewallFinding(Optional<String> file, Optional<Integer> line, Mes
   /** The text may quote the file. */
   FirewallFinding shownTo(Predicate<String> mayAudit) {
     return file.filter(mayAudit.negate())
-        .map(
-            hidden ->
-                new FirewallFinding(
-                    file,
-                    Optional.empty(),
-                    Message.of(
-                        "firewall.status.hidden",
-                        "{file} has a problem; its details require the privilege to audit that"
-                            + " file",
-                        hidden)))
+        .map(hidden ->
+            new FirewallFinding(
+                file,
+                Optional.empty(),
+                Message.of(
+                    "firewall.status.hidden",
+                    "{file} has a problem; its details require the privilege to audit that"
+                        + " file",
+                    hidden)))
         .orElse(this);
   }
 }

@@ -38,13 +38,12 @@ public record FirewallNetworks(
         texts(network.effective()),
         texts(network.management()),
         network.required().stream()
-            .map(
-                traffic ->
-                    new FirewallExemption(
-                        traffic.purpose(),
-                        traffic.direction(),
-                        texts(traffic.peers()),
-                        text(traffic.service())))
+            .map(traffic ->
+                new FirewallExemption(
+                    traffic.purpose(),
+                    traffic.direction(),
+                    texts(traffic.peers()),
+                    text(traffic.service())))
             .toList());
   }
 

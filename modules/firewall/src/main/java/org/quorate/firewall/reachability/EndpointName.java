@@ -35,15 +35,14 @@ public sealed interface EndpointName {
    */
   static EndpointName parse(String parameter, String text, NodeName local) {
     return read(text, local)
-        .orElseThrow(
-            () ->
-                Refused.parameter(
-                    parameter,
-                    Message.of(
-                        "firewall.simulate.endpoint",
-                        "'{value}' is not an endpoint: use outside, outside/INTERFACE, host,"
-                            + " host/NODE, vmID, ctID or vmID/netN",
-                        Quoted.of(text))));
+        .orElseThrow(() ->
+            Refused.parameter(
+                parameter,
+                Message.of(
+                    "firewall.simulate.endpoint",
+                    "'{value}' is not an endpoint: use outside, outside/INTERFACE, host,"
+                        + " host/NODE, vmID, ctID or vmID/netN",
+                    Quoted.of(text))));
   }
 
   private static Optional<EndpointName> read(String text, NodeName local) {

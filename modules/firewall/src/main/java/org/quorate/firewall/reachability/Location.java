@@ -65,14 +65,13 @@ record Location(
         GuestDevice.of(guest.config()).stream()
             .filter(one -> name.device().map(one.name()::equals).orElse(true))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new Refused(
-                        Message.of(
-                            "firewall.simulate.no-device",
-                            "{guest} has no network device {device}",
-                            name.type().label(name.vmid()),
-                            name.device().orElse("net0"))));
+            .orElseThrow(() ->
+                new Refused(
+                    Message.of(
+                        "firewall.simulate.no-device",
+                        "{guest} has no network device {device}",
+                        name.type().label(name.vmid()),
+                        name.device().orElse("net0"))));
     NodeRules rules = cluster.firewall().rulesOf(guest.id(), Map.of());
     // Not the resolved IP filter: it may contain aliases of the cluster, which not every caller may
     // read.

@@ -35,17 +35,15 @@ public record PacketQuery(
         name ->
             given
                 .apply(name)
-                .map(
-                    text ->
-                        Address.parse(text)
-                            .orElseThrow(
-                                () ->
-                                    Refused.parameter(
-                                        name,
-                                        Message.of(
-                                            "firewall.simulate.address",
-                                            "'{value}' is not a single IP address",
-                                            Quoted.of(text)))));
+                .map(text ->
+                    Address.parse(text)
+                        .orElseThrow(() ->
+                            Refused.parameter(
+                                name,
+                                Message.of(
+                                    "firewall.simulate.address",
+                                    "'{value}' is not a single IP address",
+                                    Quoted.of(text)))));
     return new PacketQuery(
         address.apply("source"),
         address.apply("dest"),

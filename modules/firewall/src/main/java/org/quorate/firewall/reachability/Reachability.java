@@ -116,10 +116,9 @@ public record Reachability(FirewallOverview cluster) {
     Optional<Address> target =
         query
             .dest()
-            .or(
-                () ->
-                    to.address(
-                        family, query.source().or(() -> from.address(family, Optional.empty()))));
+            .or(() ->
+                to.address(
+                    family, query.source().or(() -> from.address(family, Optional.empty()))));
     return query.between(
         query
             .source()

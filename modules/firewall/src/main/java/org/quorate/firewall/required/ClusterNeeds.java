@@ -101,14 +101,9 @@ public final class ClusterNeeds {
   /** Corosync derives its group from the cluster's name. */
   private static List<Need> multicast(List<PortRange> port) {
     return Stream.of("224.0.0.0/4", "ff00::/8")
-        .map(
-            groups ->
-                new Need(
-                    COROSYNC,
-                    Direction.OUT,
-                    groups,
-                    Need.ports(Service.UDP, List.of(), port),
-                    true))
+        .map(groups ->
+            new Need(
+                COROSYNC, Direction.OUT, groups, Need.ports(Service.UDP, List.of(), port), true))
         .toList();
   }
 

@@ -47,17 +47,16 @@ public record Need(
 
   private static List<Need> of(String purpose, Direction direction, List<ServerPorts> hosts) {
     return hosts.stream()
-        .map(
-            host ->
-                new Need(
-                    purpose,
-                    direction,
-                    host.host(),
-                    ports(
-                        host.transport() == ServerPorts.Transport.TCP ? Service.TCP : Service.UDP,
-                        List.of(),
-                        List.of(new PortRange(host.first(), host.last()))),
-                    false))
+        .map(host ->
+            new Need(
+                purpose,
+                direction,
+                host.host(),
+                ports(
+                    host.transport() == ServerPorts.Transport.TCP ? Service.TCP : Service.UDP,
+                    List.of(),
+                    List.of(new PortRange(host.first(), host.last()))),
+                false))
         .toList();
   }
 

@@ -49,18 +49,17 @@ public final class ProbeRules {
             LogLevel.NOLOG,
             ORIGIN);
     return guests.stream()
-        .map(
-            guest ->
-                new GuestFilter(
-                    guest.vmid(),
-                    guest.ports(),
-                    Stream.concat(Stream.of(rule), guest.rules().stream()).toList(),
-                    guest.in(),
-                    guest.out(),
-                    guest.macFilter(),
-                    guest.ndp(),
-                    guest.dhcp(),
-                    guest.routerAdvertisements()))
+        .map(guest ->
+            new GuestFilter(
+                guest.vmid(),
+                guest.ports(),
+                Stream.concat(Stream.of(rule), guest.rules().stream()).toList(),
+                guest.in(),
+                guest.out(),
+                guest.macFilter(),
+                guest.ndp(),
+                guest.dhcp(),
+                guest.routerAdvertisements()))
         .toList();
   }
 
@@ -75,8 +74,7 @@ public final class ProbeRules {
 
   private static Stream<RequiredTraffic> having(List<RequiredTraffic> required, String purpose) {
     return required.stream()
-        .filter(
-            traffic ->
-                traffic.purpose().equals(purpose) && traffic.service().protocol() == Service.TCP);
+        .filter(traffic ->
+            traffic.purpose().equals(purpose) && traffic.service().protocol() == Service.TCP);
   }
 }

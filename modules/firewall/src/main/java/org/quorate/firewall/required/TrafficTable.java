@@ -44,24 +44,22 @@ public final class TrafficTable {
           .addAll(need.service().destinationPorts());
     }
     Map<Need, Set<AddressRange>> peersByPorts = new LinkedHashMap<>();
-    portsByPeer.forEach(
-        (need, ports) ->
-            peersByPorts
-                .computeIfAbsent(with(need, "", merged(ports)), _ -> new TreeSet<>(ORDER))
-                .addAll(peers(need, addresses)));
+    portsByPeer.forEach((need, ports) ->
+        peersByPorts
+            .computeIfAbsent(with(need, "", merged(ports)), _ -> new TreeSet<>(ORDER))
+            .addAll(peers(need, addresses)));
     List<RequiredTraffic> traffic = new ArrayList<>();
-    peersByPorts.forEach(
-        (need, peers) -> {
-          if (!peers.isEmpty()) {
-            traffic.add(
-                new RequiredTraffic(
-                    need.purpose(),
-                    need.direction(),
-                    AddressSet.of(outermost(peers)),
-                    need.service(),
-                    need.untracked()));
-          }
-        });
+    peersByPorts.forEach((need, peers) -> {
+      if (!peers.isEmpty()) {
+        traffic.add(
+            new RequiredTraffic(
+                need.purpose(),
+                need.direction(),
+                AddressSet.of(outermost(peers)),
+                need.service(),
+                need.untracked()));
+      }
+    });
     return List.copyOf(traffic);
   }
 
@@ -72,10 +70,9 @@ public final class TrafficTable {
       return ANYONE;
     }
     return found.stream()
-        .filter(
-            range ->
-                need.service().protocol()
-                    != (range.family() == Family.IPV4 ? Service.ICMPV6 : Service.ICMP))
+        .filter(range ->
+            need.service().protocol()
+                != (range.family() == Family.IPV4 ? Service.ICMPV6 : Service.ICMP))
         .toList();
   }
 

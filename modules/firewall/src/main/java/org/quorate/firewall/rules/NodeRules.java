@@ -27,14 +27,13 @@ public record NodeRules(
     return new NodeRules(
         host,
         required.stream()
-            .map(
-                traffic ->
-                    new RequiredTraffic(
-                        traffic.purpose(),
-                        traffic.direction(),
-                        traffic.peers(),
-                        traffic.service(),
-                        false))
+            .map(traffic ->
+                new RequiredTraffic(
+                    traffic.purpose(),
+                    traffic.direction(),
+                    traffic.peers(),
+                    traffic.service(),
+                    false))
             .toList(),
         guests,
         blacklist,

@@ -76,16 +76,15 @@ public final class GuestAddressing {
       for (String setting : options.getOrDefault(option, "").split(",", -1)) {
         new Device(filter.orElseThrow(), port, type)
             .remedy(setting.strip())
-            .ifPresent(
-                remedy ->
-                    found.add(
-                        Message.of(
-                            "firewall.addressing",
-                            "the firewall of {guest} blocks '{setting}' of {option}: {remedy}",
-                            type.label(vmid),
-                            setting.strip(),
-                            option,
-                            remedy)));
+            .ifPresent(remedy ->
+                found.add(
+                    Message.of(
+                        "firewall.addressing",
+                        "the firewall of {guest} blocks '{setting}' of {option}: {remedy}",
+                        type.label(vmid),
+                        setting.strip(),
+                        option,
+                        remedy)));
       }
     }
     return found;
@@ -106,12 +105,11 @@ public final class GuestAddressing {
       }
       return port.sources()
           .filter(sources -> !admits(sources, value, six))
-          .map(
-              _ ->
-                  Message.of(
-                      "firewall.addressing.ipfilter",
-                      "add its address to the IP set 'ipfilter-net{index}'",
-                      port.device().index()));
+          .map(_ ->
+              Message.of(
+                  "firewall.addressing.ipfilter",
+                  "add its address to the IP set 'ipfilter-net{index}'",
+                  port.device().index()));
     }
 
     /** An address that is assigned later is not known, so any entry of its family counts. */
@@ -131,10 +129,9 @@ public final class GuestAddressing {
       return (!autoconfigured
               || passes(Direction.IN, Packet.icmp(ROUTER, OWN_LINK, ROUTER_ADVERTISEMENT, 0)))
           && Stream.of(NEIGHBOR_SOLICITATION, NEIGHBOR_ADVERTISEMENT)
-              .allMatch(
-                  kind ->
-                      passes(Direction.IN, Packet.icmp(ROUTER, OWN_LINK, kind, 0))
-                          && passes(Direction.OUT, Packet.icmp(OWN_LINK, ROUTER, kind, 0)));
+              .allMatch(kind ->
+                  passes(Direction.IN, Packet.icmp(ROUTER, OWN_LINK, kind, 0))
+                      && passes(Direction.OUT, Packet.icmp(OWN_LINK, ROUTER, kind, 0)));
     }
 
     private boolean passesDhcp4() {
@@ -158,10 +155,9 @@ public final class GuestAddressing {
           Packet.withPorts(ROUTER, OWN_LINK, Service.UDP, client == 68 ? 67 : 547, client);
       return filter.rules().stream()
           .filter(rule -> rule.direction() == Direction.IN && rule.action() == Action.ACCEPT)
-          .filter(
-              rule ->
-                  rule.device().stream()
-                      .allMatch(name -> Matching.names(name, "net" + port.device().index())))
+          .filter(rule ->
+              rule.device().stream()
+                  .allMatch(name -> Matching.names(name, "net" + port.device().index())))
           .flatMap(rule -> rule.services().stream())
           .anyMatch(service -> Matching.matches(service, answer));
     }

@@ -48,13 +48,12 @@ record HostSteps(
   private StepResult routed() {
     return filter
         .forward()
-        .map(
-            policy ->
-                required()
-                    .or(this::connectionState)
-                    .or(this::blacklist)
-                    .or(this::rules)
-                    .orElseGet(() -> StepResult.of(policy)))
+        .map(policy ->
+            required()
+                .or(this::connectionState)
+                .or(this::blacklist)
+                .or(this::rules)
+                .orElseGet(() -> StepResult.of(policy)))
         .orElseGet(() -> accept(FilterStep.UNFILTERED));
   }
 

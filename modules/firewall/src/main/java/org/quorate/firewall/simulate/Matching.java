@@ -33,10 +33,9 @@ final class Matching {
         .filter(rule -> rule.source().map(set -> contains(set, packet.source())).orElse(true))
         .filter(
             rule -> rule.destination().map(set -> contains(set, packet.destination())).orElse(true))
-        .filter(
-            rule ->
-                rule.services().isEmpty()
-                    || rule.services().stream().anyMatch(service -> matches(service, packet)))
+        .filter(rule ->
+            rule.services().isEmpty()
+                || rule.services().stream().anyMatch(service -> matches(service, packet)))
         .findFirst();
   }
 

@@ -46,13 +46,12 @@ public final class PublicPort {
       }
       reason = Optional.of(verdict.decisions().getLast().reason());
     }
-    return reason.map(
-        why ->
-            Message.of(
-                "acme.port-filtered",
-                "the node's firewall does not admit every client to this port ({reason}): add the"
-                    + " rule '{rule}' to its host.fw",
-                why,
-                "IN ACCEPT -p tcp -dport " + port));
+    return reason.map(why ->
+        Message.of(
+            "acme.port-filtered",
+            "the node's firewall does not admit every client to this port ({reason}): add the"
+                + " rule '{rule}' to its host.fw",
+            why,
+            "IN ACCEPT -p tcp -dport " + port));
   }
 }

@@ -77,9 +77,8 @@ class FileEditsTest {
     assertThatThrownBy(() -> AliasEdits.add(sample, new Alias("GATEWAY", "::1", "")))
         .isInstanceOf(Refused.class);
     assertThatThrownBy(() -> IpSetEdits.add(sample, "Admins", "")).isInstanceOf(Refused.class);
-    assertThatThrownBy(
-            () ->
-                IpSetEdits.addEntry(sample, "admins", new IpSetEntry("198.51.100.7/32", false, "")))
+    assertThatThrownBy(() ->
+            IpSetEdits.addEntry(sample, "admins", new IpSetEntry("198.51.100.7/32", false, "")))
         .isInstanceOf(Refused.class);
     assertThatThrownBy(() -> RuleEdits.delete(sample, MAIN, 3))
         .hasMessageStartingWith("no rule at position 3");

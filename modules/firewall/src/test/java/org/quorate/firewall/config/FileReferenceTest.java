@@ -17,13 +17,12 @@ class FileReferenceTest {
       for (FirewallOption option : FirewallOption.of(kind)) {
         assertThat(page.replace("`", "").lines())
             .as(option.name())
-            .anyMatch(
-                line ->
-                    line.contains(option.name())
-                        && line.contains(
-                            "| "
-                                + (option.defaultValue().isEmpty() ? "none" : option.defaultValue())
-                                + " |"));
+            .anyMatch(line ->
+                line.contains(option.name())
+                    && line.contains(
+                        "| "
+                            + (option.defaultValue().isEmpty() ? "none" : option.defaultValue())
+                            + " |"));
       }
     }
   }

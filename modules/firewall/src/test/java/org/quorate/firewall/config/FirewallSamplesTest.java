@@ -57,14 +57,13 @@ class FirewallSamplesTest {
             .orElseThrow();
     assertThat(Pattern.compile("([A-Z]\\w+)((?: [0-9:]+)+)").matcher(row).results())
         .hasSizeGreaterThan(5)
-        .allSatisfy(
-            macro ->
-                assertThat(Macro.find(macro.group(1)).orElseThrow().services())
-                    .singleElement()
-                    .returns(Protocols.require(protocol), Service::protocol)
-                    .returns(
-                        Ports.list(macro.group(2).strip().replace(' ', ',')),
-                        Service::destinationPorts));
+        .allSatisfy(macro ->
+            assertThat(Macro.find(macro.group(1)).orElseThrow().services())
+                .singleElement()
+                .returns(Protocols.require(protocol), Service::protocol)
+                .returns(
+                    Ports.list(macro.group(2).strip().replace(' ', ',')),
+                    Service::destinationPorts));
   }
 
   private static String specification() throws IOException {

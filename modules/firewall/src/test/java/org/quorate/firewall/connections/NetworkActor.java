@@ -166,11 +166,10 @@ final class NetworkActor implements AutoCloseable {
           datagrams.get(port).send(new DatagramPacket(new byte[1], 1));
           Socket stream = streams.get(port);
           new Thread(
-                  new FutureTask<>(
-                      () -> {
-                        stream.getOutputStream().write(new byte[Integer.parseInt(argument)]);
-                        return true;
-                      }))
+                  new FutureTask<>(() -> {
+                    stream.getOutputStream().write(new byte[Integer.parseInt(argument)]);
+                    return true;
+                  }))
               .start();
         }
         case "receive" -> {

@@ -177,10 +177,8 @@ record FileGenerator(Dice dice) {
     int foreign = family == Family.IPV4 ? Service.ICMPV6 : Service.ICMP;
     return dice.of(
             Macro.all().stream()
-                .filter(
-                    macro ->
-                        macro.services().stream()
-                            .anyMatch(service -> service.protocol() != foreign))
+                .filter(macro ->
+                    macro.services().stream().anyMatch(service -> service.protocol() != foreign))
                 .toList())
         .name();
   }

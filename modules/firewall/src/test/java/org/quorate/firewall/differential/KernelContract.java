@@ -76,11 +76,10 @@ abstract class KernelContract {
             STEPS
                 .lines()
                 .map(line -> line.split(" "))
-                .flatMap(
-                    words ->
-                        Stream.of(words)
-                            .skip(3)
-                            .map(step -> String.join(" ", words[0], words[1], step, words[2])))
+                .flatMap(words ->
+                    Stream.of(words)
+                        .skip(3)
+                        .map(step -> String.join(" ", words[0], words[1], step, words[2])))
                 .toList());
   }
 

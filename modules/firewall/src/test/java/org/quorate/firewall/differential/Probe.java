@@ -28,14 +28,13 @@ record Probe(Route route, Frame frame, PacketVerdict verdict, String command) {
   /** Such as "Guest IN RULE DROP", for each filter. */
   Stream<String> steps() {
     return verdict.decisions().stream()
-        .map(
-            decision ->
-                "%s %s %s %s"
-                    .formatted(
-                        decision.filter().getClass().getSimpleName(),
-                        decision.direction(),
-                        decision.step(),
-                        decision.action()));
+        .map(decision ->
+            "%s %s %s %s"
+                .formatted(
+                    decision.filter().getClass().getSimpleName(),
+                    decision.direction(),
+                    decision.step(),
+                    decision.action()));
   }
 
   @Override

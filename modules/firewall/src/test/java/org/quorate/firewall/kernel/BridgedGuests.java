@@ -85,16 +85,15 @@ final class BridgedGuests {
   static <T> T inside(int machine, Callable<T> work) throws Exception {
     CompletableFuture<T> result = new CompletableFuture<>();
     Thread.ofPlatform()
-        .start(
-            () -> {
-              try (Arena arena = Arena.ofConfined()) {
-                int namespace = call("open", arena.allocateFrom("/run/netns/" + machine).address());
-                assertThat(call("setns", namespace)).isZero();
-                result.complete(work.call());
-              } catch (Throwable failed) {
-                result.completeExceptionally(failed);
-              }
-            });
+        .start(() -> {
+          try (Arena arena = Arena.ofConfined()) {
+            int namespace = call("open", arena.allocateFrom("/run/netns/" + machine).address());
+            assertThat(call("setns", namespace)).isZero();
+            result.complete(work.call());
+          } catch (Throwable failed) {
+            result.completeExceptionally(failed);
+          }
+        });
     return result.get();
   }
 

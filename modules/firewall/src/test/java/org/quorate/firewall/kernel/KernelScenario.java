@@ -128,13 +128,12 @@ enum KernelScenario {
               SampleRules.of("", Collections.nCopies(1000, rules).toArray(String[]::new)));
       AtomicBoolean done = new AtomicBoolean();
       FutureTask<Boolean> other =
-          new FutureTask<>(
-              () -> {
-                while (!done.get()) {
-                  shell("nft 'add table inet other; delete table inet other'; sleep 0.1");
-                }
-                return true;
-              });
+          new FutureTask<>(() -> {
+            while (!done.get()) {
+              shell("nft 'add table inet other; delete table inet other'; sleep 0.1");
+            }
+            return true;
+          });
       Thread.ofPlatform().daemon().start(other);
       for (int attempt = 0; attempt < 2; attempt++) {
         assertThat(KERNEL.load(large)).isEmpty();
@@ -209,14 +208,13 @@ enum KernelScenario {
       List<DatagramSocket> closed = List.of(udp(100, 9), udp(HOST, 9));
       AtomicBoolean done = new AtomicBoolean();
       FutureTask<Integer> flood =
-          new FutureTask<>(
-              () -> {
-                int sent = 0;
-                while (!done.get()) {
-                  send(peer, closed.get(sent++ % 2), 1);
-                }
-                return sent;
-              });
+          new FutureTask<>(() -> {
+            int sent = 0;
+            while (!done.get()) {
+              send(peer, closed.get(sent++ % 2), 1);
+            }
+            return sent;
+          });
       Thread.ofPlatform().daemon().start(flood);
       for (int round = 1; round <= 20; round++) {
         if (round % 2 == 0) {
@@ -306,10 +304,9 @@ enum KernelScenario {
       AddressSet nodes = AddressSet.of(List.of(AddressRange.parse("192.0.2.100/31").orElseThrow()));
       List<RequiredTraffic> mesh =
           rules.required().stream()
-              .map(
-                  link ->
-                      new RequiredTraffic(
-                          link.purpose(), link.direction(), nodes, link.service(), true))
+              .map(link ->
+                  new RequiredTraffic(
+                      link.purpose(), link.direction(), nodes, link.service(), true))
               .toList();
       DatagramSocket sender = udp(101, 0);
       DatagramSocket corosync = udp(100, 5405);
@@ -398,10 +395,8 @@ enum KernelScenario {
       Path file = Path.of("/run/small/pve-firewall.log");
       await()
           .atMost(Patience.LIMIT)
-          .until(
-              () ->
-                  log.problem().isEmpty()
-                      && Files.readString(file).contains("policy DROP: IN=vmbr0"));
+          .until(() ->
+              log.problem().isEmpty() && Files.readString(file).contains("policy DROP: IN=vmbr0"));
       List<String> lines = Files.readAllLines(file);
       assertThat(lines).hasSize(5);
       assertThat(lines.getFirst()).endsWith("not writable: 1");

@@ -67,10 +67,9 @@ public final class SampleRules {
     return new NodeRules(
         own.filter(),
         Stream.of(Direction.IN, Direction.OUT)
-            .map(
-                way ->
-                    new RequiredTraffic(
-                        "Corosync", way, addresses("192.0.2.101", "2001:db8::101"), corosync, true))
+            .map(way ->
+                new RequiredTraffic(
+                    "Corosync", way, addresses("192.0.2.101", "2001:db8::101"), corosync, true))
             .toList(),
         filters,
         addresses("203.0.113.0/24"),

@@ -168,17 +168,14 @@ class NodeFirewallTest extends ClusterFixture {
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
       List<Future<Boolean>> starts =
           IntStream.rangeClosed(1, 8)
-              .mapToObj(
-                  index ->
-                      threads.submit(
-                          () -> {
-                            one.firewall.admit(VM, port(100, index));
-                            return one.ports().contains("tap100i" + index);
-                          }))
+              .mapToObj(index ->
+                  threads.submit(() -> {
+                    one.firewall.admit(VM, port(100, index));
+                    return one.ports().contains("tap100i" + index);
+                  }))
               .toList();
-      TestNode.eventually(
-          () ->
-              new AdmittedPorts(one.root.resolve("run/quorate/firewall/ports")).of(VM).size() == 8);
+      TestNode.eventually(() ->
+          new AdmittedPorts(one.root.resolve("run/quorate/firewall/ports")).of(VM).size() == 8);
       one.kernel.proceed.countDown();
       for (Future<Boolean> start : starts) {
         assertThat(start.get()).isTrue();

@@ -187,10 +187,9 @@ final class TestNode implements FirewallCluster, AutoCloseable {
     return device
         .get("firewall")
         .filter(flag -> flag.equals("1") && value.startsWith("virtio")) // the others have no bridge
-        .map(
-            _ ->
-                new GuestInterface(
-                    index, "tap" + vmid + "i" + index, device.get("virtio").orElse(""), List.of()));
+        .map(_ ->
+            new GuestInterface(
+                index, "tap" + vmid + "i" + index, device.get("virtio").orElse(""), List.of()));
   }
 
   @Override

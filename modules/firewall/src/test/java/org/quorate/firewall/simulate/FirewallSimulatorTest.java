@@ -108,9 +108,8 @@ class FirewallSimulatorTest {
   private static String summary(PacketVerdict verdict) {
     return verdict.action()
         + verdict.decisions().stream()
-            .map(
-                one ->
-                    " " + one.step() + one.origin().map(origin -> ":" + origin.line()).orElse(""))
+            .map(one ->
+                " " + one.step() + one.origin().map(origin -> ":" + origin.line()).orElse(""))
             .collect(Collectors.joining());
   }
 

@@ -54,12 +54,11 @@ public record GuestInventory(GuestType type, VmId vmid, SortedMap<Belonging, Lis
     ConfigFile file = ConfigFile.parse(type, FileText.of(config.getBytes(StandardCharsets.UTF_8)));
     SortedMap<Belonging, List<String>> parts = new TreeMap<>();
     file.values()
-        .forEach(
-            (key, value) -> {
-              for (Belonging part : OptionParts.of(type, key, value)) {
-                parts.computeIfAbsent(part, _ -> new ArrayList<>()).add(key);
-              }
-            });
+        .forEach((key, value) -> {
+          for (Belonging part : OptionParts.of(type, key, value)) {
+            parts.computeIfAbsent(part, _ -> new ArrayList<>()).add(key);
+          }
+        });
     parts.remove(Belonging.SNAPSHOTS);
     if (!file.snapshots().isEmpty()) {
       parts.put(Belonging.SNAPSHOTS, file.snapshots());
@@ -72,9 +71,8 @@ public record GuestInventory(GuestType type, VmId vmid, SortedMap<Belonging, Lis
       if (text.contains(vmid.toString())) {
         ReferenceTable.read(shared.getKey(), text).references().stream()
             .filter(reference -> names(reference, vmid))
-            .map(
-                reference ->
-                    reference.entry().type().equals("pool") ? Belonging.POOL : shared.getValue())
+            .map(reference ->
+                reference.entry().type().equals("pool") ? Belonging.POOL : shared.getValue())
             .forEach(part -> parts.put(part, List.of()));
       }
     }
@@ -98,16 +96,14 @@ public record GuestInventory(GuestType type, VmId vmid, SortedMap<Belonging, Lis
   /** Says which of them the operation drops; empty if it drops none. */
   public Optional<Message> warning(GuestOperation operation) {
     List<Message> dropped = new ArrayList<>();
-    parts.forEach(
-        (part, names) -> {
-          if (Fates.of(part, operation) == Fates.Fate.DROPPED) {
-            dropped.add(
-                names.isEmpty()
-                    ? part.label()
-                    : part.label()
-                        .then(" ", Message.verbatim("(" + String.join(", ", names) + ")")));
-          }
-        });
+    parts.forEach((part, names) -> {
+      if (Fates.of(part, operation) == Fates.Fate.DROPPED) {
+        dropped.add(
+            names.isEmpty()
+                ? part.label()
+                : part.label().then(" ", Message.verbatim("(" + String.join(", ", names) + ")")));
+      }
+    });
     return dropped.isEmpty()
         ? Optional.empty()
         : Optional.of(

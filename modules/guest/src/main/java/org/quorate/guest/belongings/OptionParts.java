@@ -30,7 +30,8 @@ public final class OptionParts {
               layout localtime lock machine memory meta migrate_downtime migrate_speed nameserver \
               numa ostype reboot rng scsihw searchdomain shares smp sockets spice_enhancements \
               sshkeys startdate swap tablet tdf timezone tty unprivileged vcpus vga \
-              vmstatestorage watchdog affinity"""),
+              vmstatestorage watchdog affinity\
+              """),
           entry(Belonging.NAME, "name hostname description"),
           entry(Belonging.TAGS, "tags"),
           entry(Belonging.IDENTITY, "smbios"),
@@ -106,11 +107,10 @@ public final class OptionParts {
             Belonging.NOT_BACKED_UP,
             Belonging.NOT_REPLICATED);
     return options.keySet().stream()
-        .filter(
-            key -> {
-              Set<Belonging> parts = of(type, key, options.getOrDefault(key, ""));
-              return !parts.contains(excluded) && disks.containsAll(parts);
-            })
+        .filter(key -> {
+          Set<Belonging> parts = of(type, key, options.getOrDefault(key, ""));
+          return !parts.contains(excluded) && disks.containsAll(parts);
+        })
         .sorted()
         .toList();
   }

@@ -73,10 +73,8 @@ public record BulkScheduler(List<Turn> turns, int workers) {
   /** By order, then by id; those without an order last. */
   public static BulkScheduler toStart(SortedMap<VmId, Startup> guests, int workers) {
     List<Turn> turns = new ArrayList<>();
-    guests.forEach(
-        (vmid, startup) ->
-            turns.add(
-                new Turn(vmid, startup.place(), startup.upSeconds() * 1000L, State.WAITING, 0)));
+    guests.forEach((vmid, startup) ->
+        turns.add(new Turn(vmid, startup.place(), startup.upSeconds() * 1000L, State.WAITING, 0)));
     turns.sort(Comparator.comparingLong(Turn::place).thenComparing(Turn::vmid));
     return new BulkScheduler(turns, workers);
   }
@@ -101,11 +99,10 @@ public record BulkScheduler(List<Turn> turns, int workers) {
   public Step step(Input input, long nowMs) {
     List<Turn> now = new ArrayList<>(turns);
     if (input instanceof Input.Ended(VmId vmid, boolean well)) {
-      now.replaceAll(
-          turn ->
-              turn.vmid().equals(vmid) && turn.state() == State.UNDER_WAY
-                  ? turn.in(well ? State.DONE : State.FAILED, nowMs)
-                  : turn);
+      now.replaceAll(turn ->
+          turn.vmid().equals(vmid) && turn.state() == State.UNDER_WAY
+              ? turn.in(well ? State.DONE : State.FAILED, nowMs)
+              : turn);
     }
     List<VmId> begin = new ArrayList<>();
     long underWay = now.stream().filter(turn -> turn.state() == State.UNDER_WAY).count();

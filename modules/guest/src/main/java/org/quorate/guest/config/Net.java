@@ -88,14 +88,13 @@ public record Net(int index, String model, PropertyString properties) {
   /** The bridge; empty for a device that is not attached to the host's network. */
   public Optional<String> bridge() {
     Optional<String> bridge = properties.get("bridge");
-    bridge.ifPresent(
-        name -> {
-          if (!name.matches("[A-Za-z0-9][A-Za-z0-9_.-]*") || name.length() > MAX_INTERFACE_NAME) {
-            throw new InvalidInput(
-                Message.of(
-                    "option.net.bridge", "'{name}' is not a valid bridge name", Quoted.of(name)));
-          }
-        });
+    bridge.ifPresent(name -> {
+      if (!name.matches("[A-Za-z0-9][A-Za-z0-9_.-]*") || name.length() > MAX_INTERFACE_NAME) {
+        throw new InvalidInput(
+            Message.of(
+                "option.net.bridge", "'{name}' is not a valid bridge name", Quoted.of(name)));
+      }
+    });
     return bridge;
   }
 

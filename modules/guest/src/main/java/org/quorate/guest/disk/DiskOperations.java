@@ -116,14 +116,13 @@ public abstract class DiskOperations<C extends GuestConfig> {
   protected static Volume existing(Storages storages, String key, VolumeId id) throws IOException {
     return storages
         .find(id)
-        .orElseThrow(
-            () ->
-                new Refused(
-                    Message.of(
-                        "drive.volume-absent",
-                        "{key}: volume '{volume}' does not exist on this node",
-                        key,
-                        id)));
+        .orElseThrow(() ->
+            new Refused(
+                Message.of(
+                    "drive.volume-absent",
+                    "{key}: volume '{volume}' does not exist on this node",
+                    key,
+                    id)));
   }
 
   /**

@@ -108,9 +108,8 @@ public final class CleanupNotes {
 
   public Optional<Abandoned> abandoned(NodeName node, VmId vmid) throws IOException {
     return ReplicaCatalogs.text(file(node, ABANDONED, vmid))
-        .map(
-            text ->
-                new Abandoned(text.lines().findFirst().orElse(""), text.lines().skip(1).toList()));
+        .map(text ->
+            new Abandoned(text.lines().findFirst().orElse(""), text.lines().skip(1).toList()));
   }
 
   public void clearAbandoned(NodeName node, VmId vmid) throws IOException {

@@ -192,11 +192,10 @@ public final class ReplicaCatalogs {
       return;
     }
     LocalDisks next = lookup().disks(config);
-    exclusively(
-        () -> {
-          var unused = change(vmid, catalog -> catalog.following(next));
-          write.run();
-        });
+    exclusively(() -> {
+      var unused = change(vmid, catalog -> catalog.following(next));
+      write.run();
+    });
   }
 
   /** Runs a change of a configuration file that no change of its catalog may overlap. */
@@ -214,17 +213,16 @@ public final class ReplicaCatalogs {
     if (!isReplicated(vmid)) {
       return;
     }
-    exclusively(
-        () -> {
-          Optional<ReplicaCatalog> last = change(vmid, UnaryOperator.identity());
-          List<RecoveryPoint> points =
-              (last.isPresent() ? last : read(vmid)).map(ReplicaCatalog::points).orElse(List.of());
-          for (NodeName holder : points.stream().map(RecoveryPoint::node).distinct().toList()) {
-            notes.markObsolete(holder, vmid);
-          }
-          unpublish(node, vmid);
-          Files.deleteIfExists(etcPve.resolve(ReplicaCatalog.path(vmid)));
-        });
+    exclusively(() -> {
+      Optional<ReplicaCatalog> last = change(vmid, UnaryOperator.identity());
+      List<RecoveryPoint> points =
+          (last.isPresent() ? last : read(vmid)).map(ReplicaCatalog::points).orElse(List.of());
+      for (NodeName holder : points.stream().map(RecoveryPoint::node).distinct().toList()) {
+        notes.markObsolete(holder, vmid);
+      }
+      unpublish(node, vmid);
+      Files.deleteIfExists(etcPve.resolve(ReplicaCatalog.path(vmid)));
+    });
   }
 
   /** Removes what a node published of a guest that it no longer has. */

@@ -30,19 +30,18 @@ public final class FilteredPorts {
   public static List<GuestFirewall.Port> of(
       GuestType type, VmId vmid, Map<String, String> options) {
     List<GuestFirewall.Port> ports = new ArrayList<>();
-    options.forEach(
-        (key, value) -> {
-          if (value.contains("firewall") && KEY.matcher(key).matches()) {
-            try {
-              PropertyString device =
-                  PropertyString.parse(value, type == GuestType.VM ? "model" : "name");
-              of(type, vmid, Integer.parseInt(key.substring("net".length())), device)
-                  .ifPresent(ports::add);
-            } catch (InvalidInput malformed) {
-              // The start reports it.
-            }
-          }
-        });
+    options.forEach((key, value) -> {
+      if (value.contains("firewall") && KEY.matcher(key).matches()) {
+        try {
+          PropertyString device =
+              PropertyString.parse(value, type == GuestType.VM ? "model" : "name");
+          of(type, vmid, Integer.parseInt(key.substring("net".length())), device)
+              .ifPresent(ports::add);
+        } catch (InvalidInput malformed) {
+          // The start reports it.
+        }
+      }
+    });
     ports.sort(Comparator.comparingInt(GuestFirewall.Port::index));
     return ports;
   }
@@ -107,12 +106,11 @@ public final class FilteredPorts {
         .filter(option -> lacksBridge(option.getKey(), option.getValue()))
         .map(Map.Entry::getKey)
         .min(Comparator.naturalOrder())
-        .map(
-            key ->
-                Message.of(
-                    "guest.firewall-without-bridge",
-                    "{key} cannot be filtered without a bridge: connect it to a Linux bridge, or set firewall=0",
-                    key));
+        .map(key ->
+            Message.of(
+                "guest.firewall-without-bridge",
+                "{key} cannot be filtered without a bridge: connect it to a Linux bridge, or set firewall=0",
+                key));
   }
 
   /** Whether an option is a network device with {@code firewall=1} and no bridge. */

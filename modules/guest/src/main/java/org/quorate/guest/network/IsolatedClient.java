@@ -79,16 +79,15 @@ public final class IsolatedClient {
         configure(id, server, taken);
         var unused =
             await(
-                thread.submit(
-                    () -> {
-                      // An executor replaces a thread that has died, with one in the host's
-                      // namespace.
-                      if (!threadId().equals(id)) {
-                        throw new IllegalStateException("the isolated thread has ended");
-                      }
-                      work.run();
-                      return true;
-                    }));
+                thread.submit(() -> {
+                  // An executor replaces a thread that has died, with one in the host's
+                  // namespace.
+                  if (!threadId().equals(id)) {
+                    throw new IllegalStateException("the isolated thread has ended");
+                  }
+                  work.run();
+                  return true;
+                }));
       } finally {
         IsolatedBridges.run("ip", "link", "delete", "dev", port);
       }
@@ -111,10 +110,9 @@ public final class IsolatedClient {
             ? "169.254.113.1/32 dev %s scope host"
             : "fe80::71:1/64 dev %s nodad";
     ask.append("address add ").append(first.replace("%s", DEVICE)).append('\n');
-    free.forEach(
-        address ->
-            ask.append(
-                "neighbor add " + address.getHostAddress() + " dev " + DEVICE + " nud none use\n"));
+    free.forEach(address ->
+        ask.append(
+            "neighbor add " + address.getHostAddress() + " dev " + DEVICE + " nud none use\n"));
     var unused = inside(id, ask.toString());
     Thread.sleep(ANSWER_TIME);
     for (String line :

@@ -18,14 +18,13 @@ final class TapDevice {
   /** Creates the interface, which is down. */
   static void create(Tap tap) throws IOException {
     NetworkDevice device = new NetworkDevice(tap.name());
-    run(
-        () -> {
-          device.createTap(tap.queues());
-          device.setAddress(HexFormat.ofDelimiter(":").parseHex(tap.address().toString()));
-          if (tap.mtu().isPresent()) {
-            device.setMtu(tap.mtu().getAsInt());
-          }
-        });
+    run(() -> {
+      device.createTap(tap.queues());
+      device.setAddress(HexFormat.ofDelimiter(":").parseHex(tap.address().toString()));
+      if (tap.mtu().isPresent()) {
+        device.setMtu(tap.mtu().getAsInt());
+      }
+    });
   }
 
   static void join(Tap tap, String bridge) throws IOException {

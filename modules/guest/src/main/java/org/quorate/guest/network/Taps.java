@@ -140,14 +140,13 @@ public final class Taps {
 
   private void create(Tap tap) throws IOException, InterruptedException {
     TapCommands cabling =
-        exclusively(
-            () -> {
-              TapCommands made = TapCommands.of(tap, Bridge.of(INTERFACES, tap.bridge()));
-              TapDevice.create(tap);
-              connect(tap, made.links(), made.vlans(), () -> TapDevice.join(tap, made.master()));
-              TapDevice.activate(tap);
-              return made;
-            });
+        exclusively(() -> {
+          TapCommands made = TapCommands.of(tap, Bridge.of(INTERFACES, tap.bridge()));
+          TapDevice.create(tap);
+          connect(tap, made.links(), made.vlans(), () -> TapDevice.join(tap, made.master()));
+          TapDevice.activate(tap);
+          return made;
+        });
     if (!cabling.limits().isEmpty()) {
       batch("tc", cabling.limits());
     }
@@ -156,15 +155,14 @@ public final class Taps {
   /** Admits a port that need not exist yet, creates its VLAN bridge, and returns its commands. */
   TapCommands prepareBridge(Tap port) throws IOException, InterruptedException {
     filter.update(port.guest(), port.name(), port.filtered());
-    return exclusively(
-        () -> {
-          Bridge bridge = Bridge.of(INTERFACES, port.bridge());
-          TapCommands commands = TapCommands.of(port, bridge);
-          if (port.tag().isPresent() && !bridge.aware()) {
-            connect(port, TapCommands.uplinks(port, bridge), List.of());
-          }
-          return commands;
-        });
+    return exclusively(() -> {
+      Bridge bridge = Bridge.of(INTERFACES, port.bridge());
+      TapCommands commands = TapCommands.of(port, bridge);
+      if (port.tag().isPresent() && !bridge.aware()) {
+        connect(port, TapCommands.uplinks(port, bridge), List.of());
+      }
+      return commands;
+    });
   }
 
   /** Removes interfaces that the kernel may be removing at the same time. */
@@ -190,11 +188,10 @@ public final class Taps {
       return false;
     }
     filter.admit(tap);
-    return exclusively(
-        () -> {
-          replug(tap);
-          return true;
-        });
+    return exclusively(() -> {
+      replug(tap);
+      return true;
+    });
   }
 
   /**
@@ -352,21 +349,20 @@ public final class Taps {
    */
   public void removeObsoleteVlans() throws IOException, InterruptedException {
     var unused =
-        exclusively(
-            () -> {
-              Topology now = topology();
-              List<String> obsolete = new ArrayList<>();
-              for (String name : now.links().keySet()) {
-                if (now.isOurs(name)
-                    && now.isAware(name.replaceFirst("v[0-9]+$", ""))
-                    && now.ports(name).stream().allMatch(now::isOurs)) {
-                  obsolete.addAll(now.ports(name));
-                  obsolete.add(name);
-                }
-              }
-              run(obsolete.stream().map(name -> "link delete dev " + name).toList());
-              return obsolete;
-            });
+        exclusively(() -> {
+          Topology now = topology();
+          List<String> obsolete = new ArrayList<>();
+          for (String name : now.links().keySet()) {
+            if (now.isOurs(name)
+                && now.isAware(name.replaceFirst("v[0-9]+$", ""))
+                && now.ports(name).stream().allMatch(now::isOurs)) {
+              obsolete.addAll(now.ports(name));
+              obsolete.add(name);
+            }
+          }
+          run(obsolete.stream().map(name -> "link delete dev " + name).toList());
+          return obsolete;
+        });
   }
 
   /**

@@ -77,12 +77,11 @@ public final class UnfinishedOperations {
         .filter(operation -> !operation.kind().equals(PendingRestart.KIND))
         .filter(operation -> operation.mainSubject().equals(vmid.toString()))
         .findFirst()
-        .map(
-            operation ->
-                Message.of(
-                    "guest.locking-operation",
-                    "the operation {id} (see 'quorate operations')",
-                    operation.id()));
+        .map(operation ->
+            Message.of(
+                "guest.locking-operation",
+                "the operation {id} (see 'quorate operations')",
+                operation.id()));
   }
 
   /** A lock that only an administrator removes is no obstacle: the start reports it. */

@@ -102,12 +102,11 @@ public record ConfigLines(String text) {
   SortedMap<String, String> attached() {
     SortedMap<String, String> disks = new TreeMap<>();
     options()
-        .forEach(
-            (key, value) -> {
-              if (!DriveKeys.UNUSED.matcher(key).matches()) {
-                disk(new OptionLine(key, value)).ifPresent(disk -> disks.put(key, disk));
-              }
-            });
+        .forEach((key, value) -> {
+          if (!DriveKeys.UNUSED.matcher(key).matches()) {
+            disk(new OptionLine(key, value)).ifPresent(disk -> disks.put(key, disk));
+          }
+        });
     return disks;
   }
 

@@ -35,9 +35,8 @@ final class ConfigMerge {
   static ConfigLines withoutRunTime(ConfigLines saved, List<String> notes) {
     saved
         .get("vmstate")
-        .ifPresent(
-            volume ->
-                notes.add("it was hibernated; the saved memory '" + volume + "' is not used"));
+        .ifPresent(volume ->
+            notes.add("it was hibernated; the saved memory '" + volume + "' is not used"));
     ConfigLines result = saved;
     for (String key : RUN_TIME) {
       result = result.with(key, Optional.empty());

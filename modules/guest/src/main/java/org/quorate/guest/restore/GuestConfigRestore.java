@@ -141,13 +141,12 @@ public final class GuestConfigRestore<C extends GuestConfig> {
     original
         .get("lock")
         .filter(INCOMPLETE::contains)
-        .ifPresent(
-            lock ->
-                doubts.add(
-                    Message.of(
-                        "restore.saved-during-operation",
-                        "it was saved during an operation ({lock})",
-                        lock)));
+        .ifPresent(lock ->
+            doubts.add(
+                Message.of(
+                    "restore.saved-during-operation",
+                    "it was saved during an operation ({lock})",
+                    lock)));
     if (original.isOtherGuestThan(present)) {
       doubts.add(Message.of("restore.vmid-reused", "the VMID belongs to another guest now"));
     }
@@ -159,26 +158,24 @@ public final class GuestConfigRestore<C extends GuestConfig> {
     if (asSaved) {
       saved
           .attached()
-          .forEach(
-              (key, disk) -> {
-                if (problems.containsKey(disk)) {
-                  boolean harmless = mode.undo() && !problems.get(disk).code().equals(IN_USE);
-                  Message problem = Message.verbatim(key).then(": ", problems.get(disk));
-                  if (harmless) {
-                    notes.add(problem.text());
-                  } else {
-                    doubts.add(problem);
-                  }
-                }
-              });
+          .forEach((key, disk) -> {
+            if (problems.containsKey(disk)) {
+              boolean harmless = mode.undo() && !problems.get(disk).code().equals(IN_USE);
+              Message problem = Message.verbatim(key).then(": ", problems.get(disk));
+              if (harmless) {
+                notes.add(problem.text());
+              } else {
+                doubts.add(problem);
+              }
+            }
+          });
       present
           .attached()
-          .forEach(
-              (key, disk) -> {
-                if (!saved.disk(key).equals(Optional.of(disk))) {
-                  notes.add(key + " no longer uses '" + disk + "', which may hold newer data");
-                }
-              });
+          .forEach((key, disk) -> {
+            if (!saved.disk(key).equals(Optional.of(disk))) {
+              notes.add(key + " no longer uses '" + disk + "', which may hold newer data");
+            }
+          });
     }
     if (!mode.force() && !doubts.isEmpty()) {
       throw new Refused(
@@ -240,14 +237,13 @@ public final class GuestConfigRestore<C extends GuestConfig> {
       if (!volume.isBase() && !saved.shares(volume.toString())) {
         usage
             .first(volume, user -> user.guest().equals(vmid))
-            .ifPresent(
-                user ->
-                    problems.put(
-                        volume.toString(),
-                        Message.of(
-                            "restore.volume-in-use",
-                            "its volume is in use as {user}",
-                            user.message())));
+            .ifPresent(user ->
+                problems.put(
+                    volume.toString(),
+                    Message.of(
+                        "restore.volume-in-use",
+                        "its volume is in use as {user}",
+                        user.message())));
       }
     }
     return problems;

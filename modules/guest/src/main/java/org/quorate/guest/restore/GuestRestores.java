@@ -211,12 +211,11 @@ public abstract class GuestRestores<C extends GuestConfig> {
           allocated.keepAndFree(progress);
           placing.complete(progress);
         } finally { // also in a cancelled task, or a template would stay locked
-          Uninterruptible.run(
-              () -> {
-                C config = guests.store().require(vmid);
-                deleteSnapshots(vmid, config, record, progress);
-                finish(vmid, config, progress);
-              });
+          Uninterruptible.run(() -> {
+            C config = guests.store().require(vmid);
+            deleteSnapshots(vmid, config, record, progress);
+            finish(vmid, config, progress);
+          });
         }
       }
     }

@@ -109,10 +109,9 @@ public record RestoredRules(Optional<FileText> archived, boolean mayReplace) {
   public static boolean isPendingFor(Journal journal, VmId vmid) throws IOException {
     return journal.pending().stream()
         .map(PendingOperation::operation)
-        .anyMatch(
-            record ->
-                record.mainSubject().equals(vmid.toString())
-                    && record.details().containsKey(NEW_RULES));
+        .anyMatch(record ->
+            record.mainSubject().equals(vmid.toString())
+                && record.details().containsKey(NEW_RULES));
   }
 
   private static String digest(FileText rules) {

@@ -144,12 +144,11 @@ public final class DiskRollback {
 
   private void undo(Progress progress) {
     try {
-      Uninterruptible.run(
-          () -> {
-            for (VolumeId volume : reversible) {
-              snapshots.rollback(volume, safety);
-            }
-          });
+      Uninterruptible.run(() -> {
+        for (VolumeId volume : reversible) {
+          snapshots.rollback(volume, safety);
+        }
+      });
     } catch (IOException | InvalidInput failed) {
       progress.warn(
           "cannot restore the disks to their previous state: " + ErrorText.describe(failed));

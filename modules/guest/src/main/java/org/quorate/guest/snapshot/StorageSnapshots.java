@@ -41,11 +41,10 @@ public abstract class StorageSnapshots {
   /** The snapshots of a volume; refused if it cannot have any. */
   public VolumeSnapshots of(VolumeId volume) throws IOException {
     return supported(volume)
-        .orElseThrow(
-            () ->
-                new Refused(
-                    Message.of(
-                        "snapshot.unsupported", "'{volume}' does not support snapshots", volume)));
+        .orElseThrow(() ->
+            new Refused(
+                Message.of(
+                    "snapshot.unsupported", "'{volume}' does not support snapshots", volume)));
   }
 
   /** Refuses if one of the volumes cannot have snapshots. */
@@ -164,14 +163,13 @@ public abstract class StorageSnapshots {
 
   /** Deletes the volume's snapshot if both exist, even in a cancelled task. */
   public void delete(VolumeId volume, String name) throws IOException {
-    Uninterruptible.run(
-        () -> {
-          if (storages.find(volume).isPresent()
-              && supported(volume).isPresent()
-              && of(volume).has(name)) {
-            of(volume).delete(name);
-          }
-        });
+    Uninterruptible.run(() -> {
+      if (storages.find(volume).isPresent()
+          && supported(volume).isPresent()
+          && of(volume).has(name)) {
+        of(volume).delete(name);
+      }
+    });
   }
 
   /** As {@link #delete(VolumeId, String)}, for volumes that the guest may have open. */

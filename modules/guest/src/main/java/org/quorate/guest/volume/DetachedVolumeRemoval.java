@@ -57,16 +57,15 @@ public final class DetachedVolumeRemoval {
       throws IOException, InterruptedException {
     FutureTask<Boolean> task =
         new FutureTask<>(
-            OperationGuard.inherited(
-                () -> {
-                  try {
-                    removal.run();
-                    return true;
-                  } catch (IOException failed) { // nobody may be waiting any more
-                    log.warn("{}", ErrorText.describe(failed));
-                    throw failed;
-                  }
-                }));
+            OperationGuard.inherited(() -> {
+              try {
+                removal.run();
+                return true;
+              } catch (IOException failed) { // nobody may be waiting any more
+                log.warn("{}", ErrorText.describe(failed));
+                throw failed;
+              }
+            }));
     Thread worker = Thread.ofPlatform().daemon().name("saferemove").start(task);
     while (!worker.join(patience)) {
       if (nameIsGone.run()) {

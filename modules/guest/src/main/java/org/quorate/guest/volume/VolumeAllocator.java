@@ -102,10 +102,9 @@ public record VolumeAllocator(Storages storages) {
       } catch (InvalidInput unusable) {
         continue; // it cannot be freed either
       }
-      need.ifPresent(
-          why -> {
-            throw new Refused(why);
-          });
+      need.ifPresent(why -> {
+        throw new Refused(why);
+      });
     }
   }
 
@@ -117,10 +116,9 @@ public record VolumeAllocator(Storages storages) {
   public VolumeSnapshots snapshots(VolumeId volume) throws IOException {
     return storages
         .snapshots(volume)
-        .orElseThrow(
-            () ->
-                new Refused(
-                    Message.of(
-                        "snapshot.unsupported", "'{volume}' does not support snapshots", volume)));
+        .orElseThrow(() ->
+            new Refused(
+                Message.of(
+                    "snapshot.unsupported", "'{volume}' does not support snapshots", volume)));
   }
 }

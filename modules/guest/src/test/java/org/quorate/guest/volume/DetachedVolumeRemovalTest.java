@@ -31,18 +31,17 @@ class DetachedVolumeRemovalTest {
   @Test
   void theCallerWaitsWhileTheVolumeHasItsNameAndHearsOfAFailure() {
     CountDownLatch looks = new CountDownLatch(3);
-    assertThatThrownBy(
-            () ->
-                DetachedVolumeRemoval.run(
-                    () -> {
-                      looks.await();
-                      throw new IOException("in use");
-                    },
-                    () -> {
-                      looks.countDown();
-                      return false;
-                    },
-                    PATIENCE))
+    assertThatThrownBy(() ->
+            DetachedVolumeRemoval.run(
+                () -> {
+                  looks.await();
+                  throw new IOException("in use");
+                },
+                () -> {
+                  looks.countDown();
+                  return false;
+                },
+                PATIENCE))
         .hasMessage("in use");
   }
 }

@@ -185,28 +185,22 @@ public final class AffinityPlan {
               "affinity.tried-before",
               "an earlier move to a more suitable node failed or did not last"));
     }
-    targets.removeIf(
-        target ->
-            !bundle.stream().allMatch(member -> accepts(target, member))
-                || !Bundles.fits(bundle, target, placement.replicas().memory(), status.services())
-                || !wouldStay(bundle, target));
+    targets.removeIf(target ->
+        !bundle.stream().allMatch(member -> accepts(target, member))
+            || !Bundles.fits(bundle, target, placement.replicas().memory(), status.services())
+            || !wouldStay(bundle, target));
     return placement
         .selection(rules.about(sid).within(Map.of(sid, targets)), usage, status.services())
         .choose(sid, record(sid), true, Preference.BEST_SCORE)
         .node()
-        .<Verdict>map(
-            target ->
-                new Move(
-                    bundle,
-                    target,
-                    gain(bundle, target),
-                    violations.improvedBy(bundle, node, target)))
-        .orElseGet(
-            () ->
-                new Stay(
-                    Message.of(
-                        "affinity.no-target",
-                        "the more suitable nodes lack memory, are impaired or are excluded by other rules")));
+        .<Verdict>map(target ->
+            new Move(
+                bundle, target, gain(bundle, target), violations.improvedBy(bundle, node, target)))
+        .orElseGet(() ->
+            new Stay(
+                Message.of(
+                    "affinity.no-target",
+                    "the more suitable nodes lack memory, are impaired or are excluded by other rules")));
   }
 
   private boolean canLeave(ServiceId sid, NodeName node) {
@@ -234,13 +228,12 @@ public final class AffinityPlan {
   private boolean wouldStay(List<ServiceId> bundle, NodeName target) {
     Map<ServiceId, ServiceRecord> after = Bundles.movedTo(target, bundle, status.services());
     return bundle.stream()
-        .allMatch(
-            sid ->
-                placement
-                    .selection(allowed(sid), usage, after)
-                    .choose(sid, record(sid).withNode(target), true, Preference.NONE)
-                    .node()
-                    .equals(Optional.of(target)));
+        .allMatch(sid ->
+            placement
+                .selection(allowed(sid), usage, after)
+                .choose(sid, record(sid).withNode(target), true, Preference.NONE)
+                .node()
+                .equals(Optional.of(target)));
   }
 
   private CompiledRules allowed(ServiceId sid) {

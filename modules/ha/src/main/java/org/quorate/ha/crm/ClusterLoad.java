@@ -60,12 +60,11 @@ public final class ClusterLoad {
     placement
         .loads()
         .guests()
-        .forEach(
-            (sid, guest) -> {
-              if (!services.contains(sid)) {
-                usage.put(sid, Occupancy.ofGuest(guest.node(), guest.running(), usage.nodes()));
-              }
-            });
+        .forEach((sid, guest) -> {
+          if (!services.contains(sid)) {
+            usage.put(sid, Occupancy.ofGuest(guest.node(), guest.running(), usage.nodes()));
+          }
+        });
   }
 
   private record Demands(PlacementReading.Loads loads) implements Usage.Demands {

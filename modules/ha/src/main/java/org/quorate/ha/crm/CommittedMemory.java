@@ -54,12 +54,11 @@ final class CommittedMemory {
     this.sizes = round.reading.placement().replicas().memory();
     sizes
         .running()
-        .forEach(
-            (sid, node) -> {
-              if (!round.services.containsKey(sid)) {
-                unmanaged.merge(node, bytes(sid), Long::sum);
-              }
-            });
+        .forEach((sid, node) -> {
+          if (!round.services.containsKey(sid)) {
+            unmanaged.merge(node, bytes(sid), Long::sum);
+          }
+        });
     managed.putAll(sizes.omittedBytes());
     round.services.forEach(this::add);
     findContested();
@@ -88,11 +87,10 @@ final class CommittedMemory {
   private boolean agreesWith(CommittedMemory other) {
     return places.equals(other.places)
         && round.nodes.keySet().stream()
-            .allMatch(
-                node ->
-                    freeBytes(node) == other.freeBytes(node)
-                        && stoppingBytes(node) == other.stoppingBytes(node)
-                        && movingBytes(node) == other.movingBytes(node));
+            .allMatch(node ->
+                freeBytes(node) == other.freeBytes(node)
+                    && stoppingBytes(node) == other.stoppingBytes(node)
+                    && movingBytes(node) == other.movingBytes(node));
   }
 
   private void subtract(ServiceId sid) {

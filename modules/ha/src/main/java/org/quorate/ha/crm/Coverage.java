@@ -60,12 +60,11 @@ record Coverage(ManagerRound round) {
             .collect(Collectors.toSet());
     List<String> names = new ArrayList<>();
     if (!away.isEmpty()) {
-      round.services.forEach(
-          (sid, service) -> {
-            if (away.contains(service.node()) && isUncovered(sid, service)) {
-              names.add(sid.toString());
-            }
-          });
+      round.services.forEach((sid, service) -> {
+        if (away.contains(service.node()) && isUncovered(sid, service)) {
+          names.add(sid.toString());
+        }
+      });
     }
     if (names.isEmpty()) {
       round.extra.remove(ManagerStatus.UNCOVERED);

@@ -267,10 +267,9 @@ public final class Crm {
             || !status.services().isEmpty()
             || status.disarm() != null
             || status.nodes().entrySet().stream()
-                .anyMatch(
-                    node ->
-                        node.getValue() == NodeState.MAINTENANCE
-                            && !status.maintenanceRequests().contains(node.getKey()));
+                .anyMatch(node ->
+                    node.getValue() == NodeState.MAINTENANCE
+                        && !status.maintenanceRequests().contains(node.getKey()));
     return nobodyElseManages && leftovers;
   }
 

@@ -27,14 +27,13 @@ final class Disarming {
   /** The services whose operations must complete before anything is disarmed. */
   Set<ServiceId> deferred() {
     Set<ServiceId> deferred = new TreeSet<>();
-    round.services.forEach(
-        (sid, service) -> {
-          if (service.state().isUnderWay()) {
-            deferred.add(sid);
-            round.report(
-                HaEvent.of("disarm_deferred", "service", sid, "state", service.state().text()));
-          }
-        });
+    round.services.forEach((sid, service) -> {
+      if (service.state().isUnderWay()) {
+        deferred.add(sid);
+        round.report(
+            HaEvent.of("disarm_deferred", "service", sid, "state", service.state().text()));
+      }
+    });
     return deferred;
   }
 

@@ -121,17 +121,15 @@ public final class EvacuationPlan {
     List<Map.Entry<ServiceId, Impairment>> concerned = new ArrayList<>();
     status
         .services()
-        .forEach(
-            (sid, record) ->
-                cause(sid, record.node())
-                    .ifPresent(
-                        cause -> {
-                          if (record.state() == ServiceState.STARTED) {
-                            concerned.add(Map.entry(sid, cause));
-                          } else if (record.target() != null && isDue(sid, cause)) {
-                            countEvacuation(record.node(), cause);
-                          }
-                        }));
+        .forEach((sid, record) ->
+            cause(sid, record.node())
+                .ifPresent(cause -> {
+                  if (record.state() == ServiceState.STARTED) {
+                    concerned.add(Map.entry(sid, cause));
+                  } else if (record.target() != null && isDue(sid, cause)) {
+                    countEvacuation(record.node(), cause);
+                  }
+                }));
     concerned.sort(Map.Entry.comparingByKey(Importance.order(configs)));
     concerned.sort(Comparator.comparing(entry -> entry.getValue().kind()));
     for (Map.Entry<ServiceId, Impairment> entry : concerned) {
@@ -156,10 +154,9 @@ public final class EvacuationPlan {
     }
     return impairments
         .of(sid, node)
-        .filter(
-            one ->
-                one.isActive()
-                    && (!one.kind().concernsAllGuests() || one.kind() == ImpairmentKind.HARDWARE))
+        .filter(one ->
+            one.isActive()
+                && (!one.kind().concernsAllGuests() || one.kind() == ImpairmentKind.HARDWARE))
         .min(
             Comparator.comparing((Impairment one) -> one.kind() != ImpairmentKind.STORAGE)
                 .thenComparing(one -> !isDue(sid, one)));
@@ -175,21 +172,17 @@ public final class EvacuationPlan {
     boolean restart = cause.kind() == ImpairmentKind.STORAGE;
     List<ServiceId> bundle =
         Stream.concat(Stream.of(sid), rules.positive(sid).stream())
-            .filter(
-                member ->
-                    services.containsKey(member)
-                        && record(member).isActive()
-                        && record(member).node().equals(node))
+            .filter(member ->
+                services.containsKey(member)
+                    && record(member).isActive()
+                    && record(member).node().equals(node))
             .toList();
     // The partners of a guest that is restarted follow it when it runs again.
     List<ServiceId> leaving = restart ? List.of(sid) : bundle;
     EvacuationVerdict verdict =
         restraint(sid, node, cause)
-            .or(
-                () ->
-                    leaving.stream()
-                        .flatMap(member -> obstacle(member, restart).stream())
-                        .findFirst())
+            .or(() ->
+                leaving.stream().flatMap(member -> obstacle(member, restart).stream()).findFirst())
             .<EvacuationVerdict>map(reason -> new Stay(cause, reason))
             .orElseGet(() -> place(sid, bundle, cause));
     verdicts.put(sid, verdict);
@@ -255,17 +248,15 @@ public final class EvacuationPlan {
   /** A migration would hang if the storage has failed together with the uplink. */
   private boolean awaitsStorageCheck(ServiceId sid, NodeName node) {
     return impairments.of(node).stream()
-            .anyMatch(
-                one ->
-                    one.kind() == ImpairmentKind.UPLINK
-                        && one.isActive()
-                        && one.seconds() < STORAGE_CHECK_SECONDS)
+            .anyMatch(one ->
+                one.kind() == ImpairmentKind.UPLINK
+                    && one.isActive()
+                    && one.seconds() < STORAGE_CHECK_SECONDS)
         && impairments.needs(sid).stream()
             .filter(
                 need -> need.kind() == ImpairmentKind.STORAGE && !impairments.monitors(node, need))
-            .anyMatch(
-                need ->
-                    usage.nodes().stream().anyMatch(other -> impairments.monitors(other, need)));
+            .anyMatch(need ->
+                usage.nodes().stream().anyMatch(other -> impairments.monitors(other, need)));
   }
 
   private EvacuationVerdict place(ServiceId sid, List<ServiceId> bundle, Impairment cause) {
@@ -275,11 +266,10 @@ public final class EvacuationPlan {
     for (ServiceId member : bundle) {
       CompiledRules its =
           placement.within(rules.about(member), status.nodes(), Map.of(member, record(member)));
-      targets.removeIf(
-          target ->
-              !its.allows(member, target)
-                  || unavailable.test(member, target)
-                  || !placement.eligibility().isVerified(member, node, target, cause));
+      targets.removeIf(target ->
+          !its.allows(member, target)
+              || unavailable.test(member, target)
+              || !placement.eligibility().isVerified(member, node, target, cause));
     }
     Optional<NodeName> any = best(sid, targets);
     if (any.isEmpty()) {

@@ -94,12 +94,11 @@ final class GroupMigration {
     Set<String> staying = new TreeSet<>();
     legacy
         .groups()
-        .forEach(
-            (name, group) -> {
-              if (group.noFailback()) {
-                staying.add(name);
-              }
-            });
+        .forEach((name, group) -> {
+          if (group.noFailback()) {
+            staying.add(name);
+          }
+        });
     RulesFile rules = round.rules.migrate();
     step("rules_written");
     for (Map.Entry<ServiceId, ServiceConfig> entry : round.configs.entrySet()) {

@@ -116,13 +116,12 @@ final class Manager {
         return;
       }
       Map<ServiceId, ServiceRecord> added = new HashMap<>();
-      round.configs.forEach(
-          (sid, config) -> {
-            if (!round.services.containsKey(sid) && config.requested() != RequestedState.IGNORED) {
-              added.put(sid, round.newRecord(config.requested(), config.home()));
-              round.report(HaEvent.of("service_added", "service", sid, "at", config.home()));
-            }
-          });
+      round.configs.forEach((sid, config) -> {
+        if (!round.services.containsKey(sid) && config.requested() != RequestedState.IGNORED) {
+          added.put(sid, round.newRecord(config.requested(), config.home()));
+          round.report(HaEvent.of("service_added", "service", sid, "at", config.home()));
+        }
+      });
       round.add(added);
       List<ServiceId> gone = new ArrayList<>();
       for (ServiceId sid : round.services.keySet()) {

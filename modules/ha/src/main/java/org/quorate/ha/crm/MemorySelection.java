@@ -94,11 +94,10 @@ record MemorySelection(
     }
     Set<NodeName> avoided = avoided();
     boolean bound = online().stream().anyMatch(this::hasPartnerOn);
-    roomy.removeIf(
-        node ->
-            (bound && !hasPartnerOn(node))
-                || (!node.equals(current())
-                    && (avoided.contains(node) || round.lrmMode(node) != LrmMode.ACTIVE)));
+    roomy.removeIf(node ->
+        (bound && !hasPartnerOn(node))
+            || (!node.equals(current())
+                && (avoided.contains(node) || round.lrmMode(node) != LrmMode.ACTIVE)));
     return best(roomy, current()::equals).or(() -> best(roomy, _ -> true));
   }
 
@@ -142,13 +141,12 @@ record MemorySelection(
   private Optional<Room> preempting(Set<NodeName> nodes) {
     Map<NodeName, Preemption> options = new HashMap<>();
     candidates()
-        .forEach(
-            (node, guests) -> {
-              if (nodes.contains(node) && isAllowed(node)) {
-                Preemption.of(guests, neededBytes(node) - memory.freeBytes(node))
-                    .ifPresent(option -> options.put(node, option));
-              }
-            });
+        .forEach((node, guests) -> {
+          if (nodes.contains(node) && isAllowed(node)) {
+            Preemption.of(guests, neededBytes(node) - memory.freeBytes(node))
+                .ifPresent(option -> options.put(node, option));
+          }
+        });
     if (!options.isEmpty() && !isReplicated()) { // the newest replica is worth more shutdowns
       if (options.entrySet().stream().anyMatch(this::freesEnoughNow)) {
         options.entrySet().removeIf(option -> !freesEnoughNow(option));
@@ -174,24 +172,23 @@ record MemorySelection(
     round
         .priorities
         .expendable()
-        .forEach(
-            ranked -> {
-              ServiceId other = ranked.getKey();
-              Importance its = ranked.getValue();
-              ServiceRecord record = round.services.get(other);
-              if (record != null
-                  && its.yieldsTo(own)
-                  && round.disarm == null
-                  && round.isWanted(other)
-                  && record.state() == ServiceState.STARTED
-                  && record.command().isEmpty()
-                  && memory.place(other) != null
-                  && round.lrmMode(record.node()) == LrmMode.ACTIVE
-                  && !round.rules.together(sid).contains(other)) {
-                all.computeIfAbsent(record.node(), _ -> new ArrayList<>())
-                    .add(new Preemption.Candidate(other, its.priority(), memory.bytes(other)));
-              }
-            });
+        .forEach(ranked -> {
+          ServiceId other = ranked.getKey();
+          Importance its = ranked.getValue();
+          ServiceRecord record = round.services.get(other);
+          if (record != null
+              && its.yieldsTo(own)
+              && round.disarm == null
+              && round.isWanted(other)
+              && record.state() == ServiceState.STARTED
+              && record.command().isEmpty()
+              && memory.place(other) != null
+              && round.lrmMode(record.node()) == LrmMode.ACTIVE
+              && !round.rules.together(sid).contains(other)) {
+            all.computeIfAbsent(record.node(), _ -> new ArrayList<>())
+                .add(new Preemption.Candidate(other, its.priority(), memory.bytes(other)));
+          }
+        });
     return all;
   }
 
@@ -226,9 +223,8 @@ record MemorySelection(
   private boolean hasPartnerOn(NodeName node) {
     return round.rules.together(sid).stream()
         .map(round.services::get)
-        .anyMatch(
-            partner ->
-                partner != null && node.equals(Occupancy.of(partner, online()).destination()));
+        .anyMatch(partner ->
+            partner != null && node.equals(Occupancy.of(partner, online()).destination()));
   }
 
   private Set<NodeName> avoided() {

@@ -103,12 +103,11 @@ public record NodeReasons(
               placement
                   .sites()
                   .of(node)
-                  .map(
-                      site ->
-                          Message.of(
-                              "placement.other-site",
-                              "is at site '{site}', and nodes at the guest's own site are preferred",
-                              site))
+                  .map(site ->
+                      Message.of(
+                          "placement.other-site",
+                          "is at site '{site}', and nodes at the guest's own site are preferred",
+                          site))
                   .orElse(
                       Message.of(
                           "placement.unknown-site",
@@ -154,17 +153,14 @@ public record NodeReasons(
     Optional<Long> minutes = replicas.minutes(sid, node);
     return replicas
         .replica(sid, node)
-        .map(
-            replica ->
-                replica.canStart()
-                    ? Message.of(
-                        "placement.replica",
-                        "its replica there is {age}",
-                        ReplicatedGuest.age(minutes))
-                    : Message.of(
-                        "placement.replica-incomplete",
-                        "no failover, its replica is incomplete: {gaps}",
-                        replica.gapsMessage()))
+        .map(replica ->
+            replica.canStart()
+                ? Message.of(
+                    "placement.replica", "its replica there is {age}", ReplicatedGuest.age(minutes))
+                : Message.of(
+                    "placement.replica-incomplete",
+                    "no failover, its replica is incomplete: {gaps}",
+                    replica.gapsMessage()))
         .map(state -> verdict.then("; ", state))
         .orElse(verdict);
   }

@@ -93,13 +93,12 @@ public record PlacementReading(
 
   private static Map<ServiceId, String> groupOf(Map<ServiceId, ServiceConfig> services) {
     Map<ServiceId, String> groupOf = new TreeMap<>();
-    services.forEach(
-        (sid, config) -> {
-          String group = config.group();
-          if (group != null) {
-            groupOf.put(sid, group);
-          }
-        });
+    services.forEach((sid, config) -> {
+      String group = config.group();
+      if (group != null) {
+        groupOf.put(sid, group);
+      }
+    });
     return Map.copyOf(groupOf);
   }
 
@@ -223,9 +222,8 @@ public record PlacementReading(
         Map<ServiceId, Demand> taken,
         SortedMap<ServiceId, Guest> guests) {
       SortedMap<NodeName, NodeLoad> sizes = new TreeMap<>();
-      measured.forEach(
-          (node, load) ->
-              sizes.put(node, new NodeLoad(0, load.maxCpus(), 0, load.maxMemoryBytes())));
+      measured.forEach((node, load) ->
+          sizes.put(node, new NodeLoad(0, load.maxCpus(), 0, load.maxMemoryBytes())));
       return new Loads(sizes, measured, maxima, taken, guests);
     }
 
@@ -235,12 +233,11 @@ public record PlacementReading(
       sizes.forEach((node, size) -> nodeBytes.put(node, size.maxMemoryBytes()));
       Map<ServiceId, Long> guestBytes = Values.derived(maxima, MEMORY_BYTES);
       Map<ServiceId, NodeName> running = new HashMap<>();
-      guests.forEach(
-          (sid, guest) -> {
-            if (guest.running()) {
-              running.put(sid, guest.node());
-            }
-          });
+      guests.forEach((sid, guest) -> {
+        if (guest.running()) {
+          running.put(sid, guest.node());
+        }
+      });
       return new NodeMemory(nodeBytes, guestBytes, running);
     }
 

@@ -92,33 +92,30 @@ final class RoundImpairments {
 
   void movedByHand(ServiceId sid) {
     Stream.concat(Stream.of(sid), round.rules.together(sid).stream())
-        .forEach(
-            guest -> {
-              commanded.add(guest);
-              past = past.without(guest);
-            });
+        .forEach(guest -> {
+          commanded.add(guest);
+          past = past.without(guest);
+        });
   }
 
   /** Call after all other decisions of the round, so that failovers get their nodes first. */
   void evacuate() {
     Map<ServiceId, NodeName> leaving = new HashMap<>();
     if (!impairments.nodes().isEmpty()) {
-      round.services.forEach(
-          (sid, record) -> {
-            if (leavesByRule(sid, record)) {
-              leaving.put(sid, record.node());
+      round.services.forEach((sid, record) -> {
+        if (leavesByRule(sid, record)) {
+          leaving.put(sid, record.node());
+        }
+      });
+      plan()
+          .forEach((sid, verdict) -> {
+            if (verdict instanceof EvacuationVerdict.Leave(Impairment cause, NodeName target)) {
+              leaving.put(sid, round.record(sid).node());
+              if (cause.kind() != ImpairmentKind.STORAGE) {
+                order(sid, cause, target);
+              }
             }
           });
-      plan()
-          .forEach(
-              (sid, verdict) -> {
-                if (verdict instanceof EvacuationVerdict.Leave(Impairment cause, NodeName target)) {
-                  leaving.put(sid, round.record(sid).node());
-                  if (cause.kind() != ImpairmentKind.STORAGE) {
-                    order(sid, cause, target);
-                  }
-                }
-              });
     }
     past = past.step(leaving, round.reading.wallSeconds());
   }
@@ -152,10 +149,9 @@ final class RoundImpairments {
         && !commanded.contains(sid)
         && impairments
             .of(sid, record.node())
-            .anyMatch(
-                one ->
-                    one.isActive()
-                        && impairments.action(sid, one.kind()).includes(ImpairmentAction.MIGRATE));
+            .anyMatch(one ->
+                one.isActive()
+                    && impairments.action(sid, one.kind()).includes(ImpairmentAction.MIGRATE));
   }
 
   /** The report of a node whose daemon has exited is outdated. */

@@ -49,12 +49,11 @@ final class RoundPriorities {
   private static final Function<Map<ServiceId, ServiceRecord>, List<ServiceId>> AWAITING_MEMORY =
       services -> {
         List<ServiceId> waiting = new ArrayList<>();
-        services.forEach(
-            (sid, service) -> {
-              if (service.isMarked(Displacement.AWAITS_MEMORY)) {
-                waiting.add(sid);
-              }
-            });
+        services.forEach((sid, service) -> {
+          if (service.isMarked(Displacement.AWAITS_MEMORY)) {
+            waiting.add(sid);
+          }
+        });
         return waiting;
       };
 
@@ -300,12 +299,10 @@ final class RoundPriorities {
         && own.restartNode().isEmpty()) {
       selection(other, displace(other, Optional.empty()))
           .otherNodeWithRoom()
-          .ifPresent(
-              target -> {
-                round.report(
-                    HaEvent.of("memory_returned", "service", other, "to", target, "for", sid));
-                round.change(other, ServiceState.MIGRATE, node, target, null);
-              });
+          .ifPresent(target -> {
+            round.report(HaEvent.of("memory_returned", "service", other, "to", target, "for", sid));
+            round.change(other, ServiceState.MIGRATE, node, target, null);
+          });
     }
   }
 

@@ -70,12 +70,11 @@ final class RoundScheduling {
     if (settings.effectiveMode() != SchedulerMode.BASIC) {
       usage = empty;
       // A service of unknown size is reported in every round.
-      round.services.forEach(
-          (sid, _) -> {
-            if (!placement.loads().maxima().containsKey(sid)) {
-              moved(sid);
-            }
-          });
+      round.services.forEach((sid, _) -> {
+        if (!placement.loads().maxima().containsKey(sid)) {
+          moved(sid);
+        }
+      });
     }
     usage = ClusterLoad.filled(empty, placement, round.services);
   }
@@ -167,10 +166,9 @@ final class RoundScheduling {
     }
     Set<NodeName> open = new HashSet<>(round.nodes.keySet());
     boolean fewer =
-        open.removeIf(
-            node ->
-                !node.equals(service.node())
-                    && round.failedMigrations.isPaused(sid, node, round.reading.nowMs()));
+        open.removeIf(node ->
+            !node.equals(service.node())
+                && round.failedMigrations.isPaused(sid, node, round.reading.nowMs()));
     return fewer ? rules.within(Map.of(sid, open)) : rules;
   }
 

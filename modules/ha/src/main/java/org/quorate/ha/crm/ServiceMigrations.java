@@ -78,11 +78,9 @@ final class ServiceMigrations {
         round.services.containsKey(sid)
             ? round.reading.placement().replicas().migrationError(sid, target)
             : Optional.empty();
-    error.ifPresent(
-        why ->
-            round.report(
-                HaEvent.problem(
-                    "migration_refused", "service", sid, "to", target, "why", why.text())));
+    error.ifPresent(why ->
+        round.report(
+            HaEvent.problem("migration_refused", "service", sid, "to", target, "why", why.text())));
     return error.isPresent();
   }
 
@@ -95,10 +93,8 @@ final class ServiceMigrations {
         .guest(sid)
         .filter(guest -> guest.owner().equals(round.record(sid).node())) // else it has just left
         .map(ReplicatedGuest::whyStaying)
-        .ifPresent(
-            why ->
-                round.report(
-                    HaEvent.problem("evacuation_blocked", "service", sid, "why", why.text())));
+        .ifPresent(why ->
+            round.report(HaEvent.problem("evacuation_blocked", "service", sid, "why", why.text())));
   }
 
   /**

@@ -61,14 +61,13 @@ final class SettledServices {
   /** The services that the pass must handle, in ascending order. */
   List<ServiceId> others(ServiceTable table) {
     List<ServiceId> others = new ArrayList<>();
-    round.services.forEach(
-        (sid, service) -> {
-          if (isSettled(sid, service)) {
-            assert isLeftAlone(sid, table) : sid + " was skipped, but is not settled";
-          } else {
-            others.add(sid);
-          }
-        });
+    round.services.forEach((sid, service) -> {
+      if (isSettled(sid, service)) {
+        assert isLeftAlone(sid, table) : sid + " was skipped, but is not settled";
+      } else {
+        others.add(sid);
+      }
+    });
     return others;
   }
 

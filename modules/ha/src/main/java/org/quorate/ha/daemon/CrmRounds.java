@@ -229,10 +229,9 @@ final class CrmRounds implements Rounds.Round {
       resources.homeless().forEach(problem -> once.warn(problem));
       unwanted =
           resources.managed().entrySet().stream()
-              .filter(
-                  service ->
-                      service.getValue().requested() != RequestedState.STARTED
-                          || starts.pin(service.getKey()).isPresent())
+              .filter(service ->
+                  service.getValue().requested() != RequestedState.STARTED
+                      || starts.pin(service.getKey()).isPresent())
               .map(Map.Entry::getKey)
               .collect(Collectors.toUnmodifiableSet());
     }
@@ -423,9 +422,8 @@ final class CrmRounds implements Rounds.Round {
   /** An expired lock is dropped on request and can be acquired shortly afterwards. */
   private boolean isAwaitedLock(String path) {
     return known.nodes().entrySet().stream()
-        .anyMatch(
-            one ->
-                (one.getValue() == NodeState.FENCE || known.unresponsive().contains(one.getKey()))
-                    && path.equals(ClusterLocks.path(LockName.agent(one.getKey()))));
+        .anyMatch(one ->
+            (one.getValue() == NodeState.FENCE || known.unresponsive().contains(one.getKey()))
+                && path.equals(ClusterLocks.path(LockName.agent(one.getKey()))));
   }
 }

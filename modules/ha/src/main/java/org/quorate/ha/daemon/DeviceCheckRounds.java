@@ -169,22 +169,21 @@ final class DeviceCheckRounds implements Rounds.Round {
     running.add(key);
     Thread.ofVirtual()
         .name("check " + device.name())
-        .start(
-            () -> {
-              try {
-                var unused = control.checker().check(key.node(), device);
-              } catch (IOException failed) {
-                LOG.warn(
-                    "cannot record the check of fence device '{}' of {}: {}",
-                    device.name(),
-                    key.node(),
-                    ErrorText.describe(failed));
-              } catch (InterruptedException stop) {
-                Thread.currentThread().interrupt();
-              } finally {
-                running.remove(key);
-                checked.run();
-              }
-            });
+        .start(() -> {
+          try {
+            var unused = control.checker().check(key.node(), device);
+          } catch (IOException failed) {
+            LOG.warn(
+                "cannot record the check of fence device '{}' of {}: {}",
+                device.name(),
+                key.node(),
+                ErrorText.describe(failed));
+          } catch (InterruptedException stop) {
+            Thread.currentThread().interrupt();
+          } finally {
+            running.remove(key);
+            checked.run();
+          }
+        });
   }
 }

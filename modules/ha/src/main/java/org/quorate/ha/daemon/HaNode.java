@@ -283,11 +283,10 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
   }
 
   static void holdAtLeaseEnd(WatchdogKeeper watchdog, GuestGuard guard) {
-    watchdog.stopGuestsBy(
-        () ->
-            guard.holdAll(
-                HoldDeadlines.of(watchdog.terms().orElseThrow().lease()),
-                watchdog.overdueMs().orElse(0)));
+    watchdog.stopGuestsBy(() ->
+        guard.holdAll(
+            HoldDeadlines.of(watchdog.terms().orElseThrow().lease()),
+            watchdog.overdueMs().orElse(0)));
   }
 
   /** Lets the other nodes ask whether this one fences itself; call before {@link #start}. */

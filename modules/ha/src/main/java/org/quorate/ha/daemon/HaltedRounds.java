@@ -67,11 +67,10 @@ final class HaltedRounds implements Rounds.Round {
       // The published state may belong to the process from before the last restart.
       Optional<String> state =
           shown.contains(sid.name()) ? guests.haltedState(sid) : Optional.empty();
-      state.ifPresent(
-          why -> {
-            halted.add(sid);
-            order(sid, why);
-          });
+      state.ifPresent(why -> {
+        halted.add(sid);
+        order(sid, why);
+      });
     }
     ordered.stream()
         .filter(sid -> !halted.contains(sid))

@@ -220,11 +220,10 @@ final class HealthRounds implements Rounds.Round {
     Map<ServiceId, PublishedHealth.Failure> failed = looks.failed();
     List<String> states = new ArrayList<>();
     new TreeMap<>(memory.guests())
-        .forEach(
-            (sid, guest) ->
-                states.add(
-                    "%s %s %d %b"
-                        .formatted(sid, guest.state(), guest.strikes(), failed.containsKey(sid))));
+        .forEach((sid, guest) ->
+            states.add(
+                "%s %s %d %b"
+                    .formatted(sid, guest.state(), guest.strikes(), failed.containsKey(sid))));
     if (!states.equals(shown) || now - shownMs >= SHOWN_AGAIN_MS) {
       String text = HealthJson.text(memory, failed, now, Instant.now().getEpochSecond());
       if (node.cluster().publish(HealthJson.KEY, text)) {

@@ -140,9 +140,8 @@ final class HoldRounds implements Rounds.Round {
       stampedInputs = List.of();
       Map<ServiceId, OwnerStamp> stamps = new HashMap<>();
       Optional<EntryVersions> tree = counts ? read(guests) : Optional.empty();
-      tree.ifPresent(
-          read ->
-              guests.forEach(sid -> stampOf(sid, read).ifPresent(stamp -> stamps.put(sid, stamp))));
+      tree.ifPresent(read ->
+          guests.forEach(sid -> stampOf(sid, read).ifPresent(stamp -> stamps.put(sid, stamp))));
       if (holds.stamp(stamps, () -> node.watchdog().lease().equals(lease))) {
         stampedInputs = inputs;
         stampedMs = nowMs;
@@ -210,10 +209,9 @@ final class HoldRounds implements Rounds.Round {
     long lockInode = lock != null && lock.writer() == tree.nodeid() ? lock.inode() : 0;
     return configPath(sid)
         .map(tree.entries()::get)
-        .map(
-            file ->
-                new OwnerStamp(
-                    file.inode(), file.version(), file.writer() == tree.nodeid(), lockInode));
+        .map(file ->
+            new OwnerStamp(
+                file.inode(), file.version(), file.writer() == tree.nodeid(), lockInode));
   }
 
   private Optional<String> configPath(ServiceId sid) {

@@ -276,12 +276,11 @@ final class NodeShutdown {
       node.files()
           .resources()
           .managed()
-          .forEach(
-              (sid, config) -> {
-                if (config.requested() != RequestedState.IGNORED) {
-                  services.add(sid);
-                }
-              });
+          .forEach((sid, config) -> {
+            if (config.requested() != RequestedState.IGNORED) {
+              services.add(sid);
+            }
+          });
     } catch (IOException | InvalidInput unreadable) {
       GuestGuard.read(settings.run().resolve(Protection.GUESTS)).ifPresent(services::addAll);
     }

@@ -31,12 +31,11 @@ record ObservedStorages(Node node) {
     own()
         .map(NodeObservation::isolated)
         .orElse(Map.of())
-        .forEach(
-            (id, others) ->
-                faults.put(
-                    Facility.storage(id),
-                    SensorTexts.OTHER_STORAGE.text(
-                        String.join(", ", others.stream().map(NodeName::value).toList()))));
+        .forEach((id, others) ->
+            faults.put(
+                Facility.storage(id),
+                SensorTexts.OTHER_STORAGE.text(
+                    String.join(", ", others.stream().map(NodeName::value).toList()))));
     return new SensorReading(faults, Set.of(), Set.of(), false, List.of(), faults.keySet());
   }
 

@@ -121,9 +121,8 @@ final class PowerOnRounds implements Rounds.Round {
   static boolean keepsFailing(LedgerFile ledger) {
     long sinceMs = System.currentTimeMillis() - POWER_ONS_WINDOW.toMillis();
     return ledger.history().stream()
-            .filter(
-                loss ->
-                    loss.stream().anyMatch(entry -> isPowerOn(entry) && entry.wallMs() > sinceMs))
+            .filter(loss ->
+                loss.stream().anyMatch(entry -> isPowerOn(entry) && entry.wallMs() > sinceMs))
             .count()
         >= POWER_ONS_MAX;
   }
@@ -135,9 +134,8 @@ final class PowerOnRounds implements Rounds.Round {
   private boolean hasGuestsToRecover(NodeName node) throws IOException {
     return control.files().managerStatus().services().values().stream()
         .filter(service -> service.node().equals(node))
-        .anyMatch(
-            service ->
-                service.state() == ServiceState.FENCE || service.state() == ServiceState.STARTED);
+        .anyMatch(service ->
+            service.state() == ServiceState.FENCE || service.state() == ServiceState.STARTED);
   }
 
   private boolean isMeantToBeOff(NodeName node) throws IOException {

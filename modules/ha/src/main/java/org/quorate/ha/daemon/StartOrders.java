@@ -159,11 +159,10 @@ final class StartOrders {
   void membership() {
     node.cluster()
         .info()
-        .ifPresent(
-            info ->
-                info.nodes().stream()
-                    .filter(other -> !other.member())
-                    .forEach(other -> left.add(other.name())));
+        .ifPresent(info ->
+            info.nodes().stream()
+                .filter(other -> !other.member())
+                .forEach(other -> left.add(other.name())));
   }
 
   /** The other members' reports, from their status and their heartbeats. */
@@ -171,14 +170,13 @@ final class StartOrders {
     Map<NodeName, StartOrder.Word> words = new HashMap<>();
     node.cluster()
         .info()
-        .ifPresent(
-            info -> {
-              for (ClusterNode other : info.nodes()) {
-                if (other.member() && !other.name().equals(node.self())) {
-                  word(reader, other.name()).ifPresent(word -> words.put(other.name(), word));
-                }
-              }
-            });
+        .ifPresent(info -> {
+          for (ClusterNode other : info.nodes()) {
+            if (other.member() && !other.name().equals(node.self())) {
+              word(reader, other.name()).ifPresent(word -> words.put(other.name(), word));
+            }
+          }
+        });
     return words;
   }
 
@@ -188,31 +186,28 @@ final class StartOrders {
     if (status == null) {
       return Optional.empty();
     }
-    return status.map(
-        told ->
-            new StartOrder.Word(
-                HaHeartbeat.latest(
-                    told.timestampSeconds(),
-                    node.cluster().published(other, HaHeartbeat.AGENT.key())),
-                told.ready()));
+    return status.map(told ->
+        new StartOrder.Word(
+            HaHeartbeat.latest(
+                told.timestampSeconds(), node.cluster().published(other, HaHeartbeat.AGENT.key())),
+            told.ready()));
   }
 
   private void lookBeside(Look look) {
     if (looking.add(look)) {
       Thread.ofVirtual()
           .name("ready " + look.service())
-          .start(
-              () -> {
-                try {
-                  if (readiness.answers(look.service(), look.probe())) {
-                    LOG.info("{} is ready: {}", look.service(), look.probe().shown());
-                    answered.add(look);
-                    wake.run();
-                  }
-                } finally {
-                  looking.remove(look);
-                }
-              });
+          .start(() -> {
+            try {
+              if (readiness.answers(look.service(), look.probe())) {
+                LOG.info("{} is ready: {}", look.service(), look.probe().shown());
+                answered.add(look);
+                wake.run();
+              }
+            } finally {
+              looking.remove(look);
+            }
+          });
     }
   }
 

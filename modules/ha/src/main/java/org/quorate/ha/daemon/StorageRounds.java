@@ -229,13 +229,12 @@ final class StorageRounds implements Rounds.Round {
       once.warn("reset", "cannot reset this node: " + ErrorText.describe(failed));
       return;
     }
-    impaired.forEach(
-        (sid, how) -> {
-          String reason = "its node " + how.lack() + ", and is reset to discard its queued writes";
-          report(
-              order(sid, "fail over", reason, how),
-              "the watchdog will reset %s for %s: %s".formatted(node.self(), sid, reason));
-        });
+    impaired.forEach((sid, how) -> {
+      String reason = "its node " + how.lack() + ", and is reset to discard its queued writes";
+      report(
+          order(sid, "fail over", reason, how),
+          "the watchdog will reset %s for %s: %s".formatted(node.self(), sid, reason));
+    });
   }
 
   /** The first guest that needs the reset. */
@@ -279,10 +278,8 @@ final class StorageRounds implements Rounds.Round {
             .flatMap(ImpairmentJson::parse)
             .stream()
             .flatMap(report -> report.impairments().stream())
-            .anyMatch(
-                one ->
-                    one.kind() == ImpairmentKind.STORAGE
-                        && one.stage() == Impairment.Stage.CONFIRMED);
+            .anyMatch(one ->
+                one.kind() == ImpairmentKind.STORAGE && one.stage() == Impairment.Stage.CONFIRMED);
   }
 
   /** Empty unless this node has a confirmed storage fault, and may act on it. */

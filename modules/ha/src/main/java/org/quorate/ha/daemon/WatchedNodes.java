@@ -158,12 +158,10 @@ final class WatchedNodes implements Rounds.Round {
     for (LockName lock : names) {
       node.locks()
           .owner(lock)
-          .ifPresent(
-              owner ->
-                  Cluster.name(info, owner.nodeid())
-                      .ifPresent(
-                          holder ->
-                              held.put(lock, new NodeWatch.HeldLock(holder, owner.digest()))));
+          .ifPresent(owner ->
+              Cluster.name(info, owner.nodeid())
+                  .ifPresent(
+                      holder -> held.put(lock, new NodeWatch.HeldLock(holder, owner.digest()))));
     }
     return held;
   }

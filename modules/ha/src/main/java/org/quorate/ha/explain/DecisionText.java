@@ -74,10 +74,8 @@ public final class DecisionText {
       return Optional.empty();
     }
     return Optional.ofNullable(sentence(event.event(), event.fields()))
-        .map(
-            sentence ->
-                new PastDecision(
-                    wallSeconds, service, withCode(sentence, event), evacuation(event)));
+        .map(sentence ->
+            new PastDecision(wallSeconds, service, withCode(sentence, event), evacuation(event)));
   }
 
   /** A sentence that was shortened has none. */

@@ -69,11 +69,9 @@ public record Downtime(String state, Message why) {
     if (record.state() == ServiceState.RECOVERY && !observed.online()) {
       return starts
           .pin(sid)
-          .map(
-              pin ->
-                  new Downtime(
-                      "recovery",
-                      Message.of("downtime.tied", "waits for {node}: {why}", node, pin)));
+          .map(pin ->
+              new Downtime(
+                  "recovery", Message.of("downtime.tied", "waits for {node}: {why}", node, pin)));
     }
     if (record.state() == ServiceState.FREEZE
         && observed.online()
@@ -103,13 +101,12 @@ public record Downtime(String state, Message why) {
     if (observed.running().orElse(false)) {
       return observed
           .paused()
-          .map(
-              why ->
-                  new Downtime(
-                      "paused",
-                      why.text().startsWith("paused")
-                          ? is(why)
-                          : Message.of("downtime.paused", "is paused: {why}", why)));
+          .map(why ->
+              new Downtime(
+                  "paused",
+                  why.text().startsWith("paused")
+                      ? is(why)
+                      : Message.of("downtime.paused", "is paused: {why}", why)));
     }
     return notRunning(sid, record, starts, observed);
   }

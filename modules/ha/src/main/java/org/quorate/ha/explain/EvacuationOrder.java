@@ -15,13 +15,12 @@ public record EvacuationOrder(ServiceId sid, String node, String fault, boolean 
   /** Empty for other decisions. */
   public static Optional<EvacuationOrder> of(PastDecision past) {
     return past.evacuation()
-        .map(
-            facts ->
-                new EvacuationOrder(
-                    past.service(),
-                    facts.from(),
-                    facts.fault(),
-                    facts.live(),
-                    past.wallSeconds() * 1000));
+        .map(facts ->
+            new EvacuationOrder(
+                past.service(),
+                facts.from(),
+                facts.fault(),
+                facts.live(),
+                past.wallSeconds() * 1000));
   }
 }

@@ -93,10 +93,8 @@ public record EvacuationText(Situation situation, ServiceId sid, ServiceRecord r
           Message.of("evacuation.stays", "it stays, because {why}", stay.reason().message());
       case EvacuationVerdict.Leave leave when leave.cause().kind() == ImpairmentKind.STORAGE ->
           BlockedGuests.noteOf(impairments(), record.node())
-              .map(
-                  why ->
-                      Message.of(
-                          "evacuation.waits", "it waits, because {why}", ResetTexts.parse(why)))
+              .map(why ->
+                  Message.of("evacuation.waits", "it waits, because {why}", ResetTexts.parse(why)))
               .orElse(
                   Message.of(
                       "evacuation.restarts-if-safe",

@@ -62,12 +62,11 @@ public final class FailoverLimits {
     ServiceRecord lost = ServiceRecord.of(ServiceState.RECOVERY, guest.home(), "");
     return Optional.ofNullable(situation.placement().starts().ties().get(sid))
         .flatMap(ties -> ties.barrier(node))
-        .or(
-            () ->
-                situation
-                    .placement()
-                    .replicas()
-                    .refusal(sid, lost, node)
-                    .map(why -> NodeText.about(node, why)));
+        .or(() ->
+            situation
+                .placement()
+                .replicas()
+                .refusal(sid, lost, node)
+                .map(why -> NodeText.about(node, why)));
   }
 }

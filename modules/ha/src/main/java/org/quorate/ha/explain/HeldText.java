@@ -33,23 +33,20 @@ record HeldText(ServiceId sid, NodeName node, Optional<HoldObstacle> obstacle) {
 
   /** A guest that is killed without its storage may be unable to start anywhere. */
   Optional<Message> remedy() {
-    return obstacle.map(
-        one ->
-            switch (one) {
-              case STORAGE, END ->
-                  Message.of(
-                      "why.held.restore-storage",
-                      "restore the access of {node} to the storage",
-                      node);
-              case CLAIM ->
-                  Message.of(
-                      "why.held.restore-link",
-                      "restore the connection to the other cluster; 'quorate doctor' has the remedies");
-              case RECOVERY, FAILURE ->
-                  Message.of(
-                      "why.held.remove-obstacle",
-                      "remove the obstacle, or discard its memory and restart it on another node with 'ha-manager relocate {sid} NODE'",
-                      sid);
-            });
+    return obstacle.map(one ->
+        switch (one) {
+          case STORAGE, END ->
+              Message.of(
+                  "why.held.restore-storage", "restore the access of {node} to the storage", node);
+          case CLAIM ->
+              Message.of(
+                  "why.held.restore-link",
+                  "restore the connection to the other cluster; 'quorate doctor' has the remedies");
+          case RECOVERY, FAILURE ->
+              Message.of(
+                  "why.held.remove-obstacle",
+                  "remove the obstacle, or discard its memory and restart it on another node with 'ha-manager relocate {sid} NODE'",
+                  sid);
+        });
   }
 }

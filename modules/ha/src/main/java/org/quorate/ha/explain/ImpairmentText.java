@@ -69,12 +69,11 @@ public final class ImpairmentText {
     return Optional.ofNullable(status.masterNode())
         .map(all.reports()::get)
         .filter(ImpairmentReport::storagesOnly)
-        .map(
-            _ ->
-                Message.of(
-                    "impairment.older-master",
-                    "the HA master {node} runs Quorate 0.3.0 or older, which neither evacuates nor quarantines nodes",
-                    status.masterNode()));
+        .map(_ ->
+            Message.of(
+                "impairment.older-master",
+                "the HA master {node} runs Quorate 0.3.0 or older, which neither evacuates nor quarantines nodes",
+                status.masterNode()));
   }
 
   /** The rest of a quarantine; it does not shrink while the node is down. */

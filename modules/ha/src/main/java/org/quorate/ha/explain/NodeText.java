@@ -81,12 +81,11 @@ public final class NodeText {
     situation
         .status()
         .nodes()
-        .forEach(
-            (node, state) -> {
-              if (state == NodeState.ONLINE && there.contains(node)) {
-                online.add(node);
-              }
-            });
+        .forEach((node, state) -> {
+          if (state == NodeState.ONLINE && there.contains(node)) {
+            online.add(node);
+          }
+        });
     Usage usage = ClusterLoad.of(situation.placement(), online, situation.status().services());
     ServiceConfig config = situation.services().get(sid);
     boolean searching = record.state() == ServiceState.RECOVERY;

@@ -87,14 +87,13 @@ public final class ProbeText {
               "it has not responded on its current node since this probe was added"));
     }
     seen.failed()
-        .ifPresent(
-            failure ->
-                sentences.add(
-                    Message.of(
-                        "probe.last-failure",
-                        "last failure {seconds} s ago: {why}",
-                        Math.max(0, nowSeconds - failure.wallSeconds()),
-                        Message.verbatim(failure.why()))));
+        .ifPresent(failure ->
+            sentences.add(
+                Message.of(
+                    "probe.last-failure",
+                    "last failure {seconds} s ago: {why}",
+                    Math.max(0, nowSeconds - failure.wallSeconds()),
+                    Message.verbatim(failure.why()))));
   }
 
   /** The published state of a responding guest is up to half a minute old. */

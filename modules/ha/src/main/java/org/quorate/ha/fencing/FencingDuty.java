@@ -157,12 +157,11 @@ public final class FencingDuty {
 
     private boolean hasUncoveredGuests(NodeName lost) {
       return status.uncovered().stream()
-          .anyMatch(
-              sid ->
-                  !unwanted.contains(sid)
-                      && status.services().get(sid) instanceof ServiceRecord service
-                      && service.node().equals(lost)
-                      && waitsForProof(service.state()));
+          .anyMatch(sid ->
+              !unwanted.contains(sid)
+                  && status.services().get(sid) instanceof ServiceRecord service
+                  && service.node().equals(lost)
+                  && waitsForProof(service.state()));
     }
 
     private Stream<ServiceRecord> wanted() {

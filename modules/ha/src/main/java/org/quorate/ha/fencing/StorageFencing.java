@@ -24,10 +24,8 @@ public final class StorageFencing {
       NodeName lost, ManagerStatus status, Set<LockName> locks, Predicate<ServiceId> inStorage) {
     return !locks.contains(LockName.MANAGER)
         && status.services().entrySet().stream()
-            .filter(
-                service ->
-                    service.getValue().node().equals(lost)
-                        || lost.equals(service.getValue().target()))
+            .filter(service ->
+                service.getValue().node().equals(lost) || lost.equals(service.getValue().target()))
             .allMatch(service -> inStorage.test(service.getKey()));
   }
 }

@@ -53,13 +53,12 @@ public final class DecisionLogJson {
           entries.addObject().put("t", one.wallSeconds()).put("sid", one.service().toString());
       CodedText.put(entry, "text", withCodes ? one.message() : Message.verbatim(one.sentence()));
       one.evacuation()
-          .ifPresent(
-              order ->
-                  entry
-                      .putObject("evacuation")
-                      .put("from", order.from())
-                      .put("fault", order.fault())
-                      .put("live", order.live() ? 1 : 0));
+          .ifPresent(order ->
+              entry
+                  .putObject("evacuation")
+                  .put("from", order.from())
+                  .put("fault", order.fault())
+                  .put("live", order.live() ? 1 : 0));
     }
     return json;
   }

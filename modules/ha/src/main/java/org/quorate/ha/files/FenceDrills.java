@@ -29,13 +29,12 @@ public record FenceDrills(HaFiles files) {
           .tree()
           .read(path(node))
           .map(text -> Json.parse(text, path(node)))
-          .map(
-              json ->
-                  new Drill(
-                      Json.number(json, "time", 0),
-                      Json.truth(json, "passed"),
-                      CodedText.message(
-                          Json.text(json, "detail"), json.get("detail" + CodedText.SUFFIX))));
+          .map(json ->
+              new Drill(
+                  Json.number(json, "time", 0),
+                  Json.truth(json, "passed"),
+                  CodedText.message(
+                      Json.text(json, "detail"), json.get("detail" + CodedText.SUFFIX))));
     } catch (InvalidInput damaged) {
       return Optional.empty();
     }

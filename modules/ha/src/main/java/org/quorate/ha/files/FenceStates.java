@@ -44,9 +44,8 @@ public record FenceStates(
     /** The switch's problem and its remedy; empty if its last check passed. */
     public Optional<Message> warning() {
       return trouble()
-          .map(
-              one ->
-                  Message.of("fence.warning", "{problem}: {remedy}", one.problem(), one.remedy()));
+          .map(one ->
+              Message.of("fence.warning", "{problem}: {remedy}", one.problem(), one.remedy()));
     }
 
     /** The two parts of a warning. */

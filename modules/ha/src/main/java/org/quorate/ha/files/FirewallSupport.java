@@ -70,9 +70,8 @@ record FirewallSupport(Set<NodeName> capable, Set<ServiceId> guarded) {
     return config.settings().entrySet().stream()
         .filter(option -> option.getKey().startsWith("net"))
         .flatMap(option -> Stream.of(option.getValue().split(",", -1)))
-        .anyMatch(
-            part ->
-                part.startsWith("firewall=") && !Flag.isOff(part.substring("firewall=".length())));
+        .anyMatch(part ->
+            part.startsWith("firewall=") && !Flag.isOff(part.substring("firewall=".length())));
   }
 
   /** For a guest that has such a device. */

@@ -165,11 +165,10 @@ public final class HaFiles {
   public Optional<LrmStatus> lrmStatus(NodeName node) throws IOException {
     return tree.read(lrmPath(node))
         .filter(text -> !text.isBlank())
-        .map(
-            text ->
-                lrmStatuses
-                    .computeIfAbsent(node, same -> new ParseCache<>())
-                    .of(text, StatusJson::lrm));
+        .map(text ->
+            lrmStatuses
+                .computeIfAbsent(node, same -> new ParseCache<>())
+                .of(text, StatusJson::lrm));
   }
 
   public void write(NodeName node, LrmStatus status) throws IOException {

@@ -54,14 +54,13 @@ public final class HeldStates {
   /** The services with the states that users requested. */
   static Resources applied(Resources resources, Map<ServiceId, Held> held) {
     Map<ServiceId, ServiceConfig> managed = new TreeMap<>(resources.managed());
-    held.forEach(
-        (sid, one) ->
-            managed.computeIfPresent(
-                sid,
-                (same, config) ->
-                    config.requested() == RequestedState.IGNORED
-                        ? config.withRequested(one.state())
-                        : config));
+    held.forEach((sid, one) ->
+        managed.computeIfPresent(
+            sid,
+            (same, config) ->
+                config.requested() == RequestedState.IGNORED
+                    ? config.withRequested(one.state())
+                    : config));
     return new Resources(managed, resources.problems(), resources.homeless());
   }
 

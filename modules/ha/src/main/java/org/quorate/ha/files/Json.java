@@ -76,12 +76,11 @@ final class Json {
     Map<String, Object> rest = new LinkedHashMap<>();
     object
         .properties()
-        .forEach(
-            field -> {
-              if (!known.contains(field.getKey()) && !field.getValue().isNull()) {
-                rest.put(field.getKey(), MAPPER.treeToValue(field.getValue(), Object.class));
-              }
-            });
+        .forEach(field -> {
+          if (!known.contains(field.getKey()) && !field.getValue().isNull()) {
+            rest.put(field.getKey(), MAPPER.treeToValue(field.getValue(), Object.class));
+          }
+        });
     return rest;
   }
 

@@ -153,14 +153,13 @@ public record LedgerFile(
 
   private static List<Entry> entries(List<Evidence> evidence) {
     return evidence.stream()
-        .map(
-            e ->
-                new Entry(
-                    e.kind().label(),
-                    e.at().wallMs(),
-                    sinceLoss(evidence, e.at()),
-                    e.by().value(),
-                    e.detail()))
+        .map(e ->
+            new Entry(
+                e.kind().label(),
+                e.at().wallMs(),
+                sinceLoss(evidence, e.at()),
+                e.by().value(),
+                e.detail()))
         .toList();
   }
 
@@ -222,15 +221,14 @@ public record LedgerFile(
 
   private static List<Entry> entries(JsonNode json) {
     List<Entry> entries = new ArrayList<>();
-    json.forEach(
-        entry ->
-            entries.add(
-                new Entry(
-                    Json.text(entry, "kind"),
-                    Json.number(entry, "at_ms", 0),
-                    Json.number(entry, "since_loss_ms", 0),
-                    Json.text(entry, "by"),
-                    entry.path("detail").asString(""))));
+    json.forEach(entry ->
+        entries.add(
+            new Entry(
+                Json.text(entry, "kind"),
+                Json.number(entry, "at_ms", 0),
+                Json.number(entry, "since_loss_ms", 0),
+                Json.text(entry, "by"),
+                entry.path("detail").asString(""))));
     return entries;
   }
 
@@ -256,14 +254,13 @@ public record LedgerFile(
   }
 
   private static void put(ArrayNode array, List<Entry> entries) {
-    entries.forEach(
-        entry ->
-            array
-                .addObject()
-                .put("kind", entry.kind())
-                .put("at_ms", entry.wallMs())
-                .put("since_loss_ms", entry.sinceLossMs())
-                .put("by", entry.by())
-                .put("detail", entry.detail()));
+    entries.forEach(entry ->
+        array
+            .addObject()
+            .put("kind", entry.kind())
+            .put("at_ms", entry.wallMs())
+            .put("since_loss_ms", entry.sinceLossMs())
+            .put("by", entry.by())
+            .put("detail", entry.detail()));
   }
 }

@@ -71,16 +71,14 @@ public final class NodeLoads {
       published.by(node, NODE).flatMap(NodeLoads::load).ifPresent(load -> measured.put(node, load));
       PublishedGuests.of(node, published)
           .flatMap(value -> object(value, PublishedStatus.GUESTS))
-          .ifPresent(
-              guests ->
-                  guests
-                      .properties()
-                      .forEach(
-                          guest -> {
-                            if (guest.getValue() instanceof ObjectNode state) {
-                              told.put(guest.getKey(), state);
-                            }
-                          }));
+          .ifPresent(guests ->
+              guests
+                  .properties()
+                  .forEach(guest -> {
+                    if (guest.getValue() instanceof ObjectNode state) {
+                      told.put(guest.getKey(), state);
+                    }
+                  }));
     }
     Map<ServiceId, Demand> most = new HashMap<>();
     Map<ServiceId, Demand> taken = new HashMap<>();
@@ -122,11 +120,10 @@ public final class NodeLoads {
     }
     maxima
         .keySet()
-        .removeIf(
-            sid -> {
-              NodeName home = homes.get(sid);
-              return home == null || paths.contains(HaFiles.guestPath(sid, home));
-            });
+        .removeIf(sid -> {
+          NodeName home = homes.get(sid);
+          return home == null || paths.contains(HaFiles.guestPath(sid, home));
+        });
   }
 
   private Demand maximum(ServiceId sid, NodeName home) throws IOException {

@@ -141,27 +141,26 @@ public final class PriorityFile {
     inherit(managed, order);
     List<FileNotice> notices = new ArrayList<>(resources.problems());
     notices.addAll(problems);
-    entries.forEach(
-        (sid, set) -> {
-          ServiceConfig config = managed.get(sid);
-          if (config == null) {
-            note(
-                notices,
-                sid,
-                Wording.noEffect(
-                    sid.toString(), Message.of("loss.not-managed", "it is not managed by HA")));
-          } else if (set.expendable() && !config.importance().expendable()) {
-            note(
-                notices,
-                sid,
-                Wording.noEffect(
-                    EXPENDABLE,
-                    Message.of(
-                        "start-order.needs-expendable",
-                        "a guest that is not expendable starts after {sid}",
-                        sid)));
-          }
-        });
+    entries.forEach((sid, set) -> {
+      ServiceConfig config = managed.get(sid);
+      if (config == null) {
+        note(
+            notices,
+            sid,
+            Wording.noEffect(
+                sid.toString(), Message.of("loss.not-managed", "it is not managed by HA")));
+      } else if (set.expendable() && !config.importance().expendable()) {
+        note(
+            notices,
+            sid,
+            Wording.noEffect(
+                EXPENDABLE,
+                Message.of(
+                    "start-order.needs-expendable",
+                    "a guest that is not expendable starts after {sid}",
+                    sid)));
+      }
+    });
     return new Resources(managed, notices, resources.homeless());
   }
 

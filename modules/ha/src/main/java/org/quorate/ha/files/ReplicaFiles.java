@@ -116,13 +116,12 @@ public final class ReplicaFiles {
     List<Route> routes = new ArrayList<>();
     files
         .homes()
-        .forEach(
-            (sid, home) -> {
-              if (VmId.isValid(sid.name())) {
-                routes.add(
-                    new Route(sid, home, jobs(lookup.jobs(VmId.parse(sid.name())), home).keySet()));
-              }
-            });
+        .forEach((sid, home) -> {
+          if (VmId.isValid(sid.name())) {
+            routes.add(
+                new Route(sid, home, jobs(lookup.jobs(VmId.parse(sid.name())), home).keySet()));
+          }
+        });
     routes.removeIf(route -> route.targets().isEmpty());
     return routes;
   }
@@ -161,12 +160,11 @@ public final class ReplicaFiles {
     if (!paths.isEmpty()) {
       answers
           .values()
-          .removeIf(
-              guest ->
-                  paths.contains("")
-                      || paths.contains(HaFiles.guestPath(guest.sid(), guest.owner()))
-                      || paths.contains(ReplicaCatalog.path(VmId.parse(guest.sid().name())))
-                      || paths.contains(ReplicaTimes.path(guest.owner())));
+          .removeIf(guest ->
+              paths.contains("")
+                  || paths.contains(HaFiles.guestPath(guest.sid(), guest.owner()))
+                  || paths.contains(ReplicaCatalog.path(VmId.parse(guest.sid().name())))
+                  || paths.contains(ReplicaTimes.path(guest.owner())));
     }
   }
 

@@ -164,17 +164,16 @@ public final class SituationFiles {
     FenceStates fence = FenceStates.read(files);
     long voteWaitMs = new ProfileFiles(files).ring().deviceWaitMs();
     SortedMap<NodeName, Situation.Member> members = new TreeMap<>();
-    all.forEach(
-        (node, count) ->
-            members.put(
-                node,
-                new Situation.Member(
-                    count,
-                    live.presence(node).orElseGet(() -> NodePresence.of(seemsOnline(node, status))),
-                    fence.canFence(node),
-                    live.load(node).map(NodeLoad::maxMemoryBytes).orElse(null),
-                    voteWaitMs + fence.delayMs(node),
-                    fence.warnings(node))));
+    all.forEach((node, count) ->
+        members.put(
+            node,
+            new Situation.Member(
+                count,
+                live.presence(node).orElseGet(() -> NodePresence.of(seemsOnline(node, status))),
+                fence.canFence(node),
+                live.load(node).map(NodeLoad::maxMemoryBytes).orElse(null),
+                voteWaitMs + fence.delayMs(node),
+                fence.warnings(node))));
     return members;
   }
 
@@ -208,20 +207,19 @@ public final class SituationFiles {
       Live live,
       StoredGuests configs) {
     Map<ServiceId, Situation.Guest> guests = new MapDraft<>(allRunning);
-    allRunning.forEach(
-        (sid, guest) -> {
-          Optional<Boolean> reported = live.running(sid, guest.home());
-          boolean running =
-              reported.isPresent()
-                  ? reported.get()
-                  : seemsToRun(
-                      status.services().get(sid),
-                      services.get(sid),
-                      () -> configs.at(HaFiles.guestPath(sid, guest.home())).orElseThrow());
-          if (!running) {
-            guests.put(sid, guest.withRunning(false));
-          }
-        });
+    allRunning.forEach((sid, guest) -> {
+      Optional<Boolean> reported = live.running(sid, guest.home());
+      boolean running =
+          reported.isPresent()
+              ? reported.get()
+              : seemsToRun(
+                  status.services().get(sid),
+                  services.get(sid),
+                  () -> configs.at(HaFiles.guestPath(sid, guest.home())).orElseThrow());
+      if (!running) {
+        guests.put(sid, guest.withRunning(false));
+      }
+    });
     return guests;
   }
 
@@ -249,12 +247,11 @@ public final class SituationFiles {
     members.keySet().forEach(node -> live.load(node).ifPresent(load -> measured.put(node, load)));
 
     SortedMap<ServiceId, PlacementReading.Guest> others = new TreeMap<>();
-    guests.forEach(
-        (sid, guest) -> {
-          if (!services.containsKey(sid)) {
-            others.put(sid, new PlacementReading.Guest(guest.home(), guest.running()));
-          }
-        });
+    guests.forEach((sid, guest) -> {
+      if (!services.containsKey(sid)) {
+        others.put(sid, new PlacementReading.Guest(guest.home(), guest.running()));
+      }
+    });
     return PlacementReading.Loads.of(measured, maxima, maxima, others);
   }
 

@@ -53,26 +53,22 @@ public final class StatusJson {
     Map<NodeName, NodeState> nodes = new HashMap<>();
     json.path("node_status")
         .properties()
-        .forEach(
-            node ->
-                nodes.put(
-                    new NodeName(node.getKey()), NodeState.parse(node.getValue().asString(""))));
+        .forEach(node ->
+            nodes.put(new NodeName(node.getKey()), NodeState.parse(node.getValue().asString(""))));
     Map<ServiceId, ServiceRecord> services = new HashMap<>();
     json.path("service_status")
         .properties()
-        .forEach(
-            service ->
-                services.put(ServiceId.parse(service.getKey()), service(service.getValue())));
+        .forEach(service ->
+            services.put(ServiceId.parse(service.getKey()), service(service.getValue())));
     Set<NodeName> maintenance = new HashSet<>();
     Map<String, Object> extra = Json.rest(json, MANAGER_FIELDS);
     json.path("node_request")
         .properties()
-        .forEach(
-            request -> {
-              if (Json.truth(request.getValue(), "maintenance")) {
-                maintenance.add(new NodeName(request.getKey()));
-              }
-            });
+        .forEach(request -> {
+          if (Json.truth(request.getValue(), "maintenance")) {
+            maintenance.add(new NodeName(request.getKey()));
+          }
+        });
     return new ManagerStatus(
         node(json, "master_node"),
         Json.number(json, "timestamp", 0),
@@ -168,14 +164,13 @@ public final class StatusJson {
     Map<String, JobResult> results = new HashMap<>();
     json.path("results")
         .properties()
-        .forEach(
-            result ->
-                results.put(
-                    result.getKey(),
-                    new JobResult(
-                        ServiceId.parse(Json.text(result.getValue(), "sid")),
-                        ServiceState.parse(Json.text(result.getValue(), "state")),
-                        (int) Json.number(result.getValue(), "exit_code", -1))));
+        .forEach(result ->
+            results.put(
+                result.getKey(),
+                new JobResult(
+                    ServiceId.parse(Json.text(result.getValue(), "sid")),
+                    ServiceState.parse(Json.text(result.getValue(), "state")),
+                    (int) Json.number(result.getValue(), "exit_code", -1))));
     return new LrmStatus(
         LrmState.parse(Json.text(json, "state")),
         LrmMode.parse(json.hasNonNull("mode") ? Json.text(json, "mode") : "active"),
@@ -192,13 +187,12 @@ public final class StatusJson {
     ObjectNode results = json.putObject("results");
     status
         .results()
-        .forEach(
-            (uid, result) ->
-                results
-                    .putObject(uid)
-                    .put("sid", result.sid().toString())
-                    .put("state", result.state().text())
-                    .put("exit_code", result.exitCode()));
+        .forEach((uid, result) ->
+            results
+                .putObject(uid)
+                .put("sid", result.sid().toString())
+                .put("state", result.state().text())
+                .put("exit_code", result.exitCode()));
     Json.putAll(json, status.extra());
     return json.toString();
   }

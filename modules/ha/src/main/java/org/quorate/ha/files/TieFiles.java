@@ -170,11 +170,8 @@ public final class TieFiles {
       Map<ServiceId, ServiceConfig> services, Predicate<NodeName> reread) throws IOException {
 
     ReplicaLookup lookup =
-        new ReplicaLookup(
-            path ->
-                path.equals(ReplicationJob.FILE)
-                    ? Optional.of(texts.jobs())
-                    : files.tree().read(path));
+        new ReplicaLookup(path ->
+            path.equals(ReplicationJob.FILE) ? Optional.of(texts.jobs()) : files.tree().read(path));
     MappingConstraints mappings = new MappingConstraints(files.tree()::read);
     Map<ServiceId, HostConstraints> tied = new HashMap<>();
     Map<ServiceId, Set<Facility>> needed = new HashMap<>();

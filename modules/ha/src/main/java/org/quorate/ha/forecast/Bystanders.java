@@ -84,16 +84,15 @@ final class Bystanders {
         situation.online().stream().filter(this::isHealthy).collect(Collectors.toSet());
     situation
         .guests()
-        .forEach(
-            (sid, guest) -> {
-              if (healthy.contains(guest.home())
-                  && !named.contains(sid)
-                  && runsAsRequested(sid, guest, failedUids)) {
-                add(sid, guest);
-              } else {
-                others.add(sid);
-              }
-            });
+        .forEach((sid, guest) -> {
+          if (healthy.contains(guest.home())
+              && !named.contains(sid)
+              && runsAsRequested(sid, guest, failedUids)) {
+            add(sid, guest);
+          } else {
+            others.add(sid);
+          }
+        });
     addWithoutGuest(situation.services());
     addWithoutGuest(situation.status().services());
   }
@@ -132,11 +131,10 @@ final class Bystanders {
       named.addAll(rule.after());
     }
     Displacement.of(situation.status())
-        .forEach(
-            (sid, entry) -> {
-              named.add(sid);
-              entry.roomFor().ifPresent(named::add);
-            });
+        .forEach((sid, entry) -> {
+          named.add(sid);
+          entry.roomFor().ifPresent(named::add);
+        });
     // The master considers memory only if it sees a priority.
     Importance.ranked(situation.services()).stream()
         .limit(1)
@@ -200,15 +198,14 @@ final class Bystanders {
     List<ServiceId> kept = new ArrayList<>(others);
     Map<NodeName, List<ServiceId>> omitted = new HashMap<>();
     Map<NodeName, Long> bytes = new HashMap<>();
-    byNode.forEach(
-        (node, there) -> {
-          if (affected.contains(node)) {
-            kept.addAll(there.guests);
-          } else if (!there.guests.isEmpty()) {
-            omitted.put(node, there.guests);
-            bytes.put(node, there.memoryBytes);
-          }
-        });
+    byNode.forEach((node, there) -> {
+      if (affected.contains(node)) {
+        kept.addAll(there.guests);
+      } else if (!there.guests.isEmpty()) {
+        omitted.put(node, there.guests);
+        bytes.put(node, there.memoryBytes);
+      }
+    });
     Collections.sort(kept);
     PlacementReading given = situation.placement();
     PlacementReading counted =
@@ -230,16 +227,15 @@ final class Bystanders {
     // Without a node's load, the scheduler counts the guests.
     boolean summed = exactSums && given.sizes().keySet().containsAll(situation.online());
     Map<ServiceId, Demand> maxima = new MapDraft<>(given.maxima());
-    omitted.forEach(
-        (node, there) -> {
-          PlacementReading.Guest running = new PlacementReading.Guest(node, true);
-          if (summed && maxima.containsKey(there.getFirst())) {
-            guests.put(there.getFirst(), running);
-            maxima.put(there.getFirst(), sum(there, given.maxima()));
-          } else {
-            there.forEach(sid -> guests.put(sid, running));
-          }
-        });
+    omitted.forEach((node, there) -> {
+      PlacementReading.Guest running = new PlacementReading.Guest(node, true);
+      if (summed && maxima.containsKey(there.getFirst())) {
+        guests.put(there.getFirst(), running);
+        maxima.put(there.getFirst(), sum(there, given.maxima()));
+      } else {
+        there.forEach(sid -> guests.put(sid, running));
+      }
+    });
     return new PlacementReading.Loads(
         given.sizes(), given.measured(), Values.sorted(maxima), given.taken(), guests);
   }

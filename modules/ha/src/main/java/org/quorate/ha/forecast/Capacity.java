@@ -73,12 +73,11 @@ public record Capacity(
     Map<NodeName, Long> haMemory = new HashMap<>();
     situation
         .guests()
-        .forEach(
-            (sid, guest) -> {
-              if (situation.services().containsKey(sid)) {
-                haMemory.merge(guest.home(), guest.size().memoryBytes(), Long::sum);
-              }
-            });
+        .forEach((sid, guest) -> {
+          if (situation.services().containsKey(sid)) {
+            haMemory.merge(guest.home(), guest.size().memoryBytes(), Long::sum);
+          }
+        });
     List<NodeName> nodes = new ArrayList<>(situation.online());
     nodes.sort(
         Comparator.comparingLong((NodeName node) -> -haMemory.getOrDefault(node, 0L))
@@ -162,21 +161,20 @@ public record Capacity(
     return broken.stranded().stream()
         .filter(Forecast.Stranded::isLoss)
         .findFirst()
-        .map(
-            guest ->
-                guest.shortage() == Forecast.Shortage.OVERCOMMITS
-                    ? Message.of(
-                        "capacity.may-fail",
-                        "without {nodes}, {sid} may fail to start ({why})",
-                        lost,
-                        guest.sid(),
-                        guest.why())
-                    : Message.of(
-                        "capacity.stranded",
-                        "without {nodes}, {sid} cannot run ({why})",
-                        lost,
-                        guest.sid(),
-                        guest.why()))
+        .map(guest ->
+            guest.shortage() == Forecast.Shortage.OVERCOMMITS
+                ? Message.of(
+                    "capacity.may-fail",
+                    "without {nodes}, {sid} may fail to start ({why})",
+                    lost,
+                    guest.sid(),
+                    guest.why())
+                : Message.of(
+                    "capacity.stranded",
+                    "without {nodes}, {sid} cannot run ({why})",
+                    lost,
+                    guest.sid(),
+                    guest.why()))
         .orElse(
             Message.of(
                 "capacity.unstable",

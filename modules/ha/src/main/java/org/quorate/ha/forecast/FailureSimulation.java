@@ -119,25 +119,23 @@ final class FailureSimulation {
     List<Forecast.Stranded> stranded = new ArrayList<>();
     situation
         .guests()
-        .forEach(
-            (sid, guest) -> {
-              boolean managed = isWanted(situation.services().get(sid));
-              NodeName node = place(before, sid, guest.home());
-              if (lost.contains(node) && (managed || guest.running())
-                  || left.contains(node) && managed) {
-                stranded.add(
-                    new Forecast.Stranded(
-                        sid,
-                        guest.name(),
-                        node,
-                        managed,
-                        lost.contains(node)
-                            ? noQuorum()
-                            : Message.of(
-                                "forecast.node-loses-quorum",
-                                "its node loses quorum and stops it")));
-              }
-            });
+        .forEach((sid, guest) -> {
+          boolean managed = isWanted(situation.services().get(sid));
+          NodeName node = place(before, sid, guest.home());
+          if (lost.contains(node) && (managed || guest.running())
+              || left.contains(node) && managed) {
+            stranded.add(
+                new Forecast.Stranded(
+                    sid,
+                    guest.name(),
+                    node,
+                    managed,
+                    lost.contains(node)
+                        ? noQuorum()
+                        : Message.of(
+                            "forecast.node-loses-quorum", "its node loses quorum and stops it")));
+          }
+        });
     return new Forecast(
         lost,
         count.votes(),
@@ -266,14 +264,13 @@ final class FailureSimulation {
         return; // it did not run before either
       }
       overcommitted(sid)
-          .ifPresent(
-              node ->
-                  warnings.add(
-                      Message.of(
-                          "forecast.overcommits",
-                          "HA still tries to start {sid} on {node}, which overcommits that node's memory; the forecast assumes that this start fails",
-                          sid,
-                          node)));
+          .ifPresent(node ->
+              warnings.add(
+                  Message.of(
+                      "forecast.overcommits",
+                      "HA still tries to start {sid} on {node}, which overcommits that node's memory; the forecast assumes that this start fails",
+                      sid,
+                      node)));
       if (!runs) {
         stranded.add(down(sid, guest, from));
         return;
@@ -295,14 +292,13 @@ final class FailureSimulation {
                     cutOff.get())));
         return;
       }
-      cutOff.ifPresent(
-          why ->
-              warnings.add(
-                  Message.of(
-                      "forecast.guest-unreachable",
-                      "{sid} is started, but unreachable: {why}",
-                      sid,
-                      why)));
+      cutOff.ifPresent(why ->
+          warnings.add(
+              Message.of(
+                  "forecast.guest-unreachable",
+                  "{sid} is started, but unreachable: {why}",
+                  sid,
+                  why)));
       List<ForecastCluster.GuestAction> all = starts.getOrDefault(sid, List.of());
       ForecastCluster.GuestAction last =
           all.stream().filter(action -> action.refusal() == null).findFirst().orElseThrow();
@@ -324,15 +320,14 @@ final class FailureSimulation {
     private Forecast.Stranded down(ServiceId sid, Situation.Guest guest, NodeName from) {
       Optional<Message> memory =
           Displacement.waiting(after.status, sid)
-              .map(
-                  entry ->
-                      entry
-                          .roomFor()
-                          .map(ForecastText::shutDownFor)
-                          .orElse(
-                              Message.of(
-                                  "forecast.waits-for-memory",
-                                  "it is expendable and waits for memory")));
+              .map(entry ->
+                  entry
+                      .roomFor()
+                      .map(ForecastText::shutDownFor)
+                      .orElse(
+                          Message.of(
+                              "forecast.waits-for-memory",
+                              "it is expendable and waits for memory")));
       return new Forecast.Stranded(
           sid,
           guest.name(),
@@ -367,25 +362,23 @@ final class FailureSimulation {
       return !after.waited.containsKey(sid)
           ? List.of()
           : after.waited.get(sid).values().stream()
-              .map(
-                  wait ->
-                      new Forecast.Wait(
-                          wait.rule(),
-                          wait.after(),
-                          wait.untilMs().isPresent() && wait.untilMs().getAsLong() <= orderedMs))
+              .map(wait ->
+                  new Forecast.Wait(
+                      wait.rule(),
+                      wait.after(),
+                      wait.untilMs().isPresent() && wait.untilMs().getAsLong() <= orderedMs))
               .toList();
     }
 
     private static List<Message> refusals(List<ForecastCluster.GuestAction> actions) {
       return actions.stream()
           .filter(action -> action.refusal() != null)
-          .map(
-              action ->
-                  Message.of(
-                      "forecast.refusal",
-                      "{node}: {why}",
-                      action.at(),
-                      Objects.requireNonNull(action.refusal()).text()))
+          .map(action ->
+              Message.of(
+                  "forecast.refusal",
+                  "{node}: {why}",
+                  action.at(),
+                  Objects.requireNonNull(action.refusal()).text()))
           .distinct()
           .toList();
     }
@@ -395,9 +388,8 @@ final class FailureSimulation {
       return Message.joined(
           "; ",
           after.placement.replicas().guest(sid).stream()
-              .flatMap(
-                  guest ->
-                      guest.failoverRemedies(situation.online().contains(guest.owner())).stream())
+              .flatMap(guest ->
+                  guest.failoverRemedies(situation.online().contains(guest.owner())).stream())
               .toList());
     }
 
@@ -436,13 +428,12 @@ final class FailureSimulation {
         return Message.joined(
             "; ",
             after.waited.get(sid).values().stream()
-                .map(
-                    wait ->
-                        Message.of(
-                            "forecast.waits-for-guests",
-                            "it waits for {after} to be ready (start order '{rule}')",
-                            wait.after(),
-                            wait.rule()))
+                .map(wait ->
+                    Message.of(
+                        "forecast.waits-for-guests",
+                        "it waits for {after} to be ready (start order '{rule}')",
+                        wait.after(),
+                        wait.rule()))
                 .toList());
       }
       return switch (record.state()) {

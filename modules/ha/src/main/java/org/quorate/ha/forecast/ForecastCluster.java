@@ -197,23 +197,21 @@ final class ForecastCluster {
     NodeName master = status.masterNode();
     situation
         .guests()
-        .forEach(
-            (sid, guest) -> {
-              if (guest.running()) {
-                setRunning(sid, guest.home(), true);
-              }
-            });
+        .forEach((sid, guest) -> {
+          if (guest.running()) {
+            setRunning(sid, guest.home(), true);
+          }
+        });
     situation
         .members()
-        .forEach(
-            (node, member) -> {
-              running.putIfAbsent(node, new HashSet<>());
-              if (!member.online()) {
-                lost.add(node);
-              } else if (!status.unresponsive().contains(node)) {
-                daemons.put(node, new ForecastDaemons(this, node, node.equals(master) ? 0 : 1));
-              }
-            });
+        .forEach((node, member) -> {
+          running.putIfAbsent(node, new HashSet<>());
+          if (!member.online()) {
+            lost.add(node);
+          } else if (!status.unresponsive().contains(node)) {
+            daemons.put(node, new ForecastDaemons(this, node, node.equals(master) ? 0 : 1));
+          }
+        });
   }
 
   /** Copies the cluster, so that several scenarios can start from the same state. */
@@ -299,11 +297,8 @@ final class ForecastCluster {
   void skipTo(long laterMs) {
     long skippedMs = laterMs - nowMs;
     nowMs = laterMs;
-    locks.replaceAll(
-        (_, held) ->
-            lost.contains(held.node())
-                ? held
-                : new Held(held.node(), held.touchedMs() + skippedMs));
+    locks.replaceAll((_, held) ->
+        lost.contains(held.node()) ? held : new Held(held.node(), held.touchedMs() + skippedMs));
     wakeAll();
   }
 
@@ -545,11 +540,10 @@ final class ForecastCluster {
         .replicas()
         .migrationError(sid, target)
         .<Refusal>map(Refusal.Obstacle::new)
-        .or(
-            () ->
-                there(node).contains(sid)
-                    ? refusal(sid, target)
-                    : fit.barrier(sid, target).map(Refusal.Obstacle::new));
+        .or(() ->
+            there(node).contains(sid)
+                ? refusal(sid, target)
+                : fit.barrier(sid, target).map(Refusal.Obstacle::new));
   }
 
   private Optional<Refusal> refusal(ServiceId sid, NodeName node) {
@@ -618,11 +612,10 @@ final class ForecastCluster {
   void releaseOthers(NodeName node) {
     locks
         .entrySet()
-        .removeIf(
-            lock ->
-                lock.getValue().node().equals(node)
-                    && !lock.getKey().equals(LockName.MANAGER)
-                    && !lock.getKey().equals(LockName.agent(node)));
+        .removeIf(lock ->
+            lock.getValue().node().equals(node)
+                && !lock.getKey().equals(LockName.MANAGER)
+                && !lock.getKey().equals(LockName.agent(node)));
   }
 
   /** Every node's observations of the others. A foreign master counts only from its own start. */
@@ -695,13 +688,12 @@ final class ForecastCluster {
             placement.sites(),
             placement.impairments(),
             placement.starts());
-    services.replaceAll(
-        (sid, config) -> {
-          String group = config.group();
-          return group == null
-              ? config
-              : config.withFailback(config.failback() && !staying.contains(group)).withoutGroup();
-        });
+    services.replaceAll((sid, config) -> {
+      String group = config.group();
+      return group == null
+          ? config
+          : config.withFailback(config.failback() && !staying.contains(group)).withoutGroup();
+    });
   }
 
   private void wakeAll() {

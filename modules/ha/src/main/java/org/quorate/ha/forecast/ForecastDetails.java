@@ -77,17 +77,16 @@ public record ForecastDetails(Situation situation, ForecastTimings pace) {
     List<ForecastTarget> targets = new ArrayList<>();
     situation
         .members()
-        .forEach(
-            (node, member) -> {
-              if (member.online() && !forecast.lost().contains(node)) {
-                targets.add(
-                    new ForecastTarget(
-                        node,
-                        member.memoryBytes(),
-                        used.getOrDefault(node, 0L),
-                        arriving.getOrDefault(node, 0L)));
-              }
-            });
+        .forEach((node, member) -> {
+          if (member.online() && !forecast.lost().contains(node)) {
+            targets.add(
+                new ForecastTarget(
+                    node,
+                    member.memoryBytes(),
+                    used.getOrDefault(node, 0L),
+                    arriving.getOrDefault(node, 0L)));
+          }
+        });
     return targets;
   }
 

@@ -66,13 +66,12 @@ final class ForecastFaults {
     while (world.nowMs < untilMs) {
       world.relocations.clear();
       verdicts(world)
-          .forEach(
-              (sid, verdict) -> {
-                if (verdict instanceof EvacuationVerdict.Leave
-                    && verdict.cause().kind() == ImpairmentKind.STORAGE) {
-                  world.relocations.add(sid);
-                }
-              });
+          .forEach((sid, verdict) -> {
+            if (verdict instanceof EvacuationVerdict.Leave
+                && verdict.cause().kind() == ImpairmentKind.STORAGE) {
+              world.relocations.add(sid);
+            }
+          });
       if (!world.play(Math.min(untilMs, world.nowMs + STEP_MS), false)) {
         return false;
       }
@@ -99,20 +98,18 @@ final class ForecastFaults {
 
   private static Impairments after(Impairments faults, long elapsedMs) {
     Map<NodeName, ImpairmentReport> reports = new HashMap<>(faults.reports());
-    reports.replaceAll(
-        (_, report) ->
-            report.with(
-                report.impairments().stream()
-                    .map(
-                        one ->
-                            isPending(one) && confirmedMs(one, faults) <= elapsedMs
-                                ? new Impairment(
-                                    one.facility(),
-                                    Impairment.Stage.CONFIRMED,
-                                    one.seconds() + elapsedMs / 1000,
-                                    one.detail())
-                                : one)
-                    .toList()));
+    reports.replaceAll((_, report) ->
+        report.with(
+            report.impairments().stream()
+                .map(one ->
+                    isPending(one) && confirmedMs(one, faults) <= elapsedMs
+                        ? new Impairment(
+                            one.facility(),
+                            Impairment.Stage.CONFIRMED,
+                            one.seconds() + elapsedMs / 1000,
+                            one.detail())
+                        : one)
+                .toList()));
     return faults.with(reports);
   }
 }

@@ -108,12 +108,11 @@ final class ForecastStartOrder {
 
   private Map<NodeName, StartOrder.Word> words() {
     Map<NodeName, StartOrder.Word> words = new HashMap<>();
-    world.lrms.forEach(
-        (other, status) -> {
-          if (!world.lost.contains(other) && !other.equals(node)) {
-            words.put(other, new StartOrder.Word(status.timestampSeconds(), world.ready(other)));
-          }
-        });
+    world.lrms.forEach((other, status) -> {
+      if (!world.lost.contains(other) && !other.equals(node)) {
+        words.put(other, new StartOrder.Word(status.timestampSeconds(), world.ready(other)));
+      }
+    });
     return words;
   }
 
@@ -124,16 +123,15 @@ final class ForecastStartOrder {
   /** The rules for untimed simulations: a running service is ready, and timeouts are short. */
   static List<OrderRule> atOnce(List<OrderRule> rules) {
     return rules.stream()
-        .map(
-            rule ->
-                new OrderRule(
-                    rule.id(),
-                    rule.resources(),
-                    rule.after(),
-                    new Probe.Delay(0),
-                    Math.min(1, rule.timeoutSeconds()),
-                    rule.disabled(),
-                    rule.comment()))
+        .map(rule ->
+            new OrderRule(
+                rule.id(),
+                rule.resources(),
+                rule.after(),
+                new Probe.Delay(0),
+                Math.min(1, rule.timeoutSeconds()),
+                rule.disabled(),
+                rule.comment()))
         .toList();
   }
 }

@@ -145,22 +145,19 @@ public final class ForecastText {
     List<String> notes = new ArrayList<>();
     restart
         .replica()
-        .ifPresent(
-            replica -> {
-              String where = replica.node().equals(restart.to()) ? "there" : "on " + replica.node();
-              notes.add(
-                  "from its replica " + where + ", " + age(replica) + ": later writes are lost");
-              restart.passedOver().forEach(newer -> notes.add(passedOver(newer)));
-            });
+        .ifPresent(replica -> {
+          String where = replica.node().equals(restart.to()) ? "there" : "on " + replica.node();
+          notes.add("from its replica " + where + ", " + age(replica) + ": later writes are lost");
+          restart.passedOver().forEach(newer -> notes.add(passedOver(newer)));
+        });
     restart.refusals().forEach(refusal -> notes.add("not on " + refusal));
     restart.waits().forEach(wait -> notes.add(wait(wait)));
     restart
         .probe()
-        .ifPresent(
-            check ->
-                notes.add(
-                    "probed by %s: the grace period ends after %s"
-                        .formatted(check.probe().shown(), seconds(restart.graceEndsMs(check)))));
+        .ifPresent(check ->
+            notes.add(
+                "probed by %s: the grace period ends after %s"
+                    .formatted(check.probe().shown(), seconds(restart.graceEndsMs(check)))));
     return notes;
   }
 

@@ -602,13 +602,12 @@ public final class ApiGuests implements Guests {
   private Optional<Boolean> awaitEarlier(ServiceId sid, String action, Duration limit) {
     return tasks
         .of(sid, action)
-        .map(
-            upid ->
-                attempt(
-                    sid,
-                    action,
-                    limit,
-                    () -> upid.equals(TaskRecord.UNKNOWN) ? active(sid, action) : upid));
+        .map(upid ->
+            attempt(
+                sid,
+                action,
+                limit,
+                () -> upid.equals(TaskRecord.UNKNOWN) ? active(sid, action) : upid));
   }
 
   /** Starts a task and waits for it; returns true on success. */

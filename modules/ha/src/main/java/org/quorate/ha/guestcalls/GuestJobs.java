@@ -106,13 +106,12 @@ public final class GuestJobs {
     Map<ServiceId, LrmJob> left = new TreeMap<>();
     record
         .read()
-        .forEach(
-            (job, ok) -> {
-              if (job.uid() != null) {
-                left.put(job.service(), job);
-                takeOver(job, ok);
-              }
-            });
+        .forEach((job, ok) -> {
+          if (job.uid() != null) {
+            left.put(job.service(), job);
+            takeOver(job, ok);
+          }
+        });
     return left;
   }
 

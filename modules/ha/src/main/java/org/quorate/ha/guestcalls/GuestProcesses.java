@@ -158,12 +158,11 @@ public final class GuestProcesses implements AutoCloseable {
     }
     if (waitMs > 0) {
       logged.keySet().retainAll(pending.keySet());
-      pending.forEach(
-          (vmid, why) -> {
-            if (!why.equals(logged.put(vmid, why))) {
-              LOG.warn("VM {} was killed, but {}", vmid, why);
-            }
-          });
+      pending.forEach((vmid, why) -> {
+        if (!why.equals(logged.put(vmid, why))) {
+          LOG.warn("VM {} was killed, but {}", vmid, why);
+        }
+      });
     }
     return known && pending.isEmpty();
   }

@@ -66,10 +66,8 @@ final class TaskRecord {
   /** Whether a request for a task of this guest got no response. */
   synchronized boolean isUnanswered(ServiceId service) {
     return tasks.entrySet().stream()
-        .anyMatch(
-            task ->
-                task.getKey().service().equals(service.toString())
-                    && task.getValue().equals(UNKNOWN));
+        .anyMatch(task ->
+            task.getKey().service().equals(service.toString()) && task.getValue().equals(UNKNOWN));
   }
 
   /** Whether any task of these actions is open, except for those guests. */

@@ -14,10 +14,9 @@ public final class FaultTexts {
       ALL.add(
           values -> Message.of("fault.uplink", "has no uplink on bridge '{bridge}'", values[0]));
   public static final Format HARDWARE =
-      ALL.add(
-          values ->
-              Message.of(
-                  "fault.hardware", "has failing hardware ({part})", SensorTexts.parse(values[0])));
+      ALL.add(values ->
+          Message.of(
+              "fault.hardware", "has failing hardware ({part})", SensorTexts.parse(values[0])));
   public static final Format QUARANTINE =
       ALL.add(_ -> Message.of("fault.quarantine", "is quarantined"));
   public static final Format PRESSURE =

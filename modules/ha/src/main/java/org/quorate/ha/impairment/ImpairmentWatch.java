@@ -129,15 +129,13 @@ public record ImpairmentWatch(Map<Facility, Tracked> tracked) {
   /** The report after a step with this reading. Pressure is normal unless it lasts. */
   public ImpairmentReport report(SensorReading reading, long nowMs) {
     List<Impairment> impairments = new ArrayList<>();
-    tracked.forEach(
-        (facility, one) -> {
-          boolean peak = facility.kind() == ImpairmentKind.PRESSURE && one.confirmations() == 0;
-          if (!peak && !one.isOverFor(one.holdDownMs(facility.kind()), nowMs)) {
-            impairments.add(
-                new Impairment(
-                    facility, one.stage(), (nowMs - one.sinceMs()) / 1000, one.detail()));
-          }
-        });
+    tracked.forEach((facility, one) -> {
+      boolean peak = facility.kind() == ImpairmentKind.PRESSURE && one.confirmations() == 0;
+      if (!peak && !one.isOverFor(one.holdDownMs(facility.kind()), nowMs)) {
+        impairments.add(
+            new Impairment(facility, one.stage(), (nowMs - one.sinceMs()) / 1000, one.detail()));
+      }
+    });
     return new ImpairmentReport(
         impairments, reading.working(), reading.reloading(), reading.notes(), false, false);
   }

@@ -59,12 +59,11 @@ public record Impairments(
   /** The nodes that have an impairment in any stage. */
   public SortedSet<NodeName> nodes() {
     SortedSet<NodeName> nodes = new TreeSet<>(quarantined);
-    reports.forEach(
-        (node, report) -> {
-          if (!report.impairments().isEmpty()) {
-            nodes.add(node);
-          }
-        });
+    reports.forEach((node, report) -> {
+      if (!report.impairments().isEmpty()) {
+        nodes.add(node);
+      }
+    });
     return nodes;
   }
 
@@ -115,15 +114,13 @@ public record Impairments(
   /** The nodes whose pressure is in one of these stages, if rebalancing is to use it. */
   public Set<NodeName> pressured(Set<Impairment.Stage> stages) {
     Set<NodeName> nodes = nodes();
-    nodes.removeIf(
-        node ->
-            settings.action(ImpairmentKind.PRESSURE) == ImpairmentAction.REPORT
-                || of(node).stream()
-                    .noneMatch(
-                        one ->
-                            one.kind() == ImpairmentKind.PRESSURE
-                                && stages.contains(one.stage())
-                                && !isWidespread(one.facility())));
+    nodes.removeIf(node ->
+        settings.action(ImpairmentKind.PRESSURE) == ImpairmentAction.REPORT
+            || of(node).stream()
+                .noneMatch(one ->
+                    one.kind() == ImpairmentKind.PRESSURE
+                        && stages.contains(one.stage())
+                        && !isWidespread(one.facility())));
     return nodes;
   }
 
@@ -146,12 +143,11 @@ public record Impairments(
   public boolean mayReset(NodeName node) {
     return settings.number(ImpairmentOption.STORAGE_RESET) == 1
         && of(node).stream()
-            .anyMatch(
-                one ->
-                    one.kind() == ImpairmentKind.STORAGE
-                        && one.stage() == Impairment.Stage.CONFIRMED
-                        && !isWidespread(one.facility())
-                        && needs.values().stream().anyMatch(its -> its.contains(one.facility())));
+            .anyMatch(one ->
+                one.kind() == ImpairmentKind.STORAGE
+                    && one.stage() == Impairment.Stage.CONFIRMED
+                    && !isWidespread(one.facility())
+                    && needs.values().stream().anyMatch(its -> its.contains(one.facility())));
   }
 
   /** See {@link ImpairmentReport#monitors}. */
@@ -181,10 +177,9 @@ public record Impairments(
     return settings.action(ImpairmentKind.UPLINK).includes(ImpairmentAction.MIGRATE)
         && reports.values().stream()
             .flatMap(report -> report.impairments().stream())
-            .anyMatch(
-                one ->
-                    one.kind() == ImpairmentKind.UPLINK
-                        && one.isActive()
-                        && one.seconds() < limitSeconds);
+            .anyMatch(one ->
+                one.kind() == ImpairmentKind.UPLINK
+                    && one.isActive()
+                    && one.seconds() < limitSeconds);
   }
 }

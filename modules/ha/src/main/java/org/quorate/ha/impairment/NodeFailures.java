@@ -62,17 +62,16 @@ public record NodeFailures(List<Long> seconds, boolean down, long untilSeconds) 
   public static SortedMap<NodeName, NodeFailures> of(ManagerStatus status) {
     SortedMap<NodeName, NodeFailures> all = new TreeMap<>();
     if (status.extra().get(FIELD) instanceof Map<?, ?> nodes) {
-      nodes.forEach(
-          (name, value) -> {
-            if (value instanceof Map<?, ?> one && one.get("times") instanceof List<?> times) {
-              var failures =
-                  new NodeFailures(
-                      times.stream().map(NodeFailures::number).toList(),
-                      number(one.get("down")) != 0,
-                      number(one.get("until")));
-              NodeName.of(String.valueOf(name)).ifPresent(node -> all.put(node, failures));
-            }
-          });
+      nodes.forEach((name, value) -> {
+        if (value instanceof Map<?, ?> one && one.get("times") instanceof List<?> times) {
+          var failures =
+              new NodeFailures(
+                  times.stream().map(NodeFailures::number).toList(),
+                  number(one.get("down")) != 0,
+                  number(one.get("until")));
+          NodeName.of(String.valueOf(name)).ifPresent(node -> all.put(node, failures));
+        }
+      });
     }
     return all;
   }
@@ -84,21 +83,14 @@ public record NodeFailures(List<Long> seconds, boolean down, long untilSeconds) 
   /** The value of the field. */
   public static Map<String, Object> field(Map<NodeName, NodeFailures> all) {
     Map<String, Object> field = new TreeMap<>();
-    all.forEach(
-        (node, its) -> {
-          if (!its.equals(NONE)) {
-            field.put(
-                node.value(),
-                new TreeMap<>(
-                    Map.of(
-                        "times",
-                        its.seconds,
-                        "down",
-                        its.down ? 1 : 0,
-                        "until",
-                        its.untilSeconds)));
-          }
-        });
+    all.forEach((node, its) -> {
+      if (!its.equals(NONE)) {
+        field.put(
+            node.value(),
+            new TreeMap<>(
+                Map.of("times", its.seconds, "down", its.down ? 1 : 0, "until", its.untilSeconds)));
+      }
+    });
     return field;
   }
 }

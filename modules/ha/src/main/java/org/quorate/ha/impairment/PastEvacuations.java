@@ -49,20 +49,15 @@ public record PastEvacuations(Map<ServiceId, List<Departure>> guests) {
   /** With these guests leaving these nodes now, and without what has expired. */
   public PastEvacuations step(Map<ServiceId, NodeName> leaving, long nowSeconds) {
     Map<ServiceId, List<Departure>> next = new HashMap<>(guests);
-    leaving.forEach(
-        (sid, node) -> {
-          if (!isRetry(sid, node)) {
-            next.put(
-                sid,
-                Stream.concat(of(sid).stream(), Stream.of(new Departure(node, nowSeconds)))
-                    .toList());
-          }
-        });
-    next.replaceAll(
-        (_, its) ->
-            its.stream()
-                .filter(one -> Math.abs(nowSeconds - one.seconds()) < WINDOW_SECONDS)
-                .toList());
+    leaving.forEach((sid, node) -> {
+      if (!isRetry(sid, node)) {
+        next.put(
+            sid,
+            Stream.concat(of(sid).stream(), Stream.of(new Departure(node, nowSeconds))).toList());
+      }
+    });
+    next.replaceAll((_, its) ->
+        its.stream().filter(one -> Math.abs(nowSeconds - one.seconds()) < WINDOW_SECONDS).toList());
     next.values().removeIf(List::isEmpty);
     return new PastEvacuations(next);
   }
@@ -97,11 +92,10 @@ public record PastEvacuations(Map<ServiceId, List<Departure>> guests) {
   /** The value of the field. */
   public Map<String, Object> field() {
     Map<String, Object> field = new TreeMap<>();
-    guests.forEach(
-        (sid, its) ->
-            field.put(
-                sid.toString(),
-                its.stream().map(one -> List.of(one.node().value(), one.seconds())).toList()));
+    guests.forEach((sid, its) ->
+        field.put(
+            sid.toString(),
+            its.stream().map(one -> List.of(one.node().value(), one.seconds())).toList()));
     return field;
   }
 }

@@ -9,33 +9,30 @@ public final class SensorTexts {
   private static final TextFormats ALL = new TextFormats();
 
   public static final Format CANNOT_MONITOR =
-      ALL.add(
-          values ->
-              Message.of(
-                  "sensor.cannot-monitor",
-                  "cannot monitor {name}: {why}",
-                  parse(values[0]),
-                  parse(values[1])));
+      ALL.add(values ->
+          Message.of(
+              "sensor.cannot-monitor",
+              "cannot monitor {name}: {why}",
+              parse(values[0]),
+              parse(values[1])));
   public static final Format OTHER_STORAGE =
-      ALL.add(
-          values ->
-              Message.of(
-                  "sensor.other-storage",
-                  "what it has under that name is not the storage of {nodes}",
-                  values[0]));
+      ALL.add(values ->
+          Message.of(
+              "sensor.other-storage",
+              "what it has under that name is not the storage of {nodes}",
+              values[0]));
   public static final Format UPLINK_PROBES =
       ALL.add(_ -> Message.of("sensor.uplink-probes", "uplink probes"));
   public static final Format NEVER_ANSWERED =
       ALL.add(
           _ -> Message.of("sensor.never-answered", "it has not answered yet; check the address"));
   public static final Format PROBE_WITHOUT_EFFECT =
-      ALL.add(
-          values ->
-              Message.of(
-                  "sensor.probe-without-effect",
-                  "uplink probe {probe} has no effect: {why}",
-                  values[0],
-                  parse(values[1])));
+      ALL.add(values ->
+          Message.of(
+              "sensor.probe-without-effect",
+              "uplink probe {probe} has no effect: {why}",
+              values[0],
+              parse(values[1])));
   public static final Format ENABLE_PSI =
       ALL.add(_ -> Message.of("sensor.enable-psi", "add psi=1 to the kernel command line"));
   public static final Format CPU_PRESSURE =
@@ -50,11 +47,9 @@ public final class SensorTexts {
   public static final Format LOAD_IPMI =
       ALL.add(_ -> Message.of("sensor.load-ipmi", "load the kernel module ipmi_devintf"));
   public static final Format BMC_SILENT =
-      ALL.add(
-          _ ->
-              Message.of(
-                  "sensor.bmc-silent",
-                  "the BMC did not list them; check 'ipmitool sdr elist full'"));
+      ALL.add(_ ->
+          Message.of(
+              "sensor.bmc-silent", "the BMC did not list them; check 'ipmitool sdr elist full'"));
   public static final Format BMC_CRITICAL =
       ALL.add(_ -> Message.of("sensor.bmc-critical", "the BMC reports a critical value"));
   public static final Format NO_BRIDGE =
@@ -62,46 +57,39 @@ public final class SensorTexts {
   public static final Format PORT_REMOVED =
       ALL.add(_ -> Message.of("sensor.port-removed", "its uplink port was removed"));
   public static final Format TUNNELS =
-      ALL.add(
-          values ->
-              Message.of(
-                  "sensor.tunnels",
-                  "uplinks through tunnels are not monitored: set uplink-probes for {bridges}",
-                  values[0]));
+      ALL.add(values ->
+          Message.of(
+              "sensor.tunnels",
+              "uplinks through tunnels are not monitored: set uplink-probes for {bridges}",
+              values[0]));
   public static final Format OPEN_VSWITCH =
-      ALL.add(
-          _ ->
-              Message.of(
-                  "sensor.open-vswitch",
-                  "the uplinks of Open vSwitch bridges are not monitored: set uplink-probes for them"));
+      ALL.add(_ ->
+          Message.of(
+              "sensor.open-vswitch",
+              "the uplinks of Open vSwitch bridges are not monitored: set uplink-probes for them"));
   public static final Format RELOAD_STUCK =
-      ALL.add(
-          _ ->
-              Message.of(
-                  "sensor.reload-stuck",
-                  "a network reload has not finished, and no longer delays HA's actions: check ifreload and quorate-api"));
+      ALL.add(_ ->
+          Message.of(
+              "sensor.reload-stuck",
+              "a network reload has not finished, and no longer delays HA's actions: check ifreload and quorate-api"));
   public static final Format UNKNOWN_BRIDGE =
       ALL.add(_ -> Message.of("sensor.unknown-bridge", "this node has no such bridge"));
   public static final Format ARPING_FAILED =
       ALL.add(values -> Message.of("sensor.arping-failed", "arping failed: {output}", values[0]));
   public static final Format NEEDS_LINK_LOCAL =
-      ALL.add(
-          values ->
-              Message.of(
-                  "sensor.needs-link-local",
-                  "the bridge must be up and have a link-local IPv6 address: {errors}",
-                  values[0]));
+      ALL.add(values ->
+          Message.of(
+              "sensor.needs-link-local",
+              "the bridge must be up and have a link-local IPv6 address: {errors}",
+              values[0]));
   public static final Format INSTALL =
       ALL.add(values -> Message.of("sensor.install", "install the package {name}", values[0]));
   public static final Format MEMORY_ERRORS =
       ALL.add(_ -> Message.of("sensor.memory-errors", "memory errors"));
   public static final Format UNCORRECTED_ERRORS =
-      ALL.add(
-          values ->
-              Message.of(
-                  "sensor.uncorrected-errors",
-                  "uncorrected errors on controller {name}",
-                  values[0]));
+      ALL.add(values ->
+          Message.of(
+              "sensor.uncorrected-errors", "uncorrected errors on controller {name}", values[0]));
   public static final Format RETIRED_PAGES =
       ALL.add(_ -> Message.of("sensor.retired-pages", "the kernel has retired corrupted pages"));
   public static final Format PORT_DOWN =
@@ -113,24 +101,20 @@ public final class SensorTexts {
   public static final Format SMART_FAILED =
       ALL.add(_ -> Message.of("sensor.smart-failed", "its SMART health check has failed"));
   public static final Format ENDURANCE =
-      ALL.add(
-          values ->
-              Message.of(
-                  "sensor.endurance", "disk {disk} has reached its rated endurance", values[0]));
+      ALL.add(values ->
+          Message.of("sensor.endurance", "disk {disk} has reached its rated endurance", values[0]));
   public static final Format NO_SMART =
-      ALL.add(
-          values ->
-              Message.of(
-                  "sensor.no-smart",
-                  "no SMART status for {disks}: check 'smartctl --health', or use the RAID controller's monitoring",
-                  values[0]));
+      ALL.add(values ->
+          Message.of(
+              "sensor.no-smart",
+              "no SMART status for {disks}: check 'smartctl --health', or use the RAID controller's monitoring",
+              values[0]));
   public static final Format ROOT = ALL.add(_ -> Message.of("sensor.root", "root file system"));
   public static final Format OF_ROOT =
       ALL.add(_ -> Message.of("sensor.of-root", "the root file system"));
   public static final Format NO_DIRECTORY =
-      ALL.add(
-          values ->
-              Message.of("sensor.no-directory", "the directory {path} does not exist", values[0]));
+      ALL.add(values ->
+          Message.of("sensor.no-directory", "the directory {path} does not exist", values[0]));
   public static final Format IO_ERRORS =
       ALL.add(_ -> Message.of("sensor.io-errors", "it returns I/O errors"));
   public static final Format REFUSES_WRITES =

@@ -82,15 +82,14 @@ public record Components(List<Component> all) {
     NodeName node =
         NodeName.of(name)
             .filter(whole.nodes()::contains)
-            .orElseThrow(
-                () ->
-                    new InvalidInput(
-                        Message.of(
-                            "loss.not-on-node",
-                            "{id} does not exist on node '{node}': use {nodes}",
-                            whole.id(),
-                            Quoted.of(name),
-                            whole.nodes())));
+            .orElseThrow(() ->
+                new InvalidInput(
+                    Message.of(
+                        "loss.not-on-node",
+                        "{id} does not exist on node '{node}': use {nodes}",
+                        whole.id(),
+                        Quoted.of(name),
+                        whole.nodes())));
     return new Component(whole.kind(), whole.name(), new TreeSet<>(Set.of(node)), true);
   }
 

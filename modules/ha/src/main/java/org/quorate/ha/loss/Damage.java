@@ -57,11 +57,9 @@ final class Damage {
     this.online.stream().filter(this::losesPower).forEach(unpowered::add);
     this.alive =
         this.online.stream()
-            .filter(
-                node ->
-                    !unpowered.contains(node)
-                        && lost.stream()
-                            .noneMatch(one -> one.isNodes() && one.nodes().contains(node)))
+            .filter(node ->
+                !unpowered.contains(node)
+                    && lost.stream().noneMatch(one -> one.isNodes() && one.nodes().contains(node)))
             .toList();
   }
 
@@ -86,10 +84,8 @@ final class Damage {
         .collect(Collectors.groupingBy(one -> one.device().priority()))
         .values()
         .stream()
-        .anyMatch(
-            feeds ->
-                feeds.stream()
-                    .allMatch(one -> !one.isDefective() && !hasPower(one.device(), node)));
+        .anyMatch(feeds ->
+            feeds.stream().allMatch(one -> !one.isDefective() && !hasPower(one.device(), node)));
   }
 
   /** Whether a fence device of that node has power: a BMC loses it with its host. */
@@ -119,11 +115,10 @@ final class Damage {
         address,
         _ ->
             cluster.nodes().stream()
-                .flatMap(
-                    node ->
-                        alive.contains(node)
-                            ? failed(node).stream()
-                            : cluster.interfaces(node).interfaces().stream())
+                .flatMap(node ->
+                    alive.contains(node)
+                        ? failed(node).stream()
+                        : cluster.interfaces(node).interfaces().stream())
                 .noneMatch(one -> one.has(address)));
   }
 
@@ -132,14 +127,12 @@ final class Damage {
     return cluster.interfaces(node).interfaces().stream()
         .filter(one -> !one.devices().isEmpty())
         .flatMap(one -> one.addresses().stream())
-        .anyMatch(
-            address ->
-                others.stream()
-                    .anyMatch(
-                        other ->
-                            cluster.interfaces(other).interfaces().stream()
-                                    .anyMatch(its -> its.isIn(address))
-                                && reaches(other, address.text())));
+        .anyMatch(address ->
+            others.stream()
+                .anyMatch(other ->
+                    cluster.interfaces(other).interfaces().stream()
+                            .anyMatch(its -> its.isIn(address))
+                        && reaches(other, address.text())));
   }
 
   boolean losesStorage(NodeName node, String id) {
@@ -159,10 +152,9 @@ final class Damage {
     Predicate<Interface> replicates = replicatesCeph();
     return alive.stream().anyMatch(this::losesCephReplication)
         && alive.stream()
-                .filter(
-                    node ->
-                        !losesCephReplication(node)
-                            && cluster.interfaces(node).interfaces().stream().anyMatch(replicates))
+                .filter(node ->
+                    !losesCephReplication(node)
+                        && cluster.interfaces(node).interfaces().stream().anyMatch(replicates))
                 .count()
             < 2;
   }
@@ -187,11 +179,9 @@ final class Damage {
                       .filter(id -> losesStorage(node, id))
                       .map(Facility::storage),
                   cluster.bridges(node).stream()
-                      .filter(
-                          bridge ->
-                              isNamed(Kind.BRIDGE, bridge, node)
-                                  || failed(node).stream()
-                                      .anyMatch(one -> one.name().equals(bridge)))
+                      .filter(bridge ->
+                          isNamed(Kind.BRIDGE, bridge, node)
+                              || failed(node).stream().anyMatch(one -> one.name().equals(bridge)))
                       .map(Facility::uplink))
               .toList());
     }

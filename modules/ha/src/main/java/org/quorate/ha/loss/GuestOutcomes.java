@@ -50,15 +50,14 @@ record GuestOutcomes(
     }
     NodeName node = result.map(Result::node).orElse(home);
     return lack(node, needs)
-        .map(
-            lack ->
-                new Result(
-                    lack.kind() == ImpairmentKind.STORAGE
-                        ? LossOutcome.BLOCKED
-                        : LossOutcome.UNREACHABLE,
-                    node,
-                    result.map(Result::afterMs).orElse(0L),
-                    fault(node, lack).then("; ", whyItStays(sid, node, lack))))
+        .map(lack ->
+            new Result(
+                lack.kind() == ImpairmentKind.STORAGE
+                    ? LossOutcome.BLOCKED
+                    : LossOutcome.UNREACHABLE,
+                node,
+                result.map(Result::afterMs).orElse(0L),
+                fault(node, lack).then("; ", whyItStays(sid, node, lack))))
         .or(() -> result);
   }
 
@@ -67,10 +66,8 @@ record GuestOutcomes(
     return simulated.forecast().stranded().stream()
         .filter(one -> one.sid().equals(sid) && one.why().equals(result.why()))
         .findFirst()
-        .orElseGet(
-            () ->
-                new Forecast.Stranded(
-                    sid, guest.name(), guest.home(), isManaged(sid), result.why()));
+        .orElseGet(() ->
+            new Forecast.Stranded(sid, guest.name(), guest.home(), isManaged(sid), result.why()));
   }
 
   private boolean isManaged(ServiceId sid) {
@@ -81,18 +78,14 @@ record GuestOutcomes(
   private Optional<Result> onMember(ServiceId sid, NodeName home, Set<Facility> needs) {
     return stranded(sid)
         .map(why -> new Result(LossOutcome.DOWN, home, 0, why))
-        .or(
-            () ->
-                Optional.ofNullable(simulated.arrivals().get(sid))
-                    .map(
-                        arrival ->
-                            new Result(
-                                arrival.live() ? LossOutcome.MIGRATED : LossOutcome.RESTARTED,
-                                arrival.node(),
-                                arrival.afterMs(),
-                                lack(home, needs)
-                                    .map(lack -> fault(home, lack))
-                                    .orElse(Message.EMPTY))));
+        .or(() ->
+            Optional.ofNullable(simulated.arrivals().get(sid))
+                .map(arrival ->
+                    new Result(
+                        arrival.live() ? LossOutcome.MIGRATED : LossOutcome.RESTARTED,
+                        arrival.node(),
+                        arrival.afterMs(),
+                        lack(home, needs).map(lack -> fault(home, lack)).orElse(Message.EMPTY))));
   }
 
   private Result managed(ServiceId sid, NodeName home, NodeFate fate) {
@@ -119,23 +112,21 @@ record GuestOutcomes(
     return simulated.forecast().restarts().stream()
         .filter(one -> one.sid().equals(sid))
         .findFirst()
-        .map(
-            one ->
-                new Result(
-                    LossOutcome.FAILED_OVER,
-                    one.to(),
-                    one.runsMs(),
-                    one.replica().isPresent()
-                        ? Message.of(
-                            "loss.from-replica", "it starts from a replica: later writes are lost")
-                        : Message.EMPTY))
-        .orElseGet(
-            () ->
-                new Result(
-                    held ? LossOutcome.HELD : LossOutcome.DOWN,
-                    home,
-                    0,
-                    stranded(sid).orElse(Message.EMPTY)));
+        .map(one ->
+            new Result(
+                LossOutcome.FAILED_OVER,
+                one.to(),
+                one.runsMs(),
+                one.replica().isPresent()
+                    ? Message.of(
+                        "loss.from-replica", "it starts from a replica: later writes are lost")
+                    : Message.EMPTY))
+        .orElseGet(() ->
+            new Result(
+                held ? LossOutcome.HELD : LossOutcome.DOWN,
+                home,
+                0,
+                stranded(sid).orElse(Message.EMPTY)));
   }
 
   private Optional<Result> unmanaged(NodeName home, NodeFate fate, Set<Facility> needs) {
@@ -158,10 +149,9 @@ record GuestOutcomes(
                   "its node is powered off or reset; it is not managed by HA")));
     }
     return needs.stream()
-            .anyMatch(
-                need ->
-                    need.kind() == ImpairmentKind.STORAGE
-                        && fate.fencedStorages().contains(need.name()))
+            .anyMatch(need ->
+                need.kind() == ImpairmentKind.STORAGE
+                    && fate.fencedStorages().contains(need.name()))
         ? Optional.of(new Result(LossOutcome.BLOCKED, home, 0, fate.method().text()))
         : Optional.empty();
   }

@@ -78,21 +78,20 @@ public final class LossForecast {
       if (guest.running() && damage.online.contains(guest.home())) {
         outcomes
             .of(sid, guest.home(), needs(sid, guest.home(), configs))
-            .ifPresent(
-                result -> {
-                  guests.add(
-                      new LossImpact.ImpactOnGuest(
-                          sid.toString(),
-                          guest.name(),
-                          result.outcome(),
-                          guest.home().value(),
-                          result.node().value(),
-                          Math.round(result.afterMs() / 1000.0),
-                          result.why()));
-                  if (!result.outcome().isInService()) {
-                    stranded.add(outcomes.asStranded(sid, guest, result));
-                  }
-                });
+            .ifPresent(result -> {
+              guests.add(
+                  new LossImpact.ImpactOnGuest(
+                      sid.toString(),
+                      guest.name(),
+                      result.outcome(),
+                      guest.home().value(),
+                      result.node().value(),
+                      Math.round(result.afterMs() / 1000.0),
+                      result.why()));
+              if (!result.outcome().isInService()) {
+                stranded.add(outcomes.asStranded(sid, guest, result));
+              }
+            });
       }
     }
     Forecast forecast = simulated.forecast().withStranded(stranded);
@@ -121,20 +120,18 @@ public final class LossForecast {
   private Impairments impairments() throws IOException {
     Impairments now = situation.placement().impairments();
     Map<NodeName, ImpairmentReport> reports = new HashMap<>(now.reports());
-    reports.replaceAll(
-        (node, report) -> {
-          Map<Facility, Impairment> all = new HashMap<>();
-          report.impairments().forEach(one -> all.put(one.facility(), one));
-          facilities.getOrDefault(node, List.of()).stream()
-              .filter(report::monitors)
-              .forEach(
-                  lost ->
-                      all.merge(
-                          lost,
-                          new Impairment(lost, Impairment.Stage.SUSPECTED, 0, ""),
-                          (old, added) -> old.isActive() ? old : added));
-          return report.with(List.copyOf(all.values()));
-        });
+    reports.replaceAll((node, report) -> {
+      Map<Facility, Impairment> all = new HashMap<>();
+      report.impairments().forEach(one -> all.put(one.facility(), one));
+      facilities.getOrDefault(node, List.of()).stream()
+          .filter(report::monitors)
+          .forEach(lost ->
+              all.merge(
+                  lost,
+                  new Impairment(lost, Impairment.Stage.SUSPECTED, 0, ""),
+                  (old, added) -> old.isActive() ? old : added));
+      return report.with(List.copyOf(all.values()));
+    });
     return new ImpairmentFiles(files).read(reports, situation.status(), now.needs());
   }
 

@@ -17,64 +17,53 @@ record LossNotes(
     Damage damage, Partition partition, SortedMap<NodeName, List<Facility>> facilities) {
   List<Message> effects() {
     Sentences said = new Sentences();
-    damage.unpowered.forEach(
-        node ->
-            said.add(
-                nodes ->
-                    Message.of("loss.power", "the host and its BMC lose power on {nodes}", nodes),
-                node));
-    facilities.forEach(
-        (node, lost) -> {
-          damage.cluster.links(node).stream()
-              .filter(link -> damage.losesLink(node, link))
-              .forEach(
-                  link ->
-                      said.add(
-                          nodes ->
-                              Message.of(
-                                  "loss.link",
-                                  "Corosync link {link} is down on {nodes}",
-                                  link,
-                                  nodes),
-                          node));
-          if (damage.cluster.qdevice().filter(host -> !damage.reaches(node, host)).isPresent()) {
-            said.add(
-                nodes ->
-                    Message.of("loss.qdevice", "the QDevice is unreachable from {nodes}", nodes),
-                node);
-          }
-          if (partition.count().isQuorate() && !partition.nodes().contains(node)) {
-            said.add(
-                nodes ->
-                    Message.of("loss.partition", "the cluster continues without {nodes}", nodes),
-                node);
-          }
-          if (damage.losesCephReplication(node)) {
-            said.add(
-                nodes ->
-                    Message.of(
-                        "loss.ceph-network",
-                        "the cluster network of Ceph is down on {nodes}",
+    damage.unpowered.forEach(node ->
+        said.add(
+            nodes -> Message.of("loss.power", "the host and its BMC lose power on {nodes}", nodes),
+            node));
+    facilities.forEach((node, lost) -> {
+      damage.cluster.links(node).stream()
+          .filter(link -> damage.losesLink(node, link))
+          .forEach(link ->
+              said.add(
+                  nodes ->
+                      Message.of(
+                          "loss.link", "Corosync link {link} is down on {nodes}", link, nodes),
+                  node));
+      if (damage.cluster.qdevice().filter(host -> !damage.reaches(node, host)).isPresent()) {
+        said.add(
+            nodes -> Message.of("loss.qdevice", "the QDevice is unreachable from {nodes}", nodes),
+            node);
+      }
+      if (partition.count().isQuorate() && !partition.nodes().contains(node)) {
+        said.add(
+            nodes -> Message.of("loss.partition", "the cluster continues without {nodes}", nodes),
+            node);
+      }
+      if (damage.losesCephReplication(node)) {
+        said.add(
+            nodes ->
+                Message.of(
+                    "loss.ceph-network", "the cluster network of Ceph is down on {nodes}", nodes),
+            node);
+      }
+      for (Facility one : lost) {
+        said.add(
+            nodes ->
+                one.kind() == ImpairmentKind.STORAGE
+                    ? Message.of(
+                        "loss.storage",
+                        "storage '{storage}' is unreachable from {nodes}",
+                        one.name(),
+                        nodes)
+                    : Message.of(
+                        "loss.uplink",
+                        "bridge '{bridge}' has no uplink on {nodes}",
+                        one.name(),
                         nodes),
-                node);
-          }
-          for (Facility one : lost) {
-            said.add(
-                nodes ->
-                    one.kind() == ImpairmentKind.STORAGE
-                        ? Message.of(
-                            "loss.storage",
-                            "storage '{storage}' is unreachable from {nodes}",
-                            one.name(),
-                            nodes)
-                        : Message.of(
-                            "loss.uplink",
-                            "bridge '{bridge}' has no uplink on {nodes}",
-                            one.name(),
-                            nodes),
-                node);
-          }
-        });
+            node);
+      }
+    });
     return said.lines();
   }
 
@@ -97,16 +86,14 @@ record LossNotes(
               "loss.unknown-pdu-load",
               "which switches, storage servers and other devices the PDU feeds"));
       damage.alive.stream()
-          .filter(
-              node ->
-                  damage.cluster.outlets(node).isEmpty()
-                      || damage.cluster.fence().of(node).stream()
-                          .anyMatch(one -> one.device().isOutlet() && one.isDefective()))
-          .forEach(
-              node ->
-                  said.add(
-                      nodes -> Message.of("loss.unknown-pdus", "which PDUs feed {nodes}", nodes),
-                      node));
+          .filter(node ->
+              damage.cluster.outlets(node).isEmpty()
+                  || damage.cluster.fence().of(node).stream()
+                      .anyMatch(one -> one.device().isOutlet() && one.isDefective()))
+          .forEach(node ->
+              said.add(
+                  nodes -> Message.of("loss.unknown-pdus", "which PDUs feed {nodes}", nodes),
+                  node));
     }
     damage.alive.forEach(node -> storages(node, said));
     return said.lines();
@@ -128,16 +115,15 @@ record LossNotes(
         address -> cluster.interfaces(node).towards(StorageAddresses.host(address)).isEmpty();
     cluster.interfaces(node).interfaces().stream()
         .filter(one -> !one.bridge() && one.devices().isEmpty())
-        .forEach(
-            one ->
-                said.add(
-                    nodes ->
-                        Message.of(
-                            "loss.unknown-carrier",
-                            "which network carries interface '{name}' on {nodes}",
-                            one.name(),
-                            nodes),
-                    node));
+        .forEach(one ->
+            said.add(
+                nodes ->
+                    Message.of(
+                        "loss.unknown-carrier",
+                        "which network carries interface '{name}' on {nodes}",
+                        one.name(),
+                        nodes),
+                node));
     if (cluster.qdevice().filter(untraced).isPresent()) {
       said.add(Message.of("loss.unknown-qdevice-route", "which network leads to the QDevice"));
     }
@@ -159,13 +145,12 @@ record LossNotes(
     cluster.nodes().stream()
         .flatMap(other -> cluster.fence().config().of(other).stream())
         .filter(one -> one.address().filter(untraced.negate()).isEmpty())
-        .forEach(
-            one ->
-                said.add(
-                    Message.of(
-                        "loss.unknown-device-route",
-                        "which network leads to fence device '{device}'",
-                        one.deviceName())));
+        .forEach(one ->
+            said.add(
+                Message.of(
+                    "loss.unknown-device-route",
+                    "which network leads to fence device '{device}'",
+                    one.deviceName())));
   }
 
   private void storages(NodeName node, Sentences said) {

@@ -98,11 +98,10 @@ record NodeFate(Method method, long delayMs, Reaction selfFencing, List<String> 
             : Reaction.NONE;
     boolean needed =
         situation.status().services().values().stream()
-            .anyMatch(
-                record ->
-                    record.node().equals(node)
-                        || (node.equals(situation.status().masterNode())
-                            && !partition.nodes().contains(record.node())));
+            .anyMatch(record ->
+                record.node().equals(node)
+                    || (node.equals(situation.status().masterNode())
+                        && !partition.nodes().contains(record.node())));
     if (!needed || !partition.count().isQuorate()) {
       return new NodeFate(Method.NOT_NEEDED, 0, reaction);
     }

@@ -47,10 +47,8 @@ public record NodeInterfaces(List<Interface> interfaces) {
 
     public boolean has(String address) {
       return addresses.stream()
-          .anyMatch(
-              own ->
-                  new Cidr(own.text(), own.text().contains(":") ? 128 : 32)
-                      .isInSameNetwork(address));
+          .anyMatch(own ->
+              new Cidr(own.text(), own.text().contains(":") ? 128 : 32).isInSameNetwork(address));
     }
 
     /** The length of the longest prefix that contains the address; -1 = none does. */

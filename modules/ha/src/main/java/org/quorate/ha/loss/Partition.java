@@ -52,18 +52,15 @@ record Partition(Set<NodeName> nodes, QuorumRules.Count count, boolean contested
               .toList());
     }
     Set<Set<NodeName>> groups = new LinkedHashSet<>();
-    working.forEach(
-        (first, its) -> {
-          Map<NodeName, List<Integer>> group = new TreeMap<>(Map.of(first, its));
-          working.forEach(
-              (node, links) -> {
-                if (group.values().stream()
-                    .noneMatch(others -> Collections.disjoint(links, others))) {
-                  group.put(node, links);
-                }
-              });
-          groups.add(group.keySet());
-        });
+    working.forEach((first, its) -> {
+      Map<NodeName, List<Integer>> group = new TreeMap<>(Map.of(first, its));
+      working.forEach((node, links) -> {
+        if (group.values().stream().noneMatch(others -> Collections.disjoint(links, others))) {
+          group.put(node, links);
+        }
+      });
+      groups.add(group.keySet());
+    });
     return groups.isEmpty() ? Set.of(Set.of()) : groups;
   }
 }

@@ -36,13 +36,11 @@ record RemainingFencing(
       boolean works =
           level.stream().allMatch(one -> damage.hasPower(one, node))
               && fencers.stream()
-                  .anyMatch(
-                      fencer ->
-                          level.stream()
-                              .flatMap(one -> one.address().stream())
-                              .allMatch(
-                                  address ->
-                                      damage.reaches(fencer, StorageAddresses.host(address))));
+                  .anyMatch(fencer ->
+                      level.stream()
+                          .flatMap(one -> one.address().stream())
+                          .allMatch(
+                              address -> damage.reaches(fencer, StorageAddresses.host(address))));
       (works ? devices : lost)
           .addAll(level.stream().map(FenceSwitch::deviceName).distinct().toList());
       skipped += devices.isEmpty() ? 1 : 0;

@@ -24,10 +24,8 @@ public record SinglePoint(
       if (one.isNodes()
           || (storage
               && cluster.fencingStorages().stream()
-                  .noneMatch(
-                      id ->
-                          id.equals(one.name())
-                              || cluster.storages().base(id).equals(one.name())))) {
+                  .noneMatch(id ->
+                      id.equals(one.name()) || cluster.storages().base(id).equals(one.name())))) {
         continue;
       }
       Damage damage = new Damage(cluster, cluster.nodes(), List.of(one));
@@ -47,11 +45,10 @@ public record SinglePoint(
     }
     List<NodeName> unfenced =
         damage.online.stream()
-            .filter(
-                node -> {
-                  RemainingFencing fencing = RemainingFencing.of(node, damage, partition);
-                  return fencing.methods().isEmpty() && !fencing.lost().isEmpty();
-                })
+            .filter(node -> {
+              RemainingFencing fencing = RemainingFencing.of(node, damage, partition);
+              return fencing.methods().isEmpty() && !fencing.lost().isEmpty();
+            })
             .toList();
     return unfenced.isEmpty()
         ? Optional.empty()

@@ -194,11 +194,10 @@ final class Jobs {
     return service.isMarked(Displacement.AWAITS_MEMORY)
         && seen.servicesOn(reading.self()).stream()
             .filter(other -> other.getValue().state() == ServiceState.REQUEST_STOP)
-            .anyMatch(
-                other ->
-                    Displacement.of(seen, other.getKey())
-                        .filter(entry -> entry.isAwaited(other.getValue(), reading.wallSeconds()))
-                        .isPresent());
+            .anyMatch(other ->
+                Displacement.of(seen, other.getKey())
+                    .filter(entry -> entry.isAwaited(other.getValue(), reading.wallSeconds()))
+                    .isPresent());
   }
 
   /** The start order does not apply to a guest that is already running. */
@@ -241,12 +240,11 @@ final class Jobs {
   /** The stop jobs of a node's shutdown: every service here, whatever its state. */
   void queueStopsOfAll(ManagerStatus seen) {
     seen.services()
-        .forEach(
-            (sid, service) -> {
-              if (service.node().equals(reading.self())) {
-                queue.put(sid, new LrmJob(sid, null, ServiceState.REQUEST_STOP, null, null));
-              }
-            });
+        .forEach((sid, service) -> {
+          if (service.node().equals(reading.self())) {
+            queue.put(sid, new LrmJob(sid, null, ServiceState.REQUEST_STOP, null, null));
+          }
+        });
   }
 
   /** Takes these services' jobs out of the queue, until {@link #requeue}. */

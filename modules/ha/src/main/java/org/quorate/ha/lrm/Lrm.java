@@ -411,9 +411,8 @@ public final class Lrm {
   private boolean mayRecoverSoon() {
     return reading.armsFirst()
         && seen.nodes().entrySet().stream()
-            .filter(
-                node ->
-                    !node.getValue().isOperational() || reading.missing().contains(node.getKey()))
+            .filter(node ->
+                !node.getValue().isOperational() || reading.missing().contains(node.getKey()))
             .anyMatch(node -> seen.active(node.getKey()) > 0);
   }
 

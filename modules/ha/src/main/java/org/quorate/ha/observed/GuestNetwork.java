@@ -60,10 +60,9 @@ public record GuestNetwork(String bridge, int vlan) {
     return Stream.of(list.split(";", -1))
         .filter(item -> item.matches("[0-9]{1,4}(-[0-9]{1,4})?"))
         .map(item -> item.split("-", -1))
-        .flatMapToInt(
-            range ->
-                IntStream.rangeClosed(
-                    Integer.parseInt(range[0]), Integer.parseInt(range[range.length - 1])))
+        .flatMapToInt(range ->
+            IntStream.rangeClosed(
+                Integer.parseInt(range[0]), Integer.parseInt(range[range.length - 1])))
         .filter(vlan -> vlan >= 1 && vlan <= VLAN_MAX)
         .limit(TRUNK_VLANS_MAX + 1)
         .boxed()

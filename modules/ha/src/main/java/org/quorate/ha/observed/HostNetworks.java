@@ -69,11 +69,10 @@ final class HostNetworks {
       for (ConfNode node :
           corosync.isBlank() ? List.<ConfNode>of() : CorosyncConf.parse(corosync).nodes()) {
         node.links()
-            .forEach(
-                (link, address) ->
-                    links
-                        .computeIfAbsent(link, _ -> new TreeMap<>())
-                        .put(node.name(), address.value()));
+            .forEach((link, address) ->
+                links
+                    .computeIfAbsent(link, _ -> new TreeMap<>())
+                    .put(node.name(), address.value()));
       }
     } catch (InvalidInput notInEffect) {
       return; // the links' subnets are still tested
@@ -113,11 +112,10 @@ final class HostNetworks {
     StorageAddresses storages = cluster.storages();
     String device = interfaceOf(node, addresses.getOrDefault(node, ""));
     return storages.on(node).stream()
-        .filter(
-            id ->
-                storages.servers(id).stream()
-                    .flatMap(server -> own.towards(server).stream())
-                    .anyMatch(one -> one.name().equals(device)))
+        .filter(id ->
+            storages.servers(id).stream()
+                .flatMap(server -> own.towards(server).stream())
+                .anyMatch(one -> one.name().equals(device)))
         .toList();
   }
 
@@ -161,13 +159,12 @@ final class HostNetworks {
   /** Of an IPv4 and an IPv6 subnet on the same interfaces, the first stands for both. */
   private List<ObservedNetwork> all() {
     Map<String, ObservedNetwork> byName = new LinkedHashMap<>();
-    found.forEach(
-        (addresses, uses) -> {
-          SortedMap<NodeName, String> interfaces = new TreeMap<>();
-          addresses.forEach((node, address) -> interfaces.put(node, interfaceOf(node, address)));
-          ObservedNetwork network = new ObservedNetwork(List.copyOf(uses), addresses, interfaces);
-          byName.putIfAbsent(network.name(), network);
-        });
+    found.forEach((addresses, uses) -> {
+      SortedMap<NodeName, String> interfaces = new TreeMap<>();
+      addresses.forEach((node, address) -> interfaces.put(node, interfaceOf(node, address)));
+      ObservedNetwork network = new ObservedNetwork(List.copyOf(uses), addresses, interfaces);
+      byName.putIfAbsent(network.name(), network);
+    });
     return List.copyOf(byName.values());
   }
 }

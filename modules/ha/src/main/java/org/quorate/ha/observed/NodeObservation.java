@@ -58,19 +58,15 @@ public record NodeObservation(
 
     public Message why() {
       return differsFrom
-          .map(
-              home ->
-                  Message.of(
-                      "observed.other-storage",
-                      "storage '{storage}' is not the same one as on {node}",
-                      storage(),
-                      home))
-          .orElseGet(
-              () ->
-                  Message.of(
-                      "volume.not-on-node",
-                      "volume '{volume}' does not exist on this node",
-                      volume));
+          .map(home ->
+              Message.of(
+                  "observed.other-storage",
+                  "storage '{storage}' is not the same one as on {node}",
+                  storage(),
+                  home))
+          .orElseGet(() ->
+              Message.of(
+                  "volume.not-on-node", "volume '{volume}' does not exist on this node", volume));
     }
   }
 

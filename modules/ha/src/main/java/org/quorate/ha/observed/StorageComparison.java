@@ -22,10 +22,8 @@ public record StorageComparison(SortedMap<NodeName, Identity> identities) {
 
   public static StorageComparison of(String id, Map<NodeName, NodeObservation> nodes) {
     SortedMap<NodeName, Identity> identities = new TreeMap<>();
-    nodes.forEach(
-        (node, seen) ->
-            Optional.ofNullable(seen.identities().get(id))
-                .ifPresent(one -> identities.put(node, one)));
+    nodes.forEach((node, seen) ->
+        Optional.ofNullable(seen.identities().get(id)).ifPresent(one -> identities.put(node, one)));
     return new StorageComparison(identities);
   }
 
@@ -62,15 +60,14 @@ public record StorageComparison(SortedMap<NodeName, Identity> identities) {
   /** The nodes that differ from the majority, or without one, from any other node. */
   public SortedSet<NodeName> deviants() {
     SortedSet<NodeName> found = new TreeSet<>();
-    identities.forEach(
-        (node, own) -> {
-          long same =
-              identities.values().stream().filter(one -> one.value().equals(own.value())).count();
-          if (2 * same <= identities.size()
-              && identities.keySet().stream().anyMatch(other -> differ(node, other))) {
-            found.add(node);
-          }
-        });
+    identities.forEach((node, own) -> {
+      long same =
+          identities.values().stream().filter(one -> one.value().equals(own.value())).count();
+      if (2 * same <= identities.size()
+          && identities.keySet().stream().anyMatch(other -> differ(node, other))) {
+        found.add(node);
+      }
+    });
     return found;
   }
 }

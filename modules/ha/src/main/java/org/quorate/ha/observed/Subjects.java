@@ -60,10 +60,8 @@ public record Subjects(
     return new Subjects(
         nodes,
         nodes.stream()
-            .filter(
-                node ->
-                    node.equals(info.node())
-                        || info.node(node).filter(ClusterNode::online).isPresent())
+            .filter(node ->
+                node.equals(info.node()) || info.node(node).filter(ClusterNode::online).isPresent())
             .toList(),
         HostNetworks.of(
             cluster,
@@ -100,14 +98,13 @@ public record Subjects(
             each(nodes, (_, seen) -> seen.fingerprints().getOrDefault(network.bridge(), "")));
       }
     }
-    storages.forEach(
-        (id, users) ->
-            all.put(
-                new Subject(Subject.Kind.STORAGE, id),
-                each(
-                    users,
-                    (_, seen) ->
-                        seen.fingerprints().getOrDefault(NodeObservation.storageKey(id), ""))));
+    storages.forEach((id, users) ->
+        all.put(
+            new Subject(Subject.Kind.STORAGE, id),
+            each(
+                users,
+                (_, seen) ->
+                    seen.fingerprints().getOrDefault(NodeObservation.storageKey(id), ""))));
     all.values().removeIf(users -> users.size() < 2);
     all.put(
         Subject.NODES,

@@ -51,16 +51,14 @@ public record Validated(
       }
     }
     SortedMap<Subject, List<NodeName>> pending = new TreeMap<>();
-    present.forEach(
-        (subject, nodes) ->
-            pending.put(
-                subject,
-                nodes.keySet().stream()
-                    .filter(
-                        node ->
-                            !isUnchanged(subject, node)
-                                || !tested.getOrDefault(subject, Set.of()).contains(node))
-                    .toList()));
+    present.forEach((subject, nodes) ->
+        pending.put(
+            subject,
+            nodes.keySet().stream()
+                .filter(node ->
+                    !isUnchanged(subject, node)
+                        || !tested.getOrDefault(subject, Set.of()).contains(node))
+                .toList()));
     pending.values().removeIf(List::isEmpty);
     return pending;
   }
@@ -68,10 +66,9 @@ public record Validated(
   /** The failures whose subject is still there, and unchanged on one of their nodes. */
   public List<ValidationResult> failures() {
     return report.results().stream()
-        .filter(
-            result ->
-                result.hasFailed()
-                    && result.nodes().stream().anyMatch(node -> isUnchanged(result.about(), node)))
+        .filter(result ->
+            result.hasFailed()
+                && result.nodes().stream().anyMatch(node -> isUnchanged(result.about(), node)))
         .toList();
   }
 
@@ -106,10 +103,8 @@ public record Validated(
   public List<Message> doubts(Predicate<Subject> wanted) {
     return failures().stream()
         .filter(result -> result.endangers().filter(wanted).isPresent())
-        .map(
-            result ->
-                Message.of(
-                    "validation.failed", "the last validation failed: {result}", result.line()))
+        .map(result ->
+            Message.of("validation.failed", "the last validation failed: {result}", result.line()))
         .toList();
   }
 

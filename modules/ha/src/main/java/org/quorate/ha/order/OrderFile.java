@@ -67,16 +67,15 @@ public final class OrderFile {
     List<OrderRule> enabled = read.stream().filter(rule -> !rule.disabled()).toList();
     CycleFinder circle = new CycleFinder(enabled);
     Optional<List<ServiceId>> found = circle.find();
-    found.ifPresent(
-        way ->
-            skipped.add(
-                new FileNotice(
-                    PATH,
-                    0,
-                    Message.of(
-                        "start-order.in-cycle",
-                        "the rules in the dependency cycle {cycle} have no effect: remove one of them",
-                        text(way)))));
+    found.ifPresent(way ->
+        skipped.add(
+            new FileNotice(
+                PATH,
+                0,
+                Message.of(
+                    "start-order.in-cycle",
+                    "the rules in the dependency cycle {cycle} have no effect: remove one of them",
+                    text(way)))));
     this.all = List.copyOf(read);
     this.effective = found.isEmpty() ? enabled : circle.without();
     this.problems = List.copyOf(skipped);
@@ -119,15 +118,14 @@ public final class OrderFile {
     }
     new CycleFinder(then)
         .find()
-        .ifPresent(
-            way -> {
-              throw new InvalidInput(
-                  Message.of(
-                      "start-order.cycle",
-                      "'{id}' would create a dependency cycle: {cycle}; remove another rule of the cycle first",
-                      rule.id(),
-                      text(way)));
-            });
+        .ifPresent(way -> {
+          throw new InvalidInput(
+              Message.of(
+                  "start-order.cycle",
+                  "'{id}' would create a dependency cycle: {cycle}; remove another rule of the cycle first",
+                  rule.id(),
+                  text(way)));
+        });
     Section section = Section.of(OrderRule.TYPE, checked(rule.id()));
     section = section.with(RESOURCES, join(rule.resources())).with(AFTER, join(rule.after()));
     section = section.with(READY, rule.ready().text());
@@ -218,10 +216,8 @@ public final class OrderFile {
         .get(key)
         .map(Lists::resources)
         .map(TreeSet::new)
-        .orElseThrow(
-            () ->
-                new InvalidInput(
-                    Message.of("start-order.missing-option", "'{key}' is missing", key)));
+        .orElseThrow(() ->
+            new InvalidInput(Message.of("start-order.missing-option", "'{key}' is missing", key)));
   }
 
   private static int seconds(String text) {

@@ -115,13 +115,12 @@ public final class StartOrder {
         ReadyWatch.decide(memory.watch(), now.rules(), now.running(), now.answers(), now.nowMs());
     Map<NodeName, Voice> voices = listen(memory.voices(), now);
     Set<ServiceId> everywhere = new HashSet<>(here.ready());
-    voices.forEach(
-        (node, voice) -> {
-          Word word = now.words().get(node);
-          if (voice.counts(now.nowMs()) && word != null) {
-            word.ready().stream().filter(sid -> mayBeOn(node, sid, now)).forEach(everywhere::add);
-          }
-        });
+    voices.forEach((node, voice) -> {
+      Word word = now.words().get(node);
+      if (voice.counts(now.nowMs()) && word != null) {
+        word.ready().stream().filter(sid -> mayBeOn(node, sid, now)).forEach(everywhere::add);
+      }
+    });
     StartOrderGate.Decision gate =
         StartOrderGate.decide(
             memory.gate(),
@@ -145,18 +144,17 @@ public final class StartOrder {
   private static Map<NodeName, Voice> listen(Map<NodeName, Voice> before, Reading now) {
     Map<NodeName, Voice> voices = new HashMap<>();
     now.words()
-        .forEach(
-            (node, word) -> {
-              Voice known = now.left().contains(node) ? null : before.get(node);
-              long nowMs = now.nowMs();
-              if (known != null && known.saidSeconds() == word.saidSeconds()) {
-                voices.put(node, known);
-              } else {
-                // If either node has stalled, the report that ends the silence may be as old as it.
-                boolean heard = known != null && nowMs - known.sinceMs() <= WORD_MAX_MS;
-                voices.put(node, new Voice(word.saidSeconds(), nowMs, heard));
-              }
-            });
+        .forEach((node, word) -> {
+          Voice known = now.left().contains(node) ? null : before.get(node);
+          long nowMs = now.nowMs();
+          if (known != null && known.saidSeconds() == word.saidSeconds()) {
+            voices.put(node, known);
+          } else {
+            // If either node has stalled, the report that ends the silence may be as old as it.
+            boolean heard = known != null && nowMs - known.sinceMs() <= WORD_MAX_MS;
+            voices.put(node, new Voice(word.saidSeconds(), nowMs, heard));
+          }
+        });
     return voices;
   }
 

@@ -44,13 +44,10 @@ public record Eligibility(StartConstraints starts, Impairments impairments) {
     }
     return barringFault(sid, record, node, rules)
         .map(Impairment::phrase)
-        .or(
-            () ->
-                starts
-                    .refusal(sid, node)
-                    .map(
-                        why ->
-                            Message.of("placement.cannot-start", "cannot start it: {why}", why)));
+        .or(() ->
+            starts
+                .refusal(sid, node)
+                .map(why -> Message.of("placement.cannot-start", "cannot start it: {why}", why)));
   }
 
   private Optional<Impairment> barringFault(
@@ -81,32 +78,26 @@ public record Eligibility(StartConstraints starts, Impairments impairments) {
       return startable;
     }
     Map<ServiceId, Set<NodeName>> places = new HashMap<>();
-    services.forEach(
-        (sid, record) -> {
-          Set<NodeName> its = new HashSet<>(nodes);
-          if (its.removeIf(
-                  node ->
-                      impaired.contains(node) && barringFault(sid, record, node, rules).isPresent())
-              && !its.isEmpty()) {
-            its.add(record.node());
-            places.put(sid, its);
-          }
-        });
+    services.forEach((sid, record) -> {
+      Set<NodeName> its = new HashSet<>(nodes);
+      if (its.removeIf(
+              node -> impaired.contains(node) && barringFault(sid, record, node, rules).isPresent())
+          && !its.isEmpty()) {
+        its.add(record.node());
+        places.put(sid, its);
+      }
+    });
     return places.isEmpty() ? startable : startable.within(places);
   }
 
   /** The node's impairments that HA acts on for the guest and its partners. */
   private Stream<Impairment> objections(ServiceId sid, NodeName node, CompiledRules rules) {
     return Stream.concat(Stream.of(sid), rules.positive(sid).stream())
-        .flatMap(
-            member ->
-                impairments
-                    .of(member, node)
-                    .filter(
-                        one ->
-                            impairments
-                                .action(member, one.kind())
-                                .includes(ImpairmentAction.AVOID)))
+        .flatMap(member ->
+            impairments
+                .of(member, node)
+                .filter(
+                    one -> impairments.action(member, one.kind()).includes(ImpairmentAction.AVOID)))
         .filter(
             one -> !one.kind().concernsAllGuests() || !impairments.isWidespread(one.facility()));
   }

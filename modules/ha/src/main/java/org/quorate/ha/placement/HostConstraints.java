@@ -33,18 +33,16 @@ public record HostConstraints(NodeName home, List<Tie> ties) {
     return node.equals(home)
         ? Optional.empty()
         : pin()
-            .or(
-                () ->
-                    ties.stream()
-                        .filter(tie -> !tie.nodes().contains(node))
-                        .findFirst()
-                        .map(
-                            tie ->
-                                Message.of(
-                                    "placement.missing-on-node",
-                                    "{what}, which {node} does not have",
-                                    tie.what(),
-                                    node)));
+            .or(() ->
+                ties.stream()
+                    .filter(tie -> !tie.nodes().contains(node))
+                    .findFirst()
+                    .map(tie ->
+                        Message.of(
+                            "placement.missing-on-node",
+                            "{what}, which {node} does not have",
+                            tie.what(),
+                            node)));
   }
 
   /** Why the guest cannot run on any other node; empty when it can. */
@@ -52,9 +50,8 @@ public record HostConstraints(NodeName home, List<Tie> ties) {
     return ties.stream()
         .filter(tie -> tie.nodes().stream().allMatch(home::equals))
         .findFirst()
-        .map(
-            tie ->
-                Message.of(
-                    "placement.only-on-node", "{what}, which only {node} has", tie.what(), home));
+        .map(tie ->
+            Message.of(
+                "placement.only-on-node", "{what}, which only {node} has", tie.what(), home));
   }
 }

@@ -145,10 +145,9 @@ public record NodeSelection(
         .best(sid, service, failback, preference)
         .node()
         .filter(other -> preference != Preference.TRY_NEXT || !other.equals(service.node()))
-        .filter(
-            other ->
-                !replicas.isInRecovery(sid, service)
-                    || replicas.newest(sid, new TreeSet<>(Set.of(first, other))).contains(other))
+        .filter(other ->
+            !replicas.isInRecovery(sid, service)
+                || replicas.newest(sid, new TreeSet<>(Set.of(first, other))).contains(other))
         .map(other -> narrowed);
   }
 

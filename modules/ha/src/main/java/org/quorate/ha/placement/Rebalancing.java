@@ -110,12 +110,10 @@ public final class Rebalancing {
 
   private static boolean isAnyMoving(Map<ServiceId, ServiceRecord> services) {
     return services.values().stream()
-        .anyMatch(
-            service ->
-                service.state() == ServiceState.MIGRATE
-                    || service.state() == ServiceState.RELOCATE
-                    || (!service.command().isEmpty()
-                        && !service.command().getFirst().equals("stop")));
+        .anyMatch(service ->
+            service.state() == ServiceState.MIGRATE
+                || service.state() == ServiceState.RELOCATE
+                || (!service.command().isEmpty() && !service.command().getFirst().equals("stop")));
   }
 
   private static Outcome best(

@@ -80,16 +80,15 @@ public record ReplicaPlacement(
       return rules;
     }
     Map<ServiceId, Set<NodeName>> places = new HashMap<>();
-    services.forEach(
-        (sid, record) -> {
-          ReplicatedGuest guest = guests.get(sid);
-          if (guest != null) {
-            Set<NodeName> nodes = new HashSet<>(guest.replicas().replicas().keySet());
-            nodes.removeIf(node -> refusal(sid, record, node).isPresent());
-            nodes.add(record.node());
-            places.put(sid, nodes);
-          }
-        });
+    services.forEach((sid, record) -> {
+      ReplicatedGuest guest = guests.get(sid);
+      if (guest != null) {
+        Set<NodeName> nodes = new HashSet<>(guest.replicas().replicas().keySet());
+        nodes.removeIf(node -> refusal(sid, record, node).isPresent());
+        nodes.add(record.node());
+        places.put(sid, nodes);
+      }
+    });
     return places.isEmpty() ? rules : rules.within(places);
   }
 

@@ -111,10 +111,8 @@ public record ReplicatedGuest(
 
   private Optional<Message> missingStorage(NodeName node) {
     return Optional.ofNullable(missingStorages.get(node))
-        .map(
-            storage ->
-                Message.of(
-                    "placement.missing-storage", "does not have storage '{storage}'", storage));
+        .map(storage ->
+            Message.of("placement.missing-storage", "does not have storage '{storage}'", storage));
   }
 
   /** Why it cannot migrate to any node, with the remedy. */
@@ -145,12 +143,11 @@ public record ReplicatedGuest(
         .flatMap(replica -> replica.gaps().stream())
         .filter(gap -> !gap.reason().isClosedBySync())
         .findFirst()
-        .map(
-            gap ->
-                Message.of(
-                    "placement.never-replicated",
-                    "{gap}: detach it, or move it to shared storage",
-                    gap.message()));
+        .map(gap ->
+            Message.of(
+                "placement.never-replicated",
+                "{gap}: detach it, or move it to shared storage",
+                gap.message()));
   }
 
   /**
@@ -162,20 +159,16 @@ public record ReplicatedGuest(
       return Optional.of(NO_REPLICA);
     }
     return missingStorage(node)
-        .or(
-            () ->
-                migrationObstacle()
-                    .map(
-                        why ->
-                            Message.of("placement.not-eligible", "is not eligible: {why}", why)));
+        .or(() ->
+            migrationObstacle()
+                .map(why -> Message.of("placement.not-eligible", "is not eligible: {why}", why)));
   }
 
   private boolean hasNoReplica(NodeName node) {
     return replicas
         .on(node)
-        .map(
-            one ->
-                one.lacks(ReplicaState.Reason.LOST) || one.lacks(ReplicaState.Reason.UNAVAILABLE))
+        .map(one ->
+            one.lacks(ReplicaState.Reason.LOST) || one.lacks(ReplicaState.Reason.UNAVAILABLE))
         .orElse(true);
   }
 
@@ -235,14 +228,13 @@ public record ReplicatedGuest(
         .filter(replica -> !replica.canStart() && replica.gaps().size() < required)
         .min(ReplicaState.NEWEST_FIRST)
         .map(replica -> replica.gaps().stream().map(ReplicaState.Gap::key).toList())
-        .map(
-            keys ->
-                Message.of(
-                    "placement.start-without-disks",
-                    "or, to start the guest without {disks}, delete {disks|that line|those lines} from /etc/pve/{directory}/{vmid}.conf",
-                    keys,
-                    GuestType.of(sid).orElse(GuestType.VM).configDirectory(owner()),
-                    sid.name()));
+        .map(keys ->
+            Message.of(
+                "placement.start-without-disks",
+                "or, to start the guest without {disks}, delete {disks|that line|those lines} from /etc/pve/{directory}/{vmid}.conf",
+                keys,
+                GuestType.of(sid).orElse(GuestType.VM).configDirectory(owner()),
+                sid.name()));
   }
 
   /**

@@ -90,13 +90,12 @@ public record StartConstraints(
       return rules;
     }
     Map<ServiceId, Set<NodeName>> places = new HashMap<>();
-    services.forEach(
-        (sid, record) -> {
-          Set<NodeName> its = new HashSet<>(nodes);
-          if (its.removeIf(node -> !node.equals(record.node()) && refusal(sid, node).isPresent())) {
-            places.put(sid, its);
-          }
-        });
+    services.forEach((sid, record) -> {
+      Set<NodeName> its = new HashSet<>(nodes);
+      if (its.removeIf(node -> !node.equals(record.node()) && refusal(sid, node).isPresent())) {
+        places.put(sid, its);
+      }
+    });
     return places.isEmpty() ? rules : rules.within(places);
   }
 }

@@ -42,11 +42,10 @@ final class ProbeSection {
         Probe.parse(
             section
                 .get(CHECK)
-                .orElseThrow(
-                    () ->
-                        new InvalidInput(
-                            Message.of(
-                                "ha.missing-option", "option '{key}' is missing; add it", CHECK)))),
+                .orElseThrow(() ->
+                    new InvalidInput(
+                        Message.of(
+                            "ha.missing-option", "option '{key}' is missing; add it", CHECK)))),
         number(section, INTERVAL, HealthCheck.INTERVAL_DEFAULT),
         number(section, TIMEOUT, HealthCheck.TIMEOUT_DEFAULT),
         number(section, STRIKES, HealthCheck.STRIKES_DEFAULT),

@@ -56,12 +56,11 @@ public record PublishedHealth(
     if (dueSeconds > nowSeconds) {
       text.append(", next probe in ").append(dueSeconds - nowSeconds).append(" s");
     }
-    failed.ifPresent(
-        failure ->
-            text.append("; last failure ")
-                .append(Math.max(0, nowSeconds - failure.wallSeconds()))
-                .append(" s ago: ")
-                .append(failure.why()));
+    failed.ifPresent(failure ->
+        text.append("; last failure ")
+            .append(Math.max(0, nowSeconds - failure.wallSeconds()))
+            .append(" s ago: ")
+            .append(failure.why()));
     return text.toString();
   }
 }

@@ -64,14 +64,13 @@ public record ProfileChoice(
             .outlasting(facts.ring().deviceWaitMs());
     Optional<String> obstacle =
         obstacle(settings, facts)
-            .or(
-                () ->
-                    lease.fitsTheLock()
-                        ? Optional.empty()
-                        : Optional.of(
-                            lease.feedMs() > settings.leaseSeconds() * 1_000L
-                                ? tooLong(facts.ring())
-                                : ProfileReasons.LONG_LEASE.text()));
+            .or(() ->
+                lease.fitsTheLock()
+                    ? Optional.empty()
+                    : Optional.of(
+                        lease.feedMs() > settings.leaseSeconds() * 1_000L
+                            ? tooLong(facts.ring())
+                            : ProfileReasons.LONG_LEASE.text()));
     if (obstacle.isPresent() && isBesideProxmoxVe(settings, facts)) {
       return besideProxmoxVe(settings, facts.ring());
     }

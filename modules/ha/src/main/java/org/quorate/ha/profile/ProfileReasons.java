@@ -14,71 +14,58 @@ public final class ProfileReasons {
   public static final Format ALL_QUORATE =
       ALL.add(_ -> Message.of("ha-profile.all-quorate", "all nodes run Quorate's HA manager"));
   public static final Format SLOW_FAILOVER =
-      ALL.add(
-          _ ->
-              Message.of(
-                  "ha-profile.slow-failover",
-                  "failover from a node without a fence device takes two minutes"));
+      ALL.add(_ ->
+          Message.of(
+              "ha-profile.slow-failover",
+              "failover from a node without a fence device takes two minutes"));
   public static final Format QDEVICE_UNMONITORED =
-      ALL.add(
-          _ ->
-              Message.of(
-                  "ha-profile.qdevice-unmonitored",
-                  "quorate-clusterfs cannot monitor the connection to the QDevice"));
+      ALL.add(_ ->
+          Message.of(
+              "ha-profile.qdevice-unmonitored",
+              "quorate-clusterfs cannot monitor the connection to the QDevice"));
   public static final Format TWO_QUORUMS =
-      ALL.add(
-          _ ->
-              Message.of(
-                  "ha-profile.two-quorums",
-                  "two partitions can have quorum at once (two_node, expected_votes or lms)"));
+      ALL.add(_ ->
+          Message.of(
+              "ha-profile.two-quorums",
+              "two partitions can have quorum at once (two_node, expected_votes or lms)"));
   public static final Format QDEVICE_TIMEOUT =
-      ALL.add(
-          _ ->
-              Message.of(
-                  "ha-profile.qdevice-timeout",
-                  "the QDevice's timeout is too long for a shorter lease"));
+      ALL.add(_ ->
+          Message.of(
+              "ha-profile.qdevice-timeout",
+              "the QDevice's timeout is too long for a shorter lease"));
   public static final Format TOKEN_TIMEOUT =
-      ALL.add(
-          _ ->
-              Message.of(
-                  "ha-profile.token-timeout",
-                  "Corosync's token timeout is too long for a shorter lease"));
+      ALL.add(_ ->
+          Message.of(
+              "ha-profile.token-timeout",
+              "Corosync's token timeout is too long for a shorter lease"));
   public static final Format LONG_LEASE =
-      ALL.add(
-          _ ->
-              Message.of(
-                  "ha-profile.long-lease",
-                  "the sum of the options 'lease' and 'watchdog-timeout' is too large"));
+      ALL.add(_ ->
+          Message.of(
+              "ha-profile.long-lease",
+              "the sum of the options 'lease' and 'watchdog-timeout' is too large"));
   public static final Format NO_WATCHDOG =
-      ALL.add(
-          _ ->
-              Message.of(
-                  "ha-profile.no-watchdog", "the watchdog is disabled in the configuration"));
+      ALL.add(_ ->
+          Message.of("ha-profile.no-watchdog", "the watchdog is disabled in the configuration"));
   public static final Format MULTIPLEXER =
-      ALL.add(
-          _ ->
-              Message.of(
-                  "ha-profile.multiplexer",
-                  "watchdog-mux is in use, which resets a host only after 70 s"));
+      ALL.add(_ ->
+          Message.of(
+              "ha-profile.multiplexer",
+              "watchdog-mux is in use, which resets a host only after 70 s"));
   public static final Format PMXCFS =
       ALL.add(_ -> Message.of("ha-profile.pmxcfs", "a node runs pmxcfs"));
   public static final Format FOREIGN_LRM =
-      ALL.add(
-          values ->
-              Message.of(
-                  "ha-profile.foreign-lrm", "{node} runs an LRM other than Quorate's", values[0]));
+      ALL.add(values ->
+          Message.of(
+              "ha-profile.foreign-lrm", "{node} runs an LRM other than Quorate's", values[0]));
   public static final Format DAEMON_RESTART =
-      ALL.add(
-          _ ->
-              Message.of(
-                  "ha-profile.daemon-restart",
-                  "the lease is extended for the restart of a daemon"));
+      ALL.add(_ ->
+          Message.of(
+              "ha-profile.daemon-restart", "the lease is extended for the restart of a daemon"));
   public static final Format LARGE_GUEST =
-      ALL.add(
-          _ ->
-              Message.of(
-                  "ha-profile.large-guest",
-                  "the lease is extended for a guest with a large memory that does not use huge pages"));
+      ALL.add(_ ->
+          Message.of(
+              "ha-profile.large-guest",
+              "the lease is extended for a guest with a large memory that does not use huge pages"));
 
   private ProfileReasons() {}
 

@@ -34,20 +34,19 @@ public record AbsentLocks(Map<NodeName, Set<String>> seen, Set<NodeName> refresh
   public AbsentLocks after(Map<NodeName, Map<LockName, String>> locks) {
     Map<NodeName, Set<String>> next = new HashMap<>();
     Set<NodeName> renewed = new HashSet<>();
-    locks.forEach(
-        (node, held) -> {
-          Set<String> read =
-              held.values().stream()
-                  .filter(digest -> !digest.equals(Loss.UNKNOWN_DIGEST))
-                  .collect(Collectors.toUnmodifiableSet());
-          Set<String> before = seen.getOrDefault(node, read);
-          if (before.containsAll(read)) {
-            next.put(node, before);
-          } else {
-            next.put(node, read);
-            renewed.add(node);
-          }
-        });
+    locks.forEach((node, held) -> {
+      Set<String> read =
+          held.values().stream()
+              .filter(digest -> !digest.equals(Loss.UNKNOWN_DIGEST))
+              .collect(Collectors.toUnmodifiableSet());
+      Set<String> before = seen.getOrDefault(node, read);
+      if (before.containsAll(read)) {
+        next.put(node, before);
+      } else {
+        next.put(node, read);
+        renewed.add(node);
+      }
+    });
     return new AbsentLocks(next, renewed);
   }
 

@@ -21,13 +21,12 @@ public final class GuardedGuests {
     Set<ServiceId> own = new TreeSet<>(present);
     status
         .services()
-        .forEach(
-            (sid, service) -> {
-              // An incoming guest is recorded before it arrives: its migration waits for that.
-              if (service.node().equals(self) || self.equals(service.target())) {
-                own.add(sid);
-              }
-            });
+        .forEach((sid, service) -> {
+          // An incoming guest is recorded before it arrives: its migration waits for that.
+          if (service.node().equals(self) || self.equals(service.target())) {
+            own.add(sid);
+          }
+        });
     return own;
   }
 }

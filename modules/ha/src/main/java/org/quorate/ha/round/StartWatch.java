@@ -74,14 +74,11 @@ public final class StartWatch {
         .keySet()
         .removeIf(sid -> running.contains(sid) || !isToRun(status.services().get(sid)));
     Set<ServiceId> due = new TreeSet<>();
-    reports.forEach(
-        (node, report) -> {
-          if (!node.equals(self)) {
-            report.waiting().stream()
-                .filter(sid -> isToStartOn(status, sid, node))
-                .forEach(due::add);
-          }
-        });
+    reports.forEach((node, report) -> {
+      if (!node.equals(self)) {
+        report.waiting().stream().filter(sid -> isToStartOn(status, sid, node)).forEach(due::add);
+      }
+    });
     clear.retainAll(due);
     due.addAll(obstacles.keySet());
     return due;

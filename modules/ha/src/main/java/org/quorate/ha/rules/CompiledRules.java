@@ -87,19 +87,18 @@ public final class CompiledRules {
   /** Returns a copy in which these services are restricted to these nodes. */
   public CompiledRules within(Map<ServiceId, Set<NodeName>> places) {
     Map<ServiceId, SortedMap<NodeName, Integer>> fewer = new HashMap<>(nodes);
-    places.forEach(
-        (sid, its) -> {
-          SortedMap<NodeName, Integer> priorities = new TreeMap<>();
-          SortedMap<NodeName, Integer> ruled = nodes.get(sid);
-          for (NodeName node : its) {
-            if (ruled == null) {
-              priorities.put(node, 0);
-            } else if (ruled.containsKey(node)) {
-              priorities.put(node, ruled.get(node));
-            }
-          }
-          fewer.put(sid, priorities);
-        });
+    places.forEach((sid, its) -> {
+      SortedMap<NodeName, Integer> priorities = new TreeMap<>();
+      SortedMap<NodeName, Integer> ruled = nodes.get(sid);
+      for (NodeName node : its) {
+        if (ruled == null) {
+          priorities.put(node, 0);
+        } else if (ruled.containsKey(node)) {
+          priorities.put(node, ruled.get(node));
+        }
+      }
+      fewer.put(sid, priorities);
+    });
     return new CompiledRules(fewer, positive, negative);
   }
 

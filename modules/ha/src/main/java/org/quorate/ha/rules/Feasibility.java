@@ -56,12 +56,11 @@ final class Feasibility {
   }
 
   private void resourcesInSeveralNodeRules() {
-    nodeRulesOf.forEach(
-        (sid, affected) -> {
-          if (affected.size() > 1) {
-            drop(affected, RuleProblem.RESOURCE_IN_SEVERAL_NODE_AFFINITY_RULES, sid);
-          }
-        });
+    nodeRulesOf.forEach((sid, affected) -> {
+      if (affected.size() > 1) {
+        drop(affected, RuleProblem.RESOURCE_IN_SEVERAL_NODE_AFFINITY_RULES, sid);
+      }
+    });
   }
 
   private void sizes() {

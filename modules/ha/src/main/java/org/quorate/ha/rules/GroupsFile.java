@@ -68,11 +68,10 @@ public record GroupsFile(SortedMap<String, LegacyGroup> groups, List<FileNotice>
         Lists.nodes(
             section
                 .get("nodes")
-                .orElseThrow(
-                    () ->
-                        new InvalidInput(
-                            Message.of(
-                                "ha-group.missing-nodes", "option 'nodes' is missing; add it")))),
+                .orElseThrow(() ->
+                    new InvalidInput(
+                        Message.of(
+                            "ha-group.missing-nodes", "option 'nodes' is missing; add it")))),
         section.flag("restricted", false),
         section.flag("nofailback", false),
         section.get("comment").orElse(null));

@@ -79,13 +79,12 @@ public record LegacyGroups(Map<String, LegacyGroup> groups, Map<ServiceId, Strin
     SortedMap<String, SortedSet<ServiceId>> members = new TreeMap<>();
     groupOf.forEach((sid, name) -> members.computeIfAbsent(name, same -> new TreeSet<>()).add(sid));
     SortedMap<String, NodeAffinityRule> rules = new TreeMap<>();
-    members.forEach(
-        (name, resources) -> {
-          LegacyGroup group = groups.get(name);
-          if (group != null || missingToo) {
-            rules.put(PREFIX + name, rule(name, group, resources));
-          }
-        });
+    members.forEach((name, resources) -> {
+      LegacyGroup group = groups.get(name);
+      if (group != null || missingToo) {
+        rules.put(PREFIX + name, rule(name, group, resources));
+      }
+    });
     return rules;
   }
 

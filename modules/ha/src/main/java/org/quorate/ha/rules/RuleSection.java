@@ -117,9 +117,8 @@ final class RuleSection {
   private static String required(Section section, String key) {
     return section
         .get(key)
-        .orElseThrow(
-            () ->
-                new InvalidInput(
-                    Message.of("ha.missing-option", "option '{key}' is missing; add it", key)));
+        .orElseThrow(() ->
+            new InvalidInput(
+                Message.of("ha.missing-option", "option '{key}' is missing; add it", key)));
   }
 }

@@ -36,9 +36,8 @@ public sealed interface Usage permits DeferredUsage, ServiceCounts, ResourceUsag
   static Optional<Usage> ofMaxima(
       SortedSet<NodeName> online, SortedMap<NodeName, NodeLoad> sizes, Demands demands) {
     SortedMap<NodeName, NodeLoad> unused = new TreeMap<>();
-    sizes.forEach(
-        (node, size) ->
-            unused.put(node, new NodeLoad(0, size.maxCpus(), 0, size.maxMemoryBytes())));
+    sizes.forEach((node, size) ->
+        unused.put(node, new NodeLoad(0, size.maxCpus(), 0, size.maxMemoryBytes())));
     return ResourceUsage.of(ResourceUsage.Measure.MAXIMA, online, unused, demands);
   }
 

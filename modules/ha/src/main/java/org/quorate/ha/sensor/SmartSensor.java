@@ -94,9 +94,8 @@ final class SmartSensor implements Sensor {
 
   @Override
   public void resume(Set<Facility> faults) {
-    faults.forEach(
-        disk ->
-            disks.put(disk.name().substring(PREFIX.length()), new Status(true, false, false, 0)));
+    faults.forEach(disk ->
+        disks.put(disk.name().substring(PREFIX.length()), new Status(true, false, false, 0)));
   }
 
   @Override

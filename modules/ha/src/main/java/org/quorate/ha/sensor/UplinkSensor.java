@@ -148,15 +148,14 @@ final class UplinkSensor implements Sensor {
     boolean booted = !started && !thisBoot.exists();
     Set<String> expected = new HashSet<>(booted ? onDisk.get() : thisBoot.get());
     Set<String> portless = new HashSet<>(expected);
-    uplinks.forEach(
-        (bridge, uplink) -> {
-          if (uplink.works()) {
-            expected.add(bridge);
-          }
-          if (uplink.exists()) {
-            portless.remove(bridge);
-          }
-        });
+    uplinks.forEach((bridge, uplink) -> {
+      if (uplink.works()) {
+        expected.add(bridge);
+      }
+      if (uplink.exists()) {
+        portless.remove(bridge);
+      }
+    });
     if (!reloading && !portless.isEmpty()) {
       Map<String, Set<String>> configured = ConfiguredPorts.read(root.resolve("etc/network"));
       // A bridge that another program manages is as intended after a boot.

@@ -124,12 +124,11 @@ public record ShutdownView(
 
   private SortedSet<NodeName> others(Predicate<ShutdownPhase> wanted) {
     SortedSet<NodeName> found = new TreeSet<>();
-    others.forEach(
-        (node, phase) -> {
-          if (wanted.test(phase)) {
-            found.add(node);
-          }
-        });
+    others.forEach((node, phase) -> {
+      if (wanted.test(phase)) {
+        found.add(node);
+      }
+    });
     return found;
   }
 }

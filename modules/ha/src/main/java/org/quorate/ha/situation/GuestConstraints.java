@@ -41,11 +41,10 @@ public final class GuestConstraints {
     }
     guest
         .devices()
-        .forEach(
-            key ->
-                ties.add(
-                    new HostConstraints.Tie(
-                        Message.of("placement.device", "it uses device {key}", key), Set.of())));
+        .forEach(key ->
+            ties.add(
+                new HostConstraints.Tie(
+                    Message.of("placement.device", "it uses device {key}", key), Set.of())));
     return new HostConstraints(guest.home(), ties);
   }
 

@@ -104,12 +104,11 @@ public final class GuestText {
     }
     config
         .settings()
-        .forEach(
-            (key, value) -> {
-              if (INTERFACE.matcher(key).matches()) {
-                bridge(value).map(Facility::uplink).ifPresent(needs::add);
-              }
-            });
+        .forEach((key, value) -> {
+          if (INTERFACE.matcher(key).matches()) {
+            bridge(value).map(Facility::uplink).ifPresent(needs::add);
+          }
+        });
     return Set.copyOf(needs);
   }
 
@@ -129,12 +128,11 @@ public final class GuestText {
 
   private static List<Situation.Disk> disks(Map<String, String> settings, Pattern keys) {
     List<Situation.Disk> disks = new ArrayList<>();
-    settings.forEach(
-        (key, value) -> {
-          if (keys.matcher(key).matches()) {
-            disk(key, value).ifPresent(disks::add);
-          }
-        });
+    settings.forEach((key, value) -> {
+      if (keys.matcher(key).matches()) {
+        disk(key, value).ifPresent(disks::add);
+      }
+    });
     return disks;
   }
 

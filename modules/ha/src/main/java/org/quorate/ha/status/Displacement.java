@@ -82,16 +82,15 @@ public record Displacement(
   /** The value of {@link #FIELD}. */
   public static Map<String, Object> field(Map<ServiceId, Displacement> all) {
     Map<String, Object> field = new TreeMap<>();
-    all.forEach(
-        (sid, one) -> {
-          Map<String, Object> entry = new TreeMap<>();
-          entry.put("down", one.down ? 1 : 0);
-          entry.put("node", one.origin.value());
-          entry.put("bytes", one.originBytes);
-          entry.put("since", one.sinceSeconds);
-          one.roomFor.ifPresent(other -> entry.put("for", other.toString()));
-          field.put(sid.toString(), entry);
-        });
+    all.forEach((sid, one) -> {
+      Map<String, Object> entry = new TreeMap<>();
+      entry.put("down", one.down ? 1 : 0);
+      entry.put("node", one.origin.value());
+      entry.put("bytes", one.originBytes);
+      entry.put("since", one.sinceSeconds);
+      one.roomFor.ifPresent(other -> entry.put("for", other.toString()));
+      field.put(sid.toString(), entry);
+    });
     return field;
   }
 

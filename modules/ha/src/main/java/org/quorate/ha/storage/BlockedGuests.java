@@ -95,11 +95,10 @@ public record BlockedGuests(
       migrations.keySet().forEach(sid -> migrated.put(sid, nowMs));
     }
     Map<ServiceId, StorageWatch.Impaired> checked = new TreeMap<>(impaired);
-    checked.replaceAll(
-        (sid, how) ->
-            how.leaves() && blocked.containsKey(sid)
-                ? how.stays(note.orElse("its disks have just begun to respond"))
-                : how);
+    checked.replaceAll((sid, how) ->
+        how.leaves() && blocked.containsKey(sid)
+            ? how.stays(note.orElse("its disks have just begun to respond"))
+            : how);
     // A guest that was blocked a moment ago may be working again.
     boolean settled =
         impaired.keySet().stream().filter(blocked::containsKey).allMatch(unprovable::contains);

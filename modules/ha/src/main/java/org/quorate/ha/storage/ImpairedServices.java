@@ -46,24 +46,23 @@ public final class ImpairedServices {
         EvacuationPlan.of(
             placement, after.seen(), Objects.requireNonNullElse(reading.services(), Map.of()));
 
-    plan.forEach(
-        (sid, verdict) -> {
-          Impairment cause = verdict.cause();
-          if (Objects.requireNonNull(after.seen().services().get(sid)).node().equals(reading.self())
-              && !reading.held().contains(sid)
-              && cause.kind() == ImpairmentKind.STORAGE
-              && cause.stage() == Impairment.Stage.CONFIRMED) {
-            impaired.put(
-                sid,
-                new StorageWatch.Impaired(
-                    placement.impairments().policy(sid),
-                    cause.fault(),
-                    cause.phrase().text(),
-                    verdict instanceof EvacuationVerdict.Stay stay
-                        ? Optional.of(stay.reason().message().text())
-                        : Optional.empty()));
-          }
-        });
+    plan.forEach((sid, verdict) -> {
+      Impairment cause = verdict.cause();
+      if (Objects.requireNonNull(after.seen().services().get(sid)).node().equals(reading.self())
+          && !reading.held().contains(sid)
+          && cause.kind() == ImpairmentKind.STORAGE
+          && cause.stage() == Impairment.Stage.CONFIRMED) {
+        impaired.put(
+            sid,
+            new StorageWatch.Impaired(
+                placement.impairments().policy(sid),
+                cause.fault(),
+                cause.phrase().text(),
+                verdict instanceof EvacuationVerdict.Stay stay
+                    ? Optional.of(stay.reason().message().text())
+                    : Optional.empty()));
+      }
+    });
     return impaired;
   }
 }

@@ -96,17 +96,15 @@ public record NodeReset(
     SortedSet<ServiceId> working = new TreeSet<>(workload.guests());
     status
         .services()
-        .forEach(
-            (sid, record) -> {
-              if (view.self().equals(record.target())) {
-                working.add(sid);
-              }
-            });
-    working.removeIf(
-        sid ->
-            isHere(sid)
-                && plan.get(sid) instanceof EvacuationVerdict.Leave leave
-                && lacksStorage(leave));
+        .forEach((sid, record) -> {
+          if (view.self().equals(record.target())) {
+            working.add(sid);
+          }
+        });
+    working.removeIf(sid ->
+        isHere(sid)
+            && plan.get(sid) instanceof EvacuationVerdict.Leave leave
+            && lacksStorage(leave));
     Map<ServiceId, NodeName> targets = new TreeMap<>();
     for (ServiceId sid : working) {
       if (isHere(sid) && plan.get(sid) instanceof EvacuationVerdict.Leave leave) {
@@ -197,12 +195,11 @@ public record NodeReset(
   /** Other nodes whose guests lack a storage may reset themselves at the same time. */
   private ShutdownView withoutImpairedNodes(Map<ServiceId, EvacuationVerdict> plan) {
     Set<NodeName> unreliable = new HashSet<>(view.withHungDisk());
-    plan.forEach(
-        (sid, verdict) -> {
-          if (lacksStorage(verdict)) {
-            unreliable.add(Objects.requireNonNull(status.services().get(sid)).node());
-          }
-        });
+    plan.forEach((sid, verdict) -> {
+      if (lacksStorage(verdict)) {
+        unreliable.add(Objects.requireNonNull(status.services().get(sid)).node());
+      }
+    });
     return new ShutdownView(
         view.self(),
         view.votes(),

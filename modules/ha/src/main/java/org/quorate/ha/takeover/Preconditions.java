@@ -56,11 +56,10 @@ public final class Preconditions {
               + " 'ha-manager crm-command arm-ha' first");
     }
     new TreeMap<>(seen.status().services())
-        .forEach(
-            (sid, record) ->
-                underWay(seen.self(), record)
-                    .ifPresent(
-                        what -> against.add(sid + " " + what + ": wait until that has finished")));
+        .forEach((sid, record) ->
+            underWay(seen.self(), record)
+                .ifPresent(
+                    what -> against.add(sid + " " + what + ": wait until that has finished")));
     for (Map.Entry<ServiceId, String> lock : new TreeMap<>(seen.locks()).entrySet()) {
       if (seen.status().services().containsKey(lock.getKey())) {
         against.add(

@@ -12,26 +12,22 @@ final class WatchdogTexts {
 
   static final Format UNUSED = ALL.add(_ -> Message.of("watchdog.unused", "not in use"));
   static final Format EXPIRING =
-      ALL.add(
-          values ->
-              Message.of(
-                  "watchdog.expiring",
-                  "no longer fed, this node will be reset, {driver}",
-                  values[0]));
+      ALL.add(values ->
+          Message.of(
+              "watchdog.expiring", "no longer fed, this node will be reset, {driver}", values[0]));
   static final Format STANDBY =
       ALL.add(values -> Message.of("watchdog.standby", "standby, {driver}", values[0]));
   static final Format ARMED =
-      ALL.add(
-          values ->
-              Message.of(
-                  "watchdog.armed",
-                  "armed by {holders}, {seconds} s left, {driver}",
-                  Stream.of(values[0].split(" and ", 2))
-                      .map(Message::verbatim)
-                      .reduce(Wording::both)
-                      .orElseThrow(),
-                  values[1],
-                  values[2]));
+      ALL.add(values ->
+          Message.of(
+              "watchdog.armed",
+              "armed by {holders}, {seconds} s left, {driver}",
+              Stream.of(values[0].split(" and ", 2))
+                  .map(Message::verbatim)
+                  .reduce(Wording::both)
+                  .orElseThrow(),
+              values[1],
+              values[2]));
 
   private WatchdogTexts() {}
 

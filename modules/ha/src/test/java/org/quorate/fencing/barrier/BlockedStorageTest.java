@@ -317,15 +317,14 @@ class BlockedStorageTest {
     Thread.sleep(OUTAGE);
     suspend(guest);
     FutureTask<Boolean> drained =
-        new FutureTask<>(
-            () -> {
-              try {
-                guest.hold().drain(ID);
-                return true;
-              } catch (IOException unproven) {
-                return false;
-              }
-            });
+        new FutureTask<>(() -> {
+          try {
+            guest.hold().drain(ID);
+            return true;
+          } catch (IOException unproven) {
+            return false;
+          }
+        });
     Thread drain = Thread.ofPlatform().daemon().start(drained);
     assertThat(drain.join(OUTAGE) && drained.get()).as("drained without its server").isFalse();
     meanwhile.close();

@@ -58,11 +58,10 @@ final class StorageServer {
         new ProcessBuilder(command.split(" "))
             .redirectError(ProcessBuilder.Redirect.INHERIT)
             .start();
-    undo.push(
-        () -> {
-          server.getOutputStream().close();
-          assertThat(server.waitFor(LIMIT)).isTrue();
-        });
+    undo.push(() -> {
+      server.getOutputStream().close();
+      assertThat(server.waitFor(LIMIT)).isTrue();
+    });
     assertThat(server.inputReader().lines().anyMatch("ready"::equals)).isTrue();
   }
 
@@ -97,11 +96,10 @@ final class StorageServer {
         "mkdir -p /run/lock/iscsi; echo InitiatorName=iqn.2026-01.example:host >/etc/iscsi/initiatorname.iscsi");
     // At its exit it signals its process group.
     Process daemon = new ProcessBuilder("setsid", "iscsid", "--foreground").inheritIO().start();
-    undo.push(
-        () -> {
-          daemon.destroy();
-          assertThat(daemon.waitFor(LIMIT)).isTrue();
-        });
+    undo.push(() -> {
+      daemon.destroy();
+      assertThat(daemon.waitFor(LIMIT)).isTrue();
+    });
     await().atMost(LIMIT).until(() -> sh("ss --unix --listening").contains("ISCSIADM"));
     sh(TARGET + "--op new; " + TARGET + "--login");
     undo.push(() -> sh(TARGET + "--logout; " + TARGET + "--op delete"));

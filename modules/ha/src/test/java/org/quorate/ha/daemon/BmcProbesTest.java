@@ -61,10 +61,9 @@ class BmcProbesTest {
   void aBmcIsProbedOnlyIfAPduFollowsAndUntilTheProof(boolean pdu) throws IOException {
     NodeName node = new NodeName("node2");
     try (var cluster = new ClusterWithAgents(directory, pdu ? BMC + PDU : BMC, Devices::new)) {
-      until(
-          () ->
-              cluster.guestNode() == 2
-                  && FenceStates.read(cluster.files()).usable(node).size() == (pdu ? 2 : 1));
+      until(() ->
+          cluster.guestNode() == 2
+              && FenceStates.read(cluster.files()).usable(node).size() == (pdu ? 2 : 1));
       cluster.loseNode2();
       lost = true;
       until(() -> cluster.guestNode() != 0 && cluster.files().ledger(node).proven() != null);

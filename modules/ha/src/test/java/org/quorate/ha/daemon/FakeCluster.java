@@ -387,12 +387,11 @@ final class FakeCluster implements AutoCloseable {
           agentRuns.add(device.name() + " " + action); // all but the checks of members' devices
         }
         Thread.ofVirtual()
-            .start(
-                () ->
-                    end.accept(
-                        device.agent().equals(StorageAgent.AGENT)
-                            ? refuse(device.options().get("node"), action)
-                            : run(Integer.parseInt(device.name().substring(3)), action)));
+            .start(() ->
+                end.accept(
+                    device.agent().equals(StorageAgent.AGENT)
+                        ? refuse(device.options().get("node"), action)
+                        : run(Integer.parseInt(device.name().substring(3)), action)));
         return () -> {};
       }
 

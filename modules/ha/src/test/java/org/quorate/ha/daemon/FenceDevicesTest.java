@@ -86,16 +86,15 @@ class FenceDevicesTest {
   private AgentRunner.Running start(
       FenceSwitch device, FenceAction action, Duration timeout, Consumer<AgentResult> end) {
     Thread.ofVirtual()
-        .start(
-            () -> {
-              if (logins.incrementAndGet() > 1) {
-                cluster.violations.add("a second login at the PDU: " + device.name());
-              }
-              LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
-              AgentOutcome said = act(device.options().getOrDefault("plug", ""), action);
-              logins.decrementAndGet();
-              end.accept(new AgentResult(said, "", Duration.ZERO));
-            });
+        .start(() -> {
+          if (logins.incrementAndGet() > 1) {
+            cluster.violations.add("a second login at the PDU: " + device.name());
+          }
+          LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
+          AgentOutcome said = act(device.options().getOrDefault("plug", ""), action);
+          logins.decrementAndGet();
+          end.accept(new AgentResult(said, "", Duration.ZERO));
+        });
     return () -> {};
   }
 
@@ -185,11 +184,10 @@ class FenceDevicesTest {
     outletsOff.add("11");
     asked.clear();
     Thread.ofVirtual()
-        .start(
-            () -> {
-              await().pollDelay(Duration.ofMillis(500)).until(() -> !asked.isEmpty());
-              cluster.cutPower(1);
-            });
+        .start(() -> {
+          await().pollDelay(Duration.ofMillis(500)).until(() -> !asked.isEmpty());
+          cluster.cutPower(1);
+        });
     assertThat(operator.checker().check(NODE1, outlet).record().check().verified()).isTrue();
   }
 
@@ -203,11 +201,10 @@ class FenceDevicesTest {
     outletsOff.add("11");
     asked.clear();
     Thread.ofVirtual()
-        .start(
-            () -> {
-              await().pollDelay(Duration.ofSeconds(3)).until(() -> !asked.isEmpty());
-              cluster.cutPower(1);
-            });
+        .start(() -> {
+          await().pollDelay(Duration.ofSeconds(3)).until(() -> !asked.isEmpty());
+          cluster.cutPower(1);
+        });
     assertThat(operator.checker().check(NODE1, outlet).record().check().verified()).isTrue();
   }
 

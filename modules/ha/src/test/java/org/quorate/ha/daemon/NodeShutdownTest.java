@@ -68,17 +68,16 @@ class NodeShutdownTest {
     PowerOff(int id, Policy policy, Kind kind) {
       HaNode daemon = cluster.daemon(id);
       FutureTask<Boolean> task =
-          new FutureTask<>(
-              () -> {
-                boolean closed = daemon.shutDownNode(new ShutdownRequest(kind, policy), this);
-                synchronized (power) {
-                  if (cluster.watchdogs.contains(id) || cluster.running.containsValue(id)) {
-                    cluster.violations.add("node" + id + " went off with a guest or watchdog");
-                  }
-                  cluster.cutPower(id);
-                }
-                return closed;
-              });
+          new FutureTask<>(() -> {
+            boolean closed = daemon.shutDownNode(new ShutdownRequest(kind, policy), this);
+            synchronized (power) {
+              if (cluster.watchdogs.contains(id) || cluster.running.containsValue(id)) {
+                cluster.violations.add("node" + id + " went off with a guest or watchdog");
+              }
+              cluster.cutPower(id);
+            }
+            return closed;
+          });
       end = task;
       Thread.ofVirtual().start(task);
     }

@@ -39,11 +39,10 @@ class ProbeRunnerTest {
     looks.begin(CHECK, () -> undisturbed);
     Map<ServiceId, Answer> answers = new HashMap<>();
     await()
-        .until(
-            () -> {
-              answers.putAll(looks.takeAnswers());
-              return answers.containsKey(GUEST);
-            });
+        .until(() -> {
+          answers.putAll(looks.takeAnswers());
+          return answers.containsKey(GUEST);
+        });
     assertThat(looks.failed()).containsKey(GUEST);
     return answers.get(GUEST);
   }

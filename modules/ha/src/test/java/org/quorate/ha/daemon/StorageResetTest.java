@@ -122,15 +122,14 @@ class StorageResetTest {
     awaitLog("is not reset: ct:102 runs on it outside HA");
     await()
         .atMost(LIMIT)
-        .untilAsserted(
-            () ->
-                assertThat(
-                        cluster
-                            .clusterOf(2)
-                            .published(FakeCluster.name(1), ImpairmentJson.KEY)
-                            .orElseThrow())
-                    .asString()
-                    .contains("ct:102"));
+        .untilAsserted(() ->
+            assertThat(
+                    cluster
+                        .clusterOf(2)
+                        .published(FakeCluster.name(1), ImpairmentJson.KEY)
+                        .orElseThrow())
+                .asString()
+                .contains("ct:102"));
     assertThat(cluster.running).containsEntry(WORKING, 1);
 
     cluster.running.remove(UNMANAGED);

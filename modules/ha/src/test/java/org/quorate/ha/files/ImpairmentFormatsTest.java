@@ -55,13 +55,9 @@ class ImpairmentFormatsTest {
   void aReportAboutEveryVlanFitsIntoAStatusValue() {
     List<Impairment> all =
         IntStream.range(0, 4094)
-            .mapToObj(
-                vlan ->
-                    new Impairment(
-                        Facility.uplink("vnet" + vlan),
-                        Impairment.Stage.CONFIRMED,
-                        10,
-                        "no carrier"))
+            .mapToObj(vlan ->
+                new Impairment(
+                    Facility.uplink("vnet" + vlan), Impairment.Stage.CONFIRMED, 10, "no carrier"))
             .toList();
     String text = ImpairmentJson.text(ImpairmentReport.of(all, Set.of(NAS)));
     assertThat(text).hasSizeLessThan(32_768);

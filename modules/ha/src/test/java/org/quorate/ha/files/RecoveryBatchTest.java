@@ -69,12 +69,11 @@ class RecoveryBatchTest {
       throws IOException {
     AtomicInteger checksLeft = new AtomicInteger(5);
     RecoveryBatch batch =
-        movingAll(
-            () -> {
-              if (checksLeft.getAndDecrement() <= 0) {
-                throw new IOException("lease is over");
-              }
-            });
+        movingAll(() -> {
+          if (checksLeft.getAndDecrement() <= 0) {
+            throw new IOException("lease is over");
+          }
+        });
 
     assertThatThrownBy(() -> batch.applyWith(ManagerStatus.empty())).hasMessage("lease is over");
     assertThat(files.homes()).containsOnlyKeys(GUESTS).containsValues(LOST, TARGET);

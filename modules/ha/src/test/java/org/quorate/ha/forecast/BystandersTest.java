@@ -158,12 +158,10 @@ class BystandersTest {
   private static Situation withPriorities(Situation plain, SplittableRandom random) {
     Map<ServiceId, ServiceConfig> services = new TreeMap<>(plain.services());
     boolean expendables = random.nextInt(3) > 0;
-    services.replaceAll(
-        (_, config) ->
-            random.nextInt(expendables ? 5 : 40) > 0
-                ? config
-                : config.with(
-                    new Importance(random.nextInt(3), expendables && random.nextBoolean())));
+    services.replaceAll((_, config) ->
+        random.nextInt(expendables ? 5 : 40) > 0
+            ? config
+            : config.with(new Importance(random.nextInt(3), expendables && random.nextBoolean())));
     return plain.with(plain.status(), services, plain.placement());
   }
 
@@ -172,26 +170,24 @@ class BystandersTest {
     LocalDisks disks = LocalDisks.of("scsi0: tank:vm-100-disk-0,size=1G\n", _ -> false);
     plain
         .services()
-        .forEach(
-            (sid, config) -> {
-              SortedMap<NodeName, ReplicaState> replicas = new TreeMap<>();
-              for (int age = 1; age <= 3; age++) {
-                NodeName node = Cluster.node(1 + random.nextInt(NODES));
-                replicas.put(
-                    node, new ReplicaState(node, 1000 - 60L * age, 9 - age, List.of(), false));
-              }
-              replicas.remove(config.home());
-              if (random.nextInt(3) == 0) {
-                guests.put(
+        .forEach((sid, config) -> {
+          SortedMap<NodeName, ReplicaState> replicas = new TreeMap<>();
+          for (int age = 1; age <= 3; age++) {
+            NodeName node = Cluster.node(1 + random.nextInt(NODES));
+            replicas.put(node, new ReplicaState(node, 1000 - 60L * age, 9 - age, List.of(), false));
+          }
+          replicas.remove(config.home());
+          if (random.nextInt(3) == 0) {
+            guests.put(
+                sid,
+                new ReplicatedGuest(
                     sid,
-                    new ReplicatedGuest(
-                        sid,
-                        new GuestReplicas(config.home(), disks, replicas),
-                        random.nextInt(5),
-                        Map.of(),
-                        Map.of()));
-              }
-            });
+                    new GuestReplicas(config.home(), disks, replicas),
+                    random.nextInt(5),
+                    Map.of(),
+                    Map.of()));
+          }
+        });
     return with(
         plain,
         plain
@@ -285,15 +281,14 @@ class BystandersTest {
     SortedMap<NodeName, NodeLoad> nodes = new TreeMap<>();
     plain
         .members()
-        .forEach(
-            (node, member) ->
-                nodes.put(
-                    node,
-                    new NodeLoad(
-                        random.nextInt(8),
-                        32,
-                        random.nextLong(1L << 34),
-                        Objects.requireNonNull(member.memoryBytes()))));
+        .forEach((node, member) ->
+            nodes.put(
+                node,
+                new NodeLoad(
+                    random.nextInt(8),
+                    32,
+                    random.nextLong(1L << 34),
+                    Objects.requireNonNull(member.memoryBytes()))));
     Map<ServiceId, Demand> sizes = new HashMap<>();
     double cpus = random.nextInt(4) == 0 ? 0.7 : 1;
     plain

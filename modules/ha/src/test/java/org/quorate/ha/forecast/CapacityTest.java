@@ -74,12 +74,11 @@ class CapacityTest {
     Cluster full = Cluster.of(3, 9).guests(6, 3, 3).plain(200, 1, 2, "shared");
     assertThat(promise.objection(vm(200), of(full.now().starting(vm(200), Importance.DEFAULT))))
         .map(Message::text)
-        .hasValueSatisfying(
-            sentence ->
-                assertThat(sentence)
-                    .startsWith(
-                        "with vm:200 running, the cluster no longer tolerates the configured 1 node")
-                    .endsWith("change 'absorb' of 'ha' in /etc/pve/quorate.cfg"));
+        .hasValueSatisfying(sentence ->
+            assertThat(sentence)
+                .startsWith(
+                    "with vm:200 running, the cluster no longer tolerates the configured 1 node")
+                .endsWith("change 'absorb' of 'ha' in /etc/pve/quorate.cfg"));
   }
 
   @Property(tries = 200)

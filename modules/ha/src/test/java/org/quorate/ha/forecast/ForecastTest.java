@@ -165,12 +165,11 @@ class ForecastTest {
             ForecastTimings.WATCHING);
     assertThat(forecast.restarts())
         .singleElement()
-        .satisfies(
-            web -> {
-              assertThat(web.sid()).isEqualTo(vm(100));
-              assertThat(web.waits()).isEmpty();
-              assertThat(web.runsMs()).isLessThan(15_000);
-            });
+        .satisfies(web -> {
+          assertThat(web.sid()).isEqualTo(vm(100));
+          assertThat(web.waits()).isEmpty();
+          assertThat(web.runsMs()).isLessThan(15_000);
+        });
   }
 
   @Test
@@ -184,11 +183,10 @@ class ForecastTest {
     assertThat(forecast.stranded()).extracting(Forecast.Stranded::sid).containsExactly(vm(101));
     assertThat(forecast.restarts())
         .singleElement()
-        .satisfies(
-            web -> {
-              assertThat(web.orderedMs()).isBetween(60_000L, 80_000L);
-              assertThat(web.waits().getFirst().inVain()).isTrue();
-            });
+        .satisfies(web -> {
+          assertThat(web.orderedMs()).isBetween(60_000L, 80_000L);
+          assertThat(web.waits().getFirst().inVain()).isTrue();
+        });
   }
 
   @Test

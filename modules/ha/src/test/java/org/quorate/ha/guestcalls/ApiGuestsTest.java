@@ -249,11 +249,10 @@ class ApiGuestsTest {
     Path there = directory.resolve("nodes/node2/qemu-server/100.conf");
     Files.createDirectories(there.getParent());
     Thread.ofVirtual()
-        .start(
-            () -> {
-              await().until(() -> calls.size() > NOT_HERE_SO_OFTEN);
-              assertThatNoException().isThrownBy(() -> Files.createFile(there));
-            });
+        .start(() -> {
+          await().until(() -> calls.size() > NOT_HERE_SO_OFTEN);
+          assertThatNoException().isThrownBy(() -> Files.createFile(there));
+        });
     assertThat(guests().move(VM, new NodeName("node2"), true)).as("it went").isTrue();
     assertThat(calls).as("not before it was seen there").hasSizeGreaterThan(NOT_HERE_SO_OFTEN);
     Files.delete(there);
@@ -389,11 +388,10 @@ class ApiGuestsTest {
         new FutureTask<>(() -> guests.move(VM, new NodeName("node2"), false));
     Thread mover = Thread.ofPlatform().start(move);
     await()
-        .until(
-            () ->
-                move.isDone()
-                    || Arrays.stream(mover.getStackTrace())
-                        .anyMatch(frame -> frame.getMethodName().equals("sleep")));
+        .until(() ->
+            move.isDone()
+                || Arrays.stream(mover.getStackTrace())
+                    .anyMatch(frame -> frame.getMethodName().equals("sleep")));
 
     Files.delete(inTheWay);
 

@@ -216,10 +216,9 @@ class FencedContainerTest {
     Set<String> marks = new HashSet<>();
     await()
         .atMost(LIMIT)
-        .until(
-            () ->
-                marks.add(run("debugfs", "-c", "-R", "dump_mmp", image().toString()))
-                    && marks.size() > 3);
+        .until(() ->
+            marks.add(run("debugfs", "-c", "-R", "dump_mmp", image().toString()))
+                && marks.size() > 3);
     Files.writeString(MOUNT.resolve("late"), "still writable");
   }
 

@@ -41,12 +41,11 @@ class LocalApiTest {
       listener.bind(UnixDomainSocketAddress.of(path));
       Thread.ofVirtual()
           .start(
-              new FutureTask<>(
-                  () -> {
-                    answerTwice(listener, 1);
-                    answerTwice(listener, 2);
-                    return true;
-                  }));
+              new FutureTask<>(() -> {
+                answerTwice(listener, 1);
+                answerTwice(listener, 2);
+                return true;
+              }));
       LocalApi polled = new LocalApi(path);
       for (int connection : new int[] {1, 1, 2, 2}) {
         assertThat(polled.poll("/version", Map.of()).asInt()).isEqualTo(connection);

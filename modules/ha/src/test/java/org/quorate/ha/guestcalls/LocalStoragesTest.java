@@ -21,10 +21,10 @@ class LocalStoragesTest {
         JsonMapper.shared()
             .readTree(
                 """
-        [{"storage": "good", "active": 1, "reachability": "reachable"},
-         {"storage": "lost", "active": 1, "reachability": "unreachable", "reason": "timeout"},
-         {"storage": "new", "active": 1, "reachability": "unknown"}]
-        """);
+                [{"storage": "good", "active": 1, "reachability": "reachable"},
+                 {"storage": "lost", "active": 1, "reachability": "unreachable", "reason": "timeout"},
+                 {"storage": "new", "active": 1, "reachability": "unknown"}]
+                """);
     for (int i = 0; i < LocalStorages.UNKNOWN_READINGS_MAX; i++) {
       assertThat(sensor.reading(rows))
           .isEqualTo(

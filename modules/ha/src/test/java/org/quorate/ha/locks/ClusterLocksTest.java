@@ -133,13 +133,12 @@ class ClusterLocksTest {
     EditLock edits = new EditLock(of(NODE1), directory.resolve(EditLock.LOCAL_FILE));
     assertThat(edits.hold(NODE1, () -> store.size())).isEqualTo(1);
     assertThat(store).isEmpty();
-    assertThatThrownBy(
-            () ->
-                edits.hold(
-                    NODE1,
-                    () -> {
-                      throw new IOException("half way");
-                    }))
+    assertThatThrownBy(() ->
+            edits.hold(
+                NODE1,
+                () -> {
+                  throw new IOException("half way");
+                }))
         .hasMessage("half way");
     assertThat(store).isEmpty();
   }

@@ -47,11 +47,10 @@ class ComponentsTest {
             "use CIDR notation",
             "x",
             "node or site 'x' does not exist in this cluster: use a, storage:a")
-        .forEach(
-            (text, refusal) ->
-                assertThatThrownBy(() -> components.named(text))
-                    .isInstanceOf(InvalidInput.class)
-                    .hasMessageContaining(refusal));
+        .forEach((text, refusal) ->
+            assertThatThrownBy(() -> components.named(text))
+                .isInstanceOf(InvalidInput.class)
+                .hasMessageContaining(refusal));
   }
 
   @Test

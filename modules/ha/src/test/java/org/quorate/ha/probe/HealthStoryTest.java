@@ -112,10 +112,9 @@ class HealthStoryTest {
     ward.seconds(300);
     assertThat(ward.story)
         .hasSize(3)
-        .allMatch(
-            line ->
-                line.endsWith(
-                    "guests on this node stopped responding at the same time: check the node's network"));
+        .allMatch(line ->
+            line.endsWith(
+                "guests on this node stopped responding at the same time: check the node's network"));
     ward.silent.removeAll(List.of(vm(2), vm(3)));
     ward.seconds(140);
     assertThat(ward.story).anyMatch(line -> line.contains("restart vm:1"));

@@ -119,10 +119,8 @@ class ProbesFileTest {
 
   @Test
   void numbersOutsideTheirRangesAreRefused() {
-    assertThatThrownBy(
-            () ->
-                new HealthCheck(
-                    VM, new Probe.Agent(), 1, 3, 3, 120, OptionalInt.empty(), true, null))
+    assertThatThrownBy(() ->
+            new HealthCheck(VM, new Probe.Agent(), 1, 3, 3, 120, OptionalInt.empty(), true, null))
         .isInstanceOf(InvalidInput.class)
         .hasMessage("'interval' is 1: use a value from 2 to 3600");
   }

@@ -106,13 +106,12 @@ final class Ward {
   private void collect(HealthMemory after) {
     after
         .guests()
-        .forEach(
-            (sid, guest) -> {
-              GuestHealth before = memory.guests().get(sid);
-              if (before != null && before.state() != guest.state()) {
-                changes.add(before.state().text() + " " + guest.state().text());
-              }
-            });
+        .forEach((sid, guest) -> {
+          GuestHealth before = memory.guests().get(sid);
+          if (before != null && before.state() != guest.state()) {
+            changes.add(before.state().text() + " " + guest.state().text());
+          }
+        });
   }
 
   HealthState state(int number) {

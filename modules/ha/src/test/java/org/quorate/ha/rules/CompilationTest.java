@@ -213,12 +213,11 @@ class CompilationTest {
 
   private List<String> dropped() {
     return compile().dropped().stream()
-        .map(
-            finding ->
-                finding.rule()
-                    + " "
-                    + finding.reason().code()
-                    + (finding.service() == null ? "" : " " + finding.service()))
+        .map(finding ->
+            finding.rule()
+                + " "
+                + finding.reason().code()
+                + (finding.service() == null ? "" : " " + finding.service()))
         .toList();
   }
 

@@ -139,10 +139,8 @@ class RulesFileTest {
   @Test
   void aNameBelongsToOneKindOfRule() {
     RulesFile file = RulesFile.parse(RULES);
-    assertThatThrownBy(
-            () ->
-                file.with(
-                    ResourceAffinityRule.of("web", Lists.resources("vm:1"), Affinity.POSITIVE)))
+    assertThatThrownBy(() ->
+            file.with(ResourceAffinityRule.of("web", Lists.resources("vm:1"), Affinity.POSITIVE)))
         .isInstanceOf(InvalidInput.class)
         .hasMessageContaining("'web' is of type node-affinity");
   }

@@ -119,12 +119,11 @@ class ScoresTest {
     assertThat(Scores.imbalance(nodes)).isNotNegative().isLessThanOrEqualTo(Math.sqrt(11) + 1e-9);
     assertThat(Scores.toStart(nodes, new Demand(2, GIB)))
         .hasSize(cpus.size())
-        .satisfies(
-            scores -> {
-              for (double score : scores) {
-                assertThat(score).isBetween(0.0, 1.0);
-              }
-            });
+        .satisfies(scores -> {
+          for (double score : scores) {
+            assertThat(score).isBetween(0.0, 1.0);
+          }
+        });
   }
 
   Generator<List<Double>> cpuLoads() {

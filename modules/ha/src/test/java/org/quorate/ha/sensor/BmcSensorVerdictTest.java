@@ -35,12 +35,12 @@ class BmcSensorVerdictTest {
     return String.format(
         Locale.ROOT,
         """
-   sensor_add 0x20 0 %1$d 1 1 poll 100 file "%5$s"
-   main_sdr_add 0x20 0 0 0x51 1 %2$d 0x20 0 %1$d 7 1 0x7f 0x68 1 1 0 0x70 0 0x70 0x3f 0x3f \
-   0 1 0 0 1 0 0 0 0 0 0 0 0 0 0xff 0 90 80 70 5 10 15 0 0 0 0 0 %3$d %4$s
-   sensor_set_threshold 0x20 0 %1$d settable 111111 90 80 70 5 10 15
-   sensor_set_event_support 0x20 0 %1$d enable scanning per-state %6$s %6$s %6$s %6$s
-   """,
+        sensor_add 0x20 0 %1$d 1 1 poll 100 file "%5$s"
+        main_sdr_add 0x20 0 0 0x51 1 %2$d 0x20 0 %1$d 7 1 0x7f 0x68 1 1 0 0x70 0 0x70 0x3f 0x3f \
+        0 1 0 0 1 0 0 0 0 0 0 0 0 0 0xff 0 90 80 70 5 10 15 0 0 0 0 0 %3$d %4$s
+        sensor_set_threshold 0x20 0 %1$d settable 111111 90 80 70 5 10 15
+        sensor_set_event_support 0x20 0 %1$d enable scanning per-state %6$s %6$s %6$s %6$s
+        """,
         number,
         43 + name.length(),
         0xc0 + name.length(),
@@ -74,12 +74,11 @@ class BmcSensorVerdictTest {
                 + sensor(7, "Burning", 95));
     await()
         .ignoreException(IOException.class)
-        .untilAsserted(
-            () ->
-                assertThat(read(bmc.ipmitoolOptions()).faults().keySet())
-                    .extracting(Facility::name)
-                    .containsExactlyInAnyOrder(
-                        "sensor Frozen", "sensor Cold", "sensor Hot", "sensor Burning"));
+        .untilAsserted(() ->
+            assertThat(read(bmc.ipmitoolOptions()).faults().keySet())
+                .extracting(Facility::name)
+                .containsExactlyInAnyOrder(
+                    "sensor Frozen", "sensor Cold", "sensor Hot", "sensor Burning"));
   }
 
   @Test

@@ -95,11 +95,10 @@ class KernelUplinksTest {
         ip link add upvx group 77 up master upbr2 type vxlan id 7 dstport 4789
         """);
     Facility patched = Facility.uplink("upbr1");
-    until(
-        () ->
-            assertThat(read().working())
-                .contains(BRIDGE, patched)
-                .doesNotContain(Facility.uplink("upbr2")));
+    until(() ->
+        assertThat(read().working())
+            .contains(BRIDGE, patched)
+            .doesNotContain(Facility.uplink("upbr2")));
     assertThat(read().notes()).singleElement().asString().contains("tunnels", "upbr2");
     run("ip -n upswitch link set port down");
     assertThat(read().faults()).containsOnlyKeys(BRIDGE, patched);

@@ -102,20 +102,20 @@ class ShutdownViewTest {
     ConfiguredVotes votes =
         ConfiguredVotes.parse(
             """
-      nodelist {
-        node {
-          name: a
-          nodeid: 1
-        }
-        node {
-          name: b
-          nodeid: 2
-        }
-      }
-      quorum {
-        auto_tie_breaker: 1
-      }
-      """);
+            nodelist {
+              node {
+                name: a
+                nodeid: 1
+              }
+              node {
+                name: b
+                nodeid: 2
+              }
+            }
+            quorum {
+              auto_tie_breaker: 1
+            }
+            """);
     ShutdownView ofA =
         new ShutdownView(A, votes, true, Map.of(B, RUNNING), Set.of(B), false, false, Set.of());
     ShutdownView ofB =

@@ -76,9 +76,8 @@ public final class Cluster {
   }
 
   public Cluster withoutFenceDevices() {
-    members.replaceAll(
-        (node, member) ->
-            new Situation.Member(member.votes(), member.online(), false, member.memoryBytes()));
+    members.replaceAll((node, member) ->
+        new Situation.Member(member.votes(), member.online(), false, member.memoryBytes()));
     return this;
   }
 

@@ -192,11 +192,10 @@ class WatchdogKeeperTest {
   void aGuestThatCannotBeProvenGoneLeavesItToTheWatchdog() throws IOException {
     AtomicInteger asked = new AtomicInteger();
     keeper.adopt(GUESTS_FIRST);
-    keeper.stopGuestsBy(
-        () -> {
-          asked.incrementAndGet();
-          return false;
-        });
+    keeper.stopGuestsBy(() -> {
+      asked.incrementAndGet();
+      return false;
+    });
     keeper.start();
     renew(Holder.LRM);
     nowMs.addAndGet(LEASE.stopGuestsMs());
@@ -283,16 +282,15 @@ class WatchdogKeeperTest {
   void aLeaseThatIsRefreshedWhileGuestsAreStoppedIsNotClosed() throws IOException {
     AtomicBoolean back = new AtomicBoolean();
     keeper.adopt(GUESTS_FIRST);
-    keeper.stopGuestsBy(
-        () -> {
-          try {
-            renew(Holder.LRM);
-          } catch (IOException impossible) {
-            throw new IllegalStateException(impossible);
-          }
-          back.set(true);
-          return true;
-        });
+    keeper.stopGuestsBy(() -> {
+      try {
+        renew(Holder.LRM);
+      } catch (IOException impossible) {
+        throw new IllegalStateException(impossible);
+      }
+      back.set(true);
+      return true;
+    });
     keeper.start();
     renew(Holder.LRM);
     nowMs.addAndGet(LEASE.stopGuestsMs());
@@ -406,19 +404,18 @@ class WatchdogKeeperTest {
   void aProofFromTheEndOfAnEarlierLeaseDoesNotCloseTheWatchdog() throws IOException {
     AtomicInteger asked = new AtomicInteger();
     keeper.adopt(GUESTS_FIRST);
-    keeper.stopGuestsBy(
-        () -> {
-          if (asked.incrementAndGet() > 1) {
-            return false;
-          }
-          try {
-            renew(Holder.LRM); // the guests resume while this thread is paused
-          } catch (IOException impossible) {
-            throw new IllegalStateException(impossible);
-          }
-          nowMs.addAndGet(LEASE.stopGuestsMs());
-          return true;
-        });
+    keeper.stopGuestsBy(() -> {
+      if (asked.incrementAndGet() > 1) {
+        return false;
+      }
+      try {
+        renew(Holder.LRM); // the guests resume while this thread is paused
+      } catch (IOException impossible) {
+        throw new IllegalStateException(impossible);
+      }
+      nowMs.addAndGet(LEASE.stopGuestsMs());
+      return true;
+    });
     renew(Holder.LRM);
     nowMs.addAndGet(LEASE.stopGuestsMs());
     keeper.start();

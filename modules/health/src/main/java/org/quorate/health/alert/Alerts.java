@@ -200,11 +200,10 @@ public record Alerts(List<Alert> alerts) {
     return report
         .check(alert.check())
         .map(HealthReport.Entry::outcome)
-        .map(
-            outcome ->
-                !outcome.failed()
-                    && outcome.unchecked().stream()
-                        .noneMatch(other -> node == null || other.value().equals(node)))
+        .map(outcome ->
+            !outcome.failed()
+                && outcome.unchecked().stream()
+                    .noneMatch(other -> node == null || other.value().equals(node)))
         .orElse(true);
   }
 }

@@ -51,11 +51,10 @@ public final class Archives {
   private void add(String place, String file, ZoneId zone) {
     String name = place + (isPath(place) ? "/" : ":backup/") + file;
     BackupName.parse(file)
-        .ifPresent(
-            backup ->
-                byGuest
-                    .computeIfAbsent(backup.vmid(), _ -> new ArrayList<>())
-                    .add(new Found(name, BackupName.seconds(file, zone).orElseThrow())));
+        .ifPresent(backup ->
+            byGuest
+                .computeIfAbsent(backup.vmid(), _ -> new ArrayList<>())
+                .add(new Found(name, BackupName.seconds(file, zone).orElseThrow())));
   }
 
   /**

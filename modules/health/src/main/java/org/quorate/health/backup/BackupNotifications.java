@@ -143,18 +143,17 @@ public record BackupNotifications(
     report.guests().stream()
         .sorted(Comparator.comparing(guest -> !guest.failed()))
         .limit(ROWS_MAX)
-        .forEach(
-            guest ->
-                rows.add(
-                    List.of(
-                        guest.vmid().toString(),
-                        Quoted.of(guest.name()),
-                        guest.failed() ? "error" : "ok",
-                        TemplateHelpers.duration(guest.seconds()),
-                        ByteSize.text(guest.bytes()),
-                        guest.failed()
-                            ? BackupReport.shortened(guest.error()).text()
-                            : guest.archive())));
+        .forEach(guest ->
+            rows.add(
+                List.of(
+                    guest.vmid().toString(),
+                    Quoted.of(guest.name()),
+                    guest.failed() ? "error" : "ok",
+                    TemplateHelpers.duration(guest.seconds()),
+                    ByteSize.text(guest.bytes()),
+                    guest.failed()
+                        ? BackupReport.shortened(guest.error()).text()
+                        : guest.archive())));
     return rows;
   }
 }

@@ -121,11 +121,10 @@ public final class BackupRecords {
     if (of.equals(node)) {
       inherited.compareAndSet(null, Map.copyOf(jobs));
       Map<String, JobRecord> earlier = Objects.requireNonNull(inherited.get());
-      unsavedRuns.forEach(
-          (id, run) -> {
-            JobRecord.Run total = earlier.getOrDefault(id, JobRecord.NONE).last().plus(run);
-            jobs.put(id, jobs.getOrDefault(id, JobRecord.NONE).after(total));
-          });
+      unsavedRuns.forEach((id, run) -> {
+        JobRecord.Run total = earlier.getOrDefault(id, JobRecord.NONE).last().plus(run);
+        jobs.put(id, jobs.getOrDefault(id, JobRecord.NONE).after(total));
+      });
     }
     return jobs;
   }
@@ -179,14 +178,13 @@ public final class BackupRecords {
       // A run can have several tasks, each with its own guests.
       return run.due() == report.due()
           && report.guests().stream()
-              .allMatch(
-                  guest ->
-                      run.end() >= guest.end()
-                          && stored
-                                  .guests()
-                                  .getOrDefault(guest.vmid().value(), BackupRecord.NONE)
-                                  .lastAttempt()
-                              >= guest.end());
+              .allMatch(guest ->
+                  run.end() >= guest.end()
+                      && stored
+                              .guests()
+                              .getOrDefault(guest.vmid().value(), BackupRecord.NONE)
+                              .lastAttempt()
+                          >= guest.end());
     } catch (IOException | Refused unknown) {
       return false;
     }
@@ -232,10 +230,9 @@ public final class BackupRecords {
                 : List.of(),
             tree.guests().all().stream()
                 .filter(guest -> guest.id().equals(vmid))
-                .map(
-                    guest ->
-                        OptionParts.copiedDisks(
-                            guest.type(), guest.config().settings(), Belonging.NOT_BACKED_UP))
+                .map(guest ->
+                    OptionParts.copiedDisks(
+                        guest.type(), guest.config().settings(), Belonging.NOT_BACKED_UP))
                 .findFirst()
                 .orElse(null)));
   }
@@ -262,27 +259,24 @@ public final class BackupRecords {
     Content before = file(node).read();
     LocalDateTime now = LocalDateTime.ofInstant(clock.instant(), zone);
     Map<Integer, BackupRecord> records = new TreeMap<>();
-    guests.forEach(
-        (vmid, home) -> {
-          BackupRecord record = before.guests().getOrDefault(vmid.value(), BackupRecord.NONE);
-          if (home.equals(node) || record.coveredSince() != 0) {
-            long since =
-                record.coveredSince() == 0
-                    ? clock.instant().getEpochSecond()
-                    : record.coveredSince();
-            record =
-                new BackupRecord(
-                    jobs.nextRun(vmid, home, now).isPresent() ? since : 0,
-                    record.success(),
-                    record.failure(),
-                    record.error(),
-                    record.task(),
-                    record.kept());
-          }
-          if (!record.equals(BackupRecord.NONE)) {
-            records.put(vmid.value(), record);
-          }
-        });
+    guests.forEach((vmid, home) -> {
+      BackupRecord record = before.guests().getOrDefault(vmid.value(), BackupRecord.NONE);
+      if (home.equals(node) || record.coveredSince() != 0) {
+        long since =
+            record.coveredSince() == 0 ? clock.instant().getEpochSecond() : record.coveredSince();
+        record =
+            new BackupRecord(
+                jobs.nextRun(vmid, home, now).isPresent() ? since : 0,
+                record.success(),
+                record.failure(),
+                record.error(),
+                record.task(),
+                record.kept());
+      }
+      if (!record.equals(BackupRecord.NONE)) {
+        records.put(vmid.value(), record);
+      }
+    });
     Archives present = new Archives(archives, records.values(), zone);
     long reinstalled = LocalData.read(tree::read, node).reinstalledSeconds();
     records.replaceAll((vmid, record) -> present.verified(new VmId(vmid), record, reinstalled));
@@ -306,10 +300,9 @@ public final class BackupRecords {
           JobSchedule.next(job, now).isPresent()
               && (jobs.configurationTarget(job, node).isPresent()
                   || guests.entrySet().stream()
-                      .anyMatch(
-                          guest ->
-                              guest.getValue().equals(node)
-                                  && jobs.selects(job, guest.getKey(), node)));
+                      .anyMatch(guest ->
+                          guest.getValue().equals(node)
+                              && jobs.selects(job, guest.getKey(), node)));
       JobRecord record = known.getOrDefault(job.id(), JobRecord.NONE);
       current.put(
           job.id(),

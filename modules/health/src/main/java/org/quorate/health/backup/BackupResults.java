@@ -52,13 +52,12 @@ public record BackupResults(
     List<BackupJobResult> jobRows = new ArrayList<>();
     for (Section job : jobs.all()) {
       Set<NodeName> concerned = new HashSet<>();
-      guests.forEach(
-          (vmid, node) -> {
-            if (jobs.selects(job, vmid, node)) {
-              concerned.add(node);
-              selectedBy.computeIfAbsent(vmid, _ -> new ArrayList<>()).add(job.id());
-            }
-          });
+      guests.forEach((vmid, node) -> {
+        if (jobs.selects(job, vmid, node)) {
+          concerned.add(node);
+          selectedBy.computeIfAbsent(vmid, _ -> new ArrayList<>()).add(job.id());
+        }
+      });
       Map<NodeName, JobRecord> parts = new TreeMap<>();
       byNode.forEach((node, own) -> parts.put(node, own.getOrDefault(job.id(), JobRecord.NONE)));
       jobRows.add(new BackupJobResult(job.id(), nodeRows(job, parts, concerned, zones)));
@@ -66,18 +65,17 @@ public record BackupResults(
     DueBackups runs = new DueBackups(records, jobs, nodes, now);
     List<BackupGuestResult> guestRows = new ArrayList<>();
     new TreeMap<>(guests)
-        .forEach(
-            (vmid, node) -> {
-              if (visible.test(vmid)) {
-                guestRows.add(
-                    guestRow(
-                        vmid,
-                        node,
-                        results.getOrDefault(vmid, BackupRecord.NONE),
-                        runs,
-                        selectedBy.getOrDefault(vmid, List.of())));
-              }
-            });
+        .forEach((vmid, node) -> {
+          if (visible.test(vmid)) {
+            guestRows.add(
+                guestRow(
+                    vmid,
+                    node,
+                    results.getOrDefault(vmid, BackupRecord.NONE),
+                    runs,
+                    selectedBy.getOrDefault(vmid, List.of())));
+          }
+        });
     return new BackupResultsAnswer(jobRows, guestRows);
   }
 
@@ -88,36 +86,35 @@ public record BackupResults(
       Map<NodeName, ZoneId> zones) {
     long latest = parts.values().stream().mapToLong(part -> part.last().end()).max().orElse(0);
     List<BackupNodeResult> rows = new ArrayList<>();
-    parts.forEach(
-        (node, part) -> {
-          JobRecord.Run run = part.last();
-          long from = Math.max(run.end(), part.expectedSince());
-          Optional<Long> next =
-              JobSchedule.next(
-                      job,
-                      Instant.ofEpochSecond(from),
-                      zones.getOrDefault(node, ZoneId.systemDefault()))
-                  .map(Instant::getEpochSecond);
-          // The result of a node that its guests have left counts until the job's next run.
-          boolean outdated = run.end() == 0 || next.filter(time -> time <= latest).isPresent();
-          if (outdated && !concerned.contains(node)) {
-            return;
-          }
-          Optional<JobRecord.Run> ended = run.end() == 0 ? Optional.empty() : Optional.of(run);
-          boolean expected =
-              concerned.contains(node)
-                  && part.expectedSince() != 0
-                  && part.schedule().equals(JobSchedule.schedule(job));
-          rows.add(
-              new BackupNodeResult(
-                  node,
-                  ended.map(JobRecord.Run::end),
-                  ended.map(JobRecord.Run::guests),
-                  ended.map(JobRecord.Run::failed),
-                  ended.map(JobRecord.Run::error).filter(error -> !error.isEmpty()),
-                  ended.flatMap(last -> text(last.task())),
-                  next.filter(time -> expected && hasPassed(time))));
-        });
+    parts.forEach((node, part) -> {
+      JobRecord.Run run = part.last();
+      long from = Math.max(run.end(), part.expectedSince());
+      Optional<Long> next =
+          JobSchedule.next(
+                  job,
+                  Instant.ofEpochSecond(from),
+                  zones.getOrDefault(node, ZoneId.systemDefault()))
+              .map(Instant::getEpochSecond);
+      // The result of a node that its guests have left counts until the job's next run.
+      boolean outdated = run.end() == 0 || next.filter(time -> time <= latest).isPresent();
+      if (outdated && !concerned.contains(node)) {
+        return;
+      }
+      Optional<JobRecord.Run> ended = run.end() == 0 ? Optional.empty() : Optional.of(run);
+      boolean expected =
+          concerned.contains(node)
+              && part.expectedSince() != 0
+              && part.schedule().equals(JobSchedule.schedule(job));
+      rows.add(
+          new BackupNodeResult(
+              node,
+              ended.map(JobRecord.Run::end),
+              ended.map(JobRecord.Run::guests),
+              ended.map(JobRecord.Run::failed),
+              ended.map(JobRecord.Run::error).filter(error -> !error.isEmpty()),
+              ended.flatMap(last -> text(last.task())),
+              next.filter(time -> expected && hasPassed(time))));
+    });
     return rows;
   }
 

@@ -45,15 +45,14 @@ public final class DueBackups {
       zones.put(node, zone);
       records
           .guests(node)
-          .forEach(
-              (vmid, record) -> {
-                if (record.success() != 0) {
-                  successes.merge(
-                      vmid,
-                      Instant.ofEpochSecond(record.success()).atZone(zone),
-                      (one, other) -> one.isAfter(other) ? one : other);
-                }
-              });
+          .forEach((vmid, record) -> {
+            if (record.success() != 0) {
+              successes.merge(
+                  vmid,
+                  Instant.ofEpochSecond(record.success()).atZone(zone),
+                  (one, other) -> one.isAfter(other) ? one : other);
+            }
+          });
       Map<String, JobRecord> parts = records.jobs(node);
       for (Section job : jobs.all()) {
         JobRecord part = parts.getOrDefault(job.id(), JobRecord.NONE);
@@ -75,20 +74,18 @@ public final class DueBackups {
         Optional.ofNullable(successes.get(vmid.value())).map(ZonedDateTime::getZone).orElse(zone);
     return jobs.all().stream()
         .filter(job -> jobs.selects(job, vmid, node))
-        .flatMap(
-            job -> {
-              long since = scheduledSince.getOrDefault(job.id(), now.getEpochSecond());
-              Instant from = Instant.ofEpochSecond(Math.max(after, since));
-              Optional<CalendarEvent> event = events.computeIfAbsent(job, JobSchedule::event);
-              // A guest that has come from another zone may have arrived after that day's run.
-              return event
-                  .flatMap(
-                      schedule ->
-                          schedule
-                              .after(from, before)
-                              .flatMap(there -> schedule.after(there.minusSeconds(1), zone)))
-                  .stream();
-            })
+        .flatMap(job -> {
+          long since = scheduledSince.getOrDefault(job.id(), now.getEpochSecond());
+          Instant from = Instant.ofEpochSecond(Math.max(after, since));
+          Optional<CalendarEvent> event = events.computeIfAbsent(job, JobSchedule::event);
+          // A guest that has come from another zone may have arrived after that day's run.
+          return event
+              .flatMap(schedule ->
+                  schedule
+                      .after(from, before)
+                      .flatMap(there -> schedule.after(there.minusSeconds(1), zone)))
+              .stream();
+        })
         .min(Comparator.naturalOrder());
   }
 }

@@ -35,14 +35,13 @@ public record DueConfiguration(String job, Instant time, Message error) {
       if (part.expectedSince() != 0 && part.schedule().equals(JobSchedule.schedule(job))) {
         Instant from = Instant.ofEpochSecond(Math.max(after, part.expectedSince()));
         JobSchedule.next(job, from, records.zone(node))
-            .map(
-                time ->
-                    new DueConfiguration(
-                        job.id(),
-                        time,
-                        part.last().end() >= time.getEpochSecond()
-                            ? part.last().error()
-                            : Message.EMPTY))
+            .map(time ->
+                new DueConfiguration(
+                    job.id(),
+                    time,
+                    part.last().end() >= time.getEpochSecond()
+                        ? part.last().error()
+                        : Message.EMPTY))
             .ifPresent(runs::add);
       }
     }

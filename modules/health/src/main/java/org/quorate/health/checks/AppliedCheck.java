@@ -23,11 +23,10 @@ public record AppliedCheck(ClusterFacts cluster) {
     SortedMap<NodeName, List<Drift>> reported = cluster.reported(NodeReport::drift);
     // Every node reports a fault of the cluster's file.
     Map<String, Finding> findings = new LinkedHashMap<>();
-    reported.forEach(
-        (node, drifts) ->
-            drifts.stream()
-                .map(drift -> finding(node, drift))
-                .forEach(finding -> findings.putIfAbsent(finding.id(), finding)));
+    reported.forEach((node, drifts) ->
+        drifts.stream()
+            .map(drift -> finding(node, drift))
+            .forEach(finding -> findings.putIfAbsent(finding.id(), finding)));
     return CheckOutcome.of(
             Message.of(
                 "health.applied.ok",

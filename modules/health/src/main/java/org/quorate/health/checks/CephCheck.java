@@ -55,10 +55,9 @@ public record CephCheck(Callable<Optional<List<org.quorate.ceph.Health>>> health
   static List<org.quorate.ceph.Health> unmuted(JsonNode status) {
     JsonNode checks = status.path("health").path("checks");
     return org.quorate.ceph.Health.of(status).stream()
-        .filter(
-            check ->
-                !checks.path(check.code()).path("muted").asBoolean(false)
-                    || lacksRedundancy(finding(check)))
+        .filter(check ->
+            !checks.path(check.code()).path("muted").asBoolean(false)
+                || lacksRedundancy(finding(check)))
         .toList();
   }
 
@@ -66,11 +65,9 @@ public record CephCheck(Callable<Optional<List<org.quorate.ceph.Health>>> health
     try {
       return health
           .call()
-          .map(
-              checks ->
-                  CheckOutcome.of(
-                      Message.verbatim("HEALTH_OK"),
-                      checks.stream().map(CephCheck::finding).toList()))
+          .map(checks ->
+              CheckOutcome.of(
+                  Message.verbatim("HEALTH_OK"), checks.stream().map(CephCheck::finding).toList()))
           .orElse(CheckOutcome.unused(Message.of("health.ceph.unused", "the nodes run no Ceph")));
     } catch (IOException silent) {
       // It counts as failed, because the earlier findings are not known to be resolved.

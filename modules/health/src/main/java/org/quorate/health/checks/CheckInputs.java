@@ -130,16 +130,15 @@ public record CheckInputs(ClusterFacts cluster) {
     Map<List<?>, Set<String>> guests = new HashMap<>();
     new PublishedStatus(cluster.view())
         .states(node)
-        .forEach(
-            (id, row) -> {
-              List<?> state =
-                  Arrays.asList(
-                      row.get("status"),
-                      row.get(GuestState.QMP_STATUS),
-                      row.get(GuestState.REASON),
-                      row.containsKey(GuestState.HELD));
-              guests.computeIfAbsent(state, _ -> new HashSet<>()).add(id);
-            });
+        .forEach((id, row) -> {
+          List<?> state =
+              Arrays.asList(
+                  row.get("status"),
+                  row.get(GuestState.QMP_STATUS),
+                  row.get(GuestState.REASON),
+                  row.containsKey(GuestState.HELD));
+          guests.computeIfAbsent(state, _ -> new HashSet<>()).add(id);
+        });
     return guests;
   }
 }

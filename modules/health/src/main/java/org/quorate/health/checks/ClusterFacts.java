@@ -159,10 +159,9 @@ public record ClusterFacts(
   /** Whether a node shut down after its guests had left, or was powered off by an operator. */
   public boolean leftOnPurpose(NodeName node) throws IOException {
     return published(node, ShutdownPhase.KEY)
-            .filter(
-                phase ->
-                    phase.startsWith(ShutdownPhase.WAITING.name())
-                        || phase.startsWith(ShutdownPhase.LEAVING.name()))
+            .filter(phase ->
+                phase.startsWith(ShutdownPhase.WAITING.name())
+                    || phase.startsWith(ShutdownPhase.LEAVING.name()))
             .isPresent()
         || new OperatorOff(ha).isSet(node);
   }

@@ -33,34 +33,29 @@ public record ConfigurationChecks(
     SortedMap<String, SortedSet<Integer>> lines = new TreeMap<>();
     notices
         .call()
-        .forEach(
-            notice ->
-                lines
-                    .computeIfAbsent(subject(notice.file()), _ -> new TreeSet<>())
-                    .add(notice.line()));
+        .forEach(notice ->
+            lines.computeIfAbsent(subject(notice.file()), _ -> new TreeSet<>()).add(notice.line()));
     List<Finding> findings = new ArrayList<>();
-    lines.forEach(
-        (file, numbers) -> {
-          numbers.remove(0);
-          String path = (file.contains(":/") ? "" : "/etc/pve/") + file;
-          Matcher guest = GUEST_FILE.matcher(file);
-          Finding finding =
-              Finding.warning(
-                  "configuration/" + (guest.matches() ? guest.group(1) : file),
-                  numbers.isEmpty()
-                      ? Message.of(
-                          "finding.configuration.file", "part of {file} has no effect", path)
-                      : Message.of(
-                          "finding.configuration.lines",
-                          "part of {file} has no effect ({count|line|lines} {lines})",
-                          path,
-                          numbers.size(),
-                          Words.listed(numbers)),
-                  Message.of(
-                      "remedy.configuration",
-                      "Run 'pvesh get /cluster/quorate/notices' for the reasons, and correct the file."));
-          findings.add(guest.matches() ? finding.about(Finding.VMID, guest.group(1)) : finding);
-        });
+    lines.forEach((file, numbers) -> {
+      numbers.remove(0);
+      String path = (file.contains(":/") ? "" : "/etc/pve/") + file;
+      Matcher guest = GUEST_FILE.matcher(file);
+      Finding finding =
+          Finding.warning(
+              "configuration/" + (guest.matches() ? guest.group(1) : file),
+              numbers.isEmpty()
+                  ? Message.of("finding.configuration.file", "part of {file} has no effect", path)
+                  : Message.of(
+                      "finding.configuration.lines",
+                      "part of {file} has no effect ({count|line|lines} {lines})",
+                      path,
+                      numbers.size(),
+                      Words.listed(numbers)),
+              Message.of(
+                  "remedy.configuration",
+                  "Run 'pvesh get /cluster/quorate/notices' for the reasons, and correct the file."));
+      findings.add(guest.matches() ? finding.about(Finding.VMID, guest.group(1)) : finding);
+    });
     return CheckOutcome.of(
         Message.of("health.configuration.ok", "no line of the configuration is ignored"), findings);
   }
@@ -81,21 +76,20 @@ public record ConfigurationChecks(
               (target, error) -> errors.computeIfAbsent(target, _ -> new ArrayList<>()).add(error));
     }
     List<Finding> findings = new ArrayList<>();
-    errors.forEach(
-        (target, reasons) ->
-            findings.add(
-                Finding.warning(
-                        "notifications/" + target,
-                        Message.of(
-                            "finding.notifications.undelivered",
-                            "{count} {count|notification|notifications} could not be sent to target '{target}': {reason}",
-                            reasons.size(),
-                            target,
-                            reasons.getLast()),
-                        Message.of(
-                            "remedy.notifications.undelivered",
-                            "Delivery is retried for a day. Correct the target, or the mailto of the backup."))
-                    .notifiedAfter(Duration.ofMinutes(2))));
+    errors.forEach((target, reasons) ->
+        findings.add(
+            Finding.warning(
+                    "notifications/" + target,
+                    Message.of(
+                        "finding.notifications.undelivered",
+                        "{count} {count|notification|notifications} could not be sent to target '{target}': {reason}",
+                        reasons.size(),
+                        target,
+                        reasons.getLast()),
+                    Message.of(
+                        "remedy.notifications.undelivered",
+                        "Delivery is retried for a day. Correct the target, or the mailto of the backup."))
+                .notifiedAfter(Duration.ofMinutes(2))));
     List<String> names = targets.call();
     return CheckOutcome.of(
         names.isEmpty()

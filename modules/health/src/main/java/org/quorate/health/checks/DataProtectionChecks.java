@@ -185,10 +185,8 @@ public record DataProtectionChecks(
         task ->
             "vzdump".equals(task.type()) && task.endtime().map(end -> end > recent).orElse(true);
     return cluster.publishing(PublishedStatus.TASKS).stream()
-        .filter(
-            node ->
-                JsonData.readList(published.tasks(node), PublishedTask.class).stream()
-                    .noneMatch(busy))
+        .filter(node ->
+            JsonData.readList(published.tasks(node), PublishedTask.class).stream().noneMatch(busy))
         .collect(Collectors.toSet());
   }
 
@@ -247,16 +245,15 @@ public record DataProtectionChecks(
           unsynced += job.lastSync() == 0 ? 1 : 0;
           oldest = job.lastSync() == 0 ? oldest : Math.min(oldest, job.lastSync());
           problem(job, offline, now)
-              .ifPresent(
-                  finding ->
-                      findings.add(
-                          finding
-                              .about(Finding.VMID, job.vmid())
-                              .about(Finding.JOB, job.id())
-                              .about(Finding.NODE, node.getKey())
-                              .causedBy(
-                                  QuorumChecks.offline(job.target()),
-                                  LostDiskFindings.id(job.vmid()))));
+              .ifPresent(finding ->
+                  findings.add(
+                      finding
+                          .about(Finding.VMID, job.vmid())
+                          .about(Finding.JOB, job.id())
+                          .about(Finding.NODE, node.getKey())
+                          .causedBy(
+                              QuorumChecks.offline(job.target()),
+                              LostDiskFindings.id(job.vmid()))));
         }
       }
     }

@@ -72,13 +72,12 @@ public record DatastoreCheck(
               Stream.concat(unreadable(state).stream(), configuration(state, jobs).stream()),
               state.jobs().stream().flatMap(job -> job(state, job).stream()))
           .map(finding -> finding.causedBy("storages/" + state.instance().id()))
-          .map(
-              finding ->
-                  state
-                      .instance()
-                      .node()
-                      .map(node -> finding.causedBy(QuorumChecks.offline(node)))
-                      .orElse(finding))
+          .map(finding ->
+              state
+                  .instance()
+                  .node()
+                  .map(node -> finding.causedBy(QuorumChecks.offline(node)))
+                  .orElse(finding))
           .forEach(own::add);
       for (Finding finding : own) {
         Finding named = finding.about(Finding.STORAGE, state.instance().id());
@@ -126,34 +125,30 @@ public record DatastoreCheck(
         .filter(run -> !run.error().isEmpty())
         .findFirst()
         .map(run -> DatastoreFindings.configurationFailed(state, run))
-        .or(
-            () ->
-                runs.stream()
-                    .filter(run -> run.time().isBefore(late))
-                    .findFirst()
-                    .map(
-                        run ->
-                            DatastoreFindings.configurationOverdue(state, run)
-                                .notifiedAfter(CATCH_UP)));
+        .or(() ->
+            runs.stream()
+                .filter(run -> run.time().isBefore(late))
+                .findFirst()
+                .map(run ->
+                    DatastoreFindings.configurationOverdue(state, run).notifiedAfter(CATCH_UP)));
   }
 
   private static Optional<Finding> unreadable(DatastoreState state) {
     return state
         .record()
         .unreadable()
-        .map(
-            reason ->
-                Finding.warning(
-                        DatastoreFindings.id(state, "unreadable"),
-                        Message.of(
-                            "finding.datastores.unreadable",
-                            "the backups in {datastore} cannot be examined: {reason}",
-                            state.instance().label(),
-                            reason),
-                        Message.of(
-                            "remedy.datastores.unreadable",
-                            "Check that its file system is mounted, and that root can read and write its directory."))
-                    .notifiedAfter(CATCH_UP));
+        .map(reason ->
+            Finding.warning(
+                    DatastoreFindings.id(state, "unreadable"),
+                    Message.of(
+                        "finding.datastores.unreadable",
+                        "the backups in {datastore} cannot be examined: {reason}",
+                        state.instance().label(),
+                        reason),
+                    Message.of(
+                        "remedy.datastores.unreadable",
+                        "Check that its file system is mounted, and that root can read and write its directory."))
+                .notifiedAfter(CATCH_UP));
   }
 
   private static Optional<Finding> job(DatastoreState state, MaintenanceJob job) {
@@ -170,20 +165,19 @@ public record DatastoreCheck(
         Duration.ofSeconds(
             running.map(run -> state.now().getEpochSecond() - run.starttime()).orElse(0L));
     if (elapsed.compareTo(LONGEST_RUN) > 0) {
-      return running.map(
-          run ->
-              Finding.warning(
-                  id,
-                  Message.of(
-                      "finding.datastores.job-slow",
-                      "the {job} of {datastore} has been running for {time}",
-                      job.label(),
-                      instance.label(),
-                      Words.period(elapsed)),
-                  Message.of(
-                      "remedy.datastores.job-slow",
-                      "Read its task log on node {node}. If it does not advance, check the datastore's disks or server.",
-                      run.node())));
+      return running.map(run ->
+          Finding.warning(
+              id,
+              Message.of(
+                  "finding.datastores.job-slow",
+                  "the {job} of {datastore} has been running for {time}",
+                  job.label(),
+                  instance.label(),
+                  Words.period(elapsed)),
+              Message.of(
+                  "remedy.datastores.job-slow",
+                  "Read its task log on node {node}. If it does not advance, check the datastore's disks or server.",
+                  run.node())));
     }
     Optional<Message> error = state.record().job(job).last().flatMap(MaintenanceRun::error);
     if (error.isPresent()) {
@@ -204,21 +198,20 @@ public record DatastoreCheck(
     return state
         .next(job)
         .filter(due -> running.isEmpty() && state.now().isAfter(due.plus(START_GRACE)))
-        .map(
-            due ->
-                Finding.warning(
-                        id,
-                        Message.of(
-                            "finding.datastores.job-overdue",
-                            "the {job} of {datastore} that was due at {time} has not run",
-                            job.label(),
-                            instance.label(),
-                            Words.time(due.toEpochMilli(), ZoneId.systemDefault())),
-                        Message.of(
-                            "remedy.datastores.job-overdue",
-                            "It runs as soon as a node with quorum can access the datastore. Check 'pvesm status', or run '{command}'.",
-                            command))
-                    .causedBy(DatastoreFindings.id(state, "unreadable"))
-                    .notifiedAfter(CATCH_UP));
+        .map(due ->
+            Finding.warning(
+                    id,
+                    Message.of(
+                        "finding.datastores.job-overdue",
+                        "the {job} of {datastore} that was due at {time} has not run",
+                        job.label(),
+                        instance.label(),
+                        Words.time(due.toEpochMilli(), ZoneId.systemDefault())),
+                    Message.of(
+                        "remedy.datastores.job-overdue",
+                        "It runs as soon as a node with quorum can access the datastore. Check 'pvesm status', or run '{command}'.",
+                        command))
+                .causedBy(DatastoreFindings.id(state, "unreadable"))
+                .notifiedAfter(CATCH_UP));
   }
 }

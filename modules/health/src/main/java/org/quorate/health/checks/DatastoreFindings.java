@@ -42,29 +42,27 @@ final class DatastoreFindings {
     // By ID: a mismatch is in the guest's record, and in the manifest while that backup exists.
     Map<String, Finding> findings = new LinkedHashMap<>();
     Consumer<Finding> add = finding -> findings.put(finding.id(), finding);
-    tracking.forEach(
-        (guest, record) ->
-            record.missed().stream()
-                .filter(write -> wasFoundLatelyIn(state, write))
-                .forEach(write -> add.accept(mismatch(state, guest, write))));
+    tracking.forEach((guest, record) ->
+        record.missed().stream()
+            .filter(write -> wasFoundLatelyIn(state, write))
+            .forEach(write -> add.accept(mismatch(state, guest, write))));
     state
         .record()
         .survey()
-        .ifPresent(
-            survey -> {
-              for (DatastoreSurvey.Problem problem : survey.problems()) {
-                BackupId.parse(problem.backup())
-                    .ifPresent(backup -> add.accept(of(state, problem, backup)));
-              }
-              for (DatastoreSurvey.Suspects suspects : survey.suspects()) {
-                BackupId.parse(suspects.backup())
-                    .ifPresent(backup -> add.accept(suspect(state, suspects, backup)));
-              }
-              survey.writers().forEach(writer -> add.accept(unfinished(state, writer)));
-              if (!survey.unaccounted().isEmpty()) {
-                add.accept(unaccounted(state, survey.unaccounted()));
-              }
-            });
+        .ifPresent(survey -> {
+          for (DatastoreSurvey.Problem problem : survey.problems()) {
+            BackupId.parse(problem.backup())
+                .ifPresent(backup -> add.accept(of(state, problem, backup)));
+          }
+          for (DatastoreSurvey.Suspects suspects : survey.suspects()) {
+            BackupId.parse(suspects.backup())
+                .ifPresent(backup -> add.accept(suspect(state, suspects, backup)));
+          }
+          survey.writers().forEach(writer -> add.accept(unfinished(state, writer)));
+          if (!survey.unaccounted().isEmpty()) {
+            add.accept(unaccounted(state, survey.unaccounted()));
+          }
+        });
     return List.copyOf(findings.values());
   }
 
@@ -241,13 +239,11 @@ final class DatastoreFindings {
                 restore.percent(),
                 restore
                     .error()
-                    .orElseGet(
-                        () ->
-                            Message.of(
-                                "health.datastores.no-progress",
-                                "no progress since {time}",
-                                Words.time(
-                                    restore.lastProgress() * 1000, ZoneId.systemDefault())))),
+                    .orElseGet(() ->
+                        Message.of(
+                            "health.datastores.no-progress",
+                            "no progress since {time}",
+                            Words.time(restore.lastProgress() * 1000, ZoneId.systemDefault())))),
             Message.of(
                 "remedy.datastores.live-restore",
                 "The VM cannot read what is not restored yet; its writes are kept. Check the datastore and the VM's storage, then run 'qm live-restore resume {vmid}' on node {node}.",

@@ -33,12 +33,11 @@ public record FencingChecks(ClusterFacts cluster) {
       cluster
           .published(node, WatchdogState.KEY)
           .filter(state -> !WatchdogState.isUnused(state))
-          .ifPresent(
-              state -> {
-                checked.add(node);
-                watchdog(node, state, devices.canFence(node))
-                    .ifPresent(finding -> findings.add(finding.about(Finding.NODE, node)));
-              });
+          .ifPresent(state -> {
+            checked.add(node);
+            watchdog(node, state, devices.canFence(node))
+                .ifPresent(finding -> findings.add(finding.about(Finding.NODE, node)));
+          });
     }
     return CheckOutcome.of(Message.of("health.watchdogs.ok", "every node can be fenced"), findings)
         .without(cluster.except(checked));
@@ -82,19 +81,18 @@ public record FencingChecks(ClusterFacts cluster) {
         count++;
         device
             .trouble()
-            .ifPresent(
-                trouble -> {
-                  findings.add(
-                      Finding.of(
-                              device.isDefective() ? HealthStatus.CRITICAL : HealthStatus.WARNING,
-                              "fence-devices/" + node + ":" + device.name(),
-                              Message.of("finding.fence-devices", "{problem}", trouble.problem()),
-                              Words.asSentence(trouble.remedy()))
-                          .about(Finding.NODE, node)
-                          .causedBy(QuorumChecks.offline(node))
-                          .notifiedAfter(
-                              Duration.ofMinutes(2))); // a new device is checked within seconds
-                });
+            .ifPresent(trouble -> {
+              findings.add(
+                  Finding.of(
+                          device.isDefective() ? HealthStatus.CRITICAL : HealthStatus.WARNING,
+                          "fence-devices/" + node + ":" + device.name(),
+                          Message.of("finding.fence-devices", "{problem}", trouble.problem()),
+                          Words.asSentence(trouble.remedy()))
+                      .about(Finding.NODE, node)
+                      .causedBy(QuorumChecks.offline(node))
+                      .notifiedAfter(
+                          Duration.ofMinutes(2))); // a new device is checked within seconds
+            });
       }
     }
     return count == 0

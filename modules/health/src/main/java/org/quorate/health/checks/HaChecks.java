@@ -100,19 +100,18 @@ public record HaChecks(
       HaDownRow row, ManagerStatus manager, ClusterInfo info) {
     ServiceId sid = row.sid();
     return Displacement.waiting(manager, sid)
-        .map(
-            _ ->
-                about(
-                        row.sid(),
-                        Finding.warning(
-                            "ha/" + sid,
-                            Message.of("finding.ha.displaced", "{sid} {reason}", sid, row.reason()),
-                            Message.of(
-                                "remedy.ha.displaced",
-                                "It is expendable, and starts when a node has room. Run 'ha-manager why {sid}' for the reason.",
-                                sid)))
-                    .causedBy(QuorumChecks.offlineOrSick(info, row.head().node().value()))
-                    .notifiedAfter(Duration.ofMinutes(2)));
+        .map(_ ->
+            about(
+                    row.sid(),
+                    Finding.warning(
+                        "ha/" + sid,
+                        Message.of("finding.ha.displaced", "{sid} {reason}", sid, row.reason()),
+                        Message.of(
+                            "remedy.ha.displaced",
+                            "It is expendable, and starts when a node has room. Run 'ha-manager why {sid}' for the reason.",
+                            sid)))
+                .causedBy(QuorumChecks.offlineOrSick(info, row.head().node().value()))
+                .notifiedAfter(Duration.ofMinutes(2)));
   }
 
   /** It needs a decision of its own, so the failure of its node does not stand for it. */
@@ -300,22 +299,21 @@ public record HaChecks(
     List<Finding> findings = new ArrayList<>();
     for (ServiceId sid : new TreeSet<>(situation.services().keySet())) {
       FailoverLimits.reason(situation, sid)
-          .ifPresent(
-              why ->
-                  findings.add(
-                      Finding.warning(
-                              "failover/guest:" + sid,
-                              Message.of(
-                                  "finding.failover.guest",
-                                  "{sid} cannot fail over: {reason}",
-                                  sid,
-                                  why),
-                              Message.of(
-                                  "remedy.failover.guest",
-                                  "Run 'ha-manager why {sid}' for details.",
-                                  sid))
-                          .about(Finding.VMID, sid.name())
-                          .notifiedAfter(Duration.ofMinutes(30)))); // a new replica takes a while
+          .ifPresent(why ->
+              findings.add(
+                  Finding.warning(
+                          "failover/guest:" + sid,
+                          Message.of(
+                              "finding.failover.guest",
+                              "{sid} cannot fail over: {reason}",
+                              sid,
+                              why),
+                          Message.of(
+                              "remedy.failover.guest",
+                              "Run 'ha-manager why {sid}' for details.",
+                              sid))
+                      .about(Finding.VMID, sid.name())
+                      .notifiedAfter(Duration.ofMinutes(30)))); // a new replica takes a while
     }
     CapacityReport room = capacity.call();
     if (room.absorbs() == 0 || !room.kept()) {

@@ -45,19 +45,18 @@ public record HostChecks(ClusterFacts cluster, Supplier<SortedMap<NodeName, Cloc
     measured.keySet().retainAll(cluster.members());
     List<Finding> findings =
         ClockFinding.of(self, measured).stream()
-            .map(
-                clock ->
-                    Finding.of(
-                            clock.level() == ClockOffset.Level.ERROR
-                                ? HealthStatus.CRITICAL
-                                : HealthStatus.WARNING,
-                            "clocks/" + clock.node(),
-                            clock.problem(),
-                            Message.of(
-                                "remedy.clocks",
-                                "Enable NTP on that node ('timedatectl set-ntp true')."))
-                        .about(Finding.NODE, clock.node())
-                        .notifiedAfter(Duration.ofMinutes(2))) // NTP corrects a clock after a boot
+            .map(clock ->
+                Finding.of(
+                        clock.level() == ClockOffset.Level.ERROR
+                            ? HealthStatus.CRITICAL
+                            : HealthStatus.WARNING,
+                        "clocks/" + clock.node(),
+                        clock.problem(),
+                        Message.of(
+                            "remedy.clocks",
+                            "Enable NTP on that node ('timedatectl set-ntp true')."))
+                    .about(Finding.NODE, clock.node())
+                    .notifiedAfter(Duration.ofMinutes(2))) // NTP corrects a clock after a boot
             .toList();
     SortedSet<NodeName> unmeasured = cluster.except(measured.keySet());
     unmeasured.remove(self);
@@ -77,23 +76,22 @@ public record HostChecks(ClusterFacts cluster, Supplier<SortedMap<NodeName, Cloc
   public CheckOutcome names() {
     SortedMap<NodeName, Message> problems = cluster.reported(NodeReport::nameProblem);
     List<Finding> findings = new ArrayList<>();
-    problems.forEach(
-        (node, problem) -> {
-          if (!problem.isEmpty()) {
-            findings.add(
-                Finding.warning(
-                        "names/" + node,
-                        Message.of(
-                            "finding.names",
-                            "the name of node {node} {problem} on that node",
-                            node,
-                            problem),
-                        Message.of(
-                            "remedy.names",
-                            "Add its management address and its name to /etc/hosts on that node."))
-                    .about(Finding.NODE, node));
-          }
-        });
+    problems.forEach((node, problem) -> {
+      if (!problem.isEmpty()) {
+        findings.add(
+            Finding.warning(
+                    "names/" + node,
+                    Message.of(
+                        "finding.names",
+                        "the name of node {node} {problem} on that node",
+                        node,
+                        problem),
+                    Message.of(
+                        "remedy.names",
+                        "Add its management address and its name to /etc/hosts on that node."))
+                .about(Finding.NODE, node));
+      }
+    });
     return CheckOutcome.of(
             Message.of("health.names.ok", "each node resolves its own name"), findings)
         .without(cluster.except(problems.keySet()));
@@ -101,35 +99,29 @@ public record HostChecks(ClusterFacts cluster, Supplier<SortedMap<NodeName, Cloc
 
   public CheckOutcome versions() {
     SortedMap<NodeName, NodeReport> reports =
-        cluster.reported(
-            report ->
-                Optional.of(report)
-                    .filter(
-                        _ ->
-                            report.installedVersion().isPresent()
-                                && report.rebootReason().isPresent()));
+        cluster.reported(report ->
+            Optional.of(report)
+                .filter(_ ->
+                    report.installedVersion().isPresent() && report.rebootReason().isPresent()));
     SortedMap<String, List<NodeName>> running = new TreeMap<>();
     List<Finding> findings = new ArrayList<>();
-    reports.forEach(
-        (node, report) -> {
-          running.computeIfAbsent(report.runningVersion(), _ -> new ArrayList<>()).add(node);
-          pending(node, report)
-              .ifPresent(
-                  finding ->
-                      findings.add(finding.about(Finding.NODE, node).notifiedAfter(UPDATE_TIME)));
-        });
+    reports.forEach((node, report) -> {
+      running.computeIfAbsent(report.runningVersion(), _ -> new ArrayList<>()).add(node);
+      pending(node, report)
+          .ifPresent(finding ->
+              findings.add(finding.about(Finding.NODE, node).notifiedAfter(UPDATE_TIME)));
+    });
     if (running.size() > 1) {
       Message versions =
           Message.joined(
               "; ",
               running.entrySet().stream()
-                  .map(
-                      one ->
-                          Message.of(
-                              "health.versions.on-nodes",
-                              "{version} on {nodes}",
-                              version(one.getKey()),
-                              Words.listed(one.getValue())))
+                  .map(one ->
+                      Message.of(
+                          "health.versions.on-nodes",
+                          "{version} on {nodes}",
+                          version(one.getKey()),
+                          Words.listed(one.getValue())))
                   .toList());
       findings.add(
           Finding.warning(
@@ -172,20 +164,19 @@ public record HostChecks(ClusterFacts cluster, Supplier<SortedMap<NodeName, Cloc
     return report
         .installedVersion()
         .filter(installed -> !installed.equals(report.runningVersion()))
-        .map(
-            installed ->
-                Finding.warning(
-                        "versions/restart:" + node,
-                        Message.of(
-                            "finding.versions.restart",
-                            "node {node} runs version {running}, but {installed} is installed",
-                            node,
-                            report.runningVersion(),
-                            installed),
-                        Message.of(
-                            "remedy.versions.restart",
-                            "Finish the upgrade on that node with 'dpkg --configure -a', or restart quorate-api."))
-                    .causedBy("applied/daemons:" + node));
+        .map(installed ->
+            Finding.warning(
+                    "versions/restart:" + node,
+                    Message.of(
+                        "finding.versions.restart",
+                        "node {node} runs version {running}, but {installed} is installed",
+                        node,
+                        report.runningVersion(),
+                        installed),
+                    Message.of(
+                        "remedy.versions.restart",
+                        "Finish the upgrade on that node with 'dpkg --configure -a', or restart quorate-api."))
+                .causedBy("applied/daemons:" + node));
   }
 
   public CheckOutcome certificates() throws IOException {

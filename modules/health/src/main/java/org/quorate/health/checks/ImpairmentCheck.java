@@ -66,17 +66,16 @@ public record ImpairmentCheck(ClusterFacts cluster) {
     return entry.worn().stream()
         .map(SensorTexts::parse)
         .reduce((some, next) -> some.then(", ", next))
-        .map(
-            parts ->
-                Finding.warning(
-                        "impairments/wear:" + entry.node(),
-                        Message.of(
-                            "finding.impairments.wear",
-                            "node {node} has worn-out parts: {parts}",
-                            entry.node(),
-                            parts),
-                        Message.of("remedy.impairments.wear", "Plan their replacement."))
-                    .about(Finding.NODE, new NodeName(entry.node())));
+        .map(parts ->
+            Finding.warning(
+                    "impairments/wear:" + entry.node(),
+                    Message.of(
+                        "finding.impairments.wear",
+                        "node {node} has worn-out parts: {parts}",
+                        entry.node(),
+                        parts),
+                    Message.of("remedy.impairments.wear", "Plan their replacement."))
+                .about(Finding.NODE, new NodeName(entry.node())));
   }
 
   /** A confirmed fault that can no longer be measured is suspected again, but has not ended. */
@@ -185,14 +184,13 @@ public record ImpairmentCheck(ClusterFacts cluster) {
     Set<Message> parts = new LinkedHashSet<>();
     for (NodeEntry node : overview.nodes()) {
       node.impairments()
-          .forEach(
-              fault ->
-                  parts.add(
-                      Message.of(
-                          "health.impairments.node",
-                          "node {node} {fault}",
-                          node.node(),
-                          brief(fault.impairment()))));
+          .forEach(fault ->
+              parts.add(
+                  Message.of(
+                      "health.impairments.node",
+                      "node {node} {fault}",
+                      node.node(),
+                      brief(fault.impairment()))));
     }
     if (parts.isEmpty()) {
       parts.add(Message.of("health.impairments.ok", "no node reports an impairment"));

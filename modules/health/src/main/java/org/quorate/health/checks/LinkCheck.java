@@ -44,18 +44,17 @@ public record LinkCheck(ClusterFacts cluster) {
     List<Path> paths = new ArrayList<>();
     cluster
         .reported(NodeReport::links)
-        .forEach(
-            (from, links) -> {
-              for (NodeReport.PeerLink link : links) {
-                NodeName to = members.get(link.peerId());
-                // A member has a working link, so a report without one is from before it joined.
-                if (to != null
-                    && links.stream()
-                        .anyMatch(any -> any.peerId() == link.peerId() && any.connected())) {
-                  paths.add(new Path(link.link(), from, to, link.connected(), link.latencyMs()));
-                }
-              }
-            });
+        .forEach((from, links) -> {
+          for (NodeReport.PeerLink link : links) {
+            NodeName to = members.get(link.peerId());
+            // A member has a working link, so a report without one is from before it joined.
+            if (to != null
+                && links.stream()
+                    .anyMatch(any -> any.peerId() == link.peerId() && any.connected())) {
+              paths.add(new Path(link.link(), from, to, link.connected(), link.latencyMs()));
+            }
+          }
+        });
     return paths;
   }
 
@@ -67,13 +66,12 @@ public record LinkCheck(ClusterFacts cluster) {
         paths().stream()
             .collect(Collectors.groupingBy(Path::link, TreeMap::new, Collectors.toList()));
     List<Finding> findings = new ArrayList<>();
-    links.forEach(
-        (link, paths) -> {
-          List<Path> down = paths.stream().filter(path -> !path.connected()).toList();
-          if (!down.isEmpty()) {
-            findings.add(finding(link, down));
-          }
-        });
+    links.forEach((link, paths) -> {
+      List<Path> down = paths.stream().filter(path -> !path.connected()).toList();
+      if (!down.isEmpty()) {
+        findings.add(finding(link, down));
+      }
+    });
     LinkAdvice advice = new LinkAdvice(cluster.reported(NodeReport::interfaces));
     advice.sharedDevices().forEach(shared -> findings.add(finding(shared)));
     // Corosync lists no link to a peer that it cannot query.
@@ -106,10 +104,8 @@ public record LinkCheck(ClusterFacts cluster) {
     down.forEach(path -> involved.addAll(List.of(path.from(), path.to())));
     List<NodeName> common =
         involved.stream()
-            .filter(
-                node ->
-                    down.stream()
-                        .allMatch(path -> path.from().equals(node) || path.to().equals(node)))
+            .filter(node ->
+                down.stream().allMatch(path -> path.from().equals(node) || path.to().equals(node)))
             .toList();
 
     Finding finding =

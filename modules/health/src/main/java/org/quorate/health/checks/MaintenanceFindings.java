@@ -64,11 +64,10 @@ record MaintenanceFindings(ClusterFacts cluster) {
   /** What an offline node last reported is outdated. */
   private List<RemainingGuest> staying(NodeName node, List<HaStatusRow> status) {
     return status.stream()
-        .flatMap(
-            any ->
-                any instanceof HaDaemonRow row && node.equals(row.head().node())
-                    ? Stream.ofNullable(row.guestsLeft())
-                    : Stream.empty())
+        .flatMap(any ->
+            any instanceof HaDaemonRow row && node.equals(row.head().node())
+                ? Stream.ofNullable(row.guestsLeft())
+                : Stream.empty())
         .flatMap(List::stream)
         .filter(guest -> guest.stays() && cluster.members().contains(node))
         .toList();

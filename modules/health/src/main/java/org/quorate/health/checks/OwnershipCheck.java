@@ -46,10 +46,9 @@ public record OwnershipCheck(ClusterFacts cluster) {
   /** The guests that are down here because another cluster has them. */
   Set<String> away() throws IOException {
     return ClaimStore.statuses(cluster.ha().tree()).stream()
-        .filter(
-            claim ->
-                claim.state() == ClaimStatus.State.STANDBY
-                    || claim.state() == ClaimStatus.State.SUPERSEDED)
+        .filter(claim ->
+            claim.state() == ClaimStatus.State.STANDBY
+                || claim.state() == ClaimStatus.State.SUPERSEDED)
         .map(claim -> Integer.toString(claim.vmid()))
         .collect(Collectors.toSet());
   }

@@ -221,22 +221,14 @@ public record QuorumChecks(ClusterFacts cluster) {
   /** A vote that a member has not reported does not count. */
   private boolean witnessVotes() {
     return cluster.members().stream()
-        .allMatch(
-            node ->
-                cluster
-                    .published(node, ConfiguredVotes.WITNESS_KEY)
-                    .filter(Flag::isOn)
-                    .isPresent());
+        .allMatch(node ->
+            cluster.published(node, ConfiguredVotes.WITNESS_KEY).filter(Flag::isOn).isPresent());
   }
 
   private List<NodeName> withoutWitness() {
     return cluster.members().stream()
-        .filter(
-            node ->
-                cluster
-                    .published(node, ConfiguredVotes.WITNESS_KEY)
-                    .filter(Flag::isOff)
-                    .isPresent())
+        .filter(node ->
+            cluster.published(node, ConfiguredVotes.WITNESS_KEY).filter(Flag::isOff).isPresent())
         .toList();
   }
 

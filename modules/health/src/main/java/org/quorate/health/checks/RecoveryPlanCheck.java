@@ -104,38 +104,36 @@ public record RecoveryPlanCheck(Callable<List<PlanStatus>> plans) {
 
   private static void addRuns(PlanStatus plan, List<Finding> findings) {
     plan.interrupted()
-        .ifPresent(
-            run ->
-                findings.add(
-                    Finding.warning(
-                        id(plan, "interrupted"),
-                        Message.of(
-                            "finding.recovery-plans.interrupted",
-                            "a {kind} of recovery plan '{plan}' was interrupted by the failure of node '{node}', and its guests may be stopped",
-                            run.kind(),
-                            plan.plan(),
-                            run.node()),
-                        Message.of(
-                            "remedy.recovery-plans.interrupted",
-                            "It is completed or rolled back when the node returns. To complete it now, run 'quorate recovery {command} {plan}'.",
-                            run.completedBy(),
-                            plan.plan()))));
+        .ifPresent(run ->
+            findings.add(
+                Finding.warning(
+                    id(plan, "interrupted"),
+                    Message.of(
+                        "finding.recovery-plans.interrupted",
+                        "a {kind} of recovery plan '{plan}' was interrupted by the failure of node '{node}', and its guests may be stopped",
+                        run.kind(),
+                        plan.plan(),
+                        run.node()),
+                    Message.of(
+                        "remedy.recovery-plans.interrupted",
+                        "It is completed or rolled back when the node returns. To complete it now, run 'quorate recovery {command} {plan}'.",
+                        run.completedBy(),
+                        plan.plan()))));
     plan.last(RunKind.TEST)
         .filter(test -> !test.passed())
-        .ifPresent(
-            test ->
-                findings.add(
-                    Finding.warning(
-                        id(plan, "test-failed"),
-                        Message.of(
-                            "finding.recovery-plans.test-failed",
-                            "the last test of recovery plan '{plan}' failed: {reason}",
-                            plan.plan(),
-                            test.error().orElse(Message.EMPTY)),
-                        Message.of(
-                            "remedy.recovery-plans.test-failed",
-                            "See 'quorate recovery show {plan}'. To inspect the copies, repeat the test with --keep.",
-                            plan.plan()))));
+        .ifPresent(test ->
+            findings.add(
+                Finding.warning(
+                    id(plan, "test-failed"),
+                    Message.of(
+                        "finding.recovery-plans.test-failed",
+                        "the last test of recovery plan '{plan}' failed: {reason}",
+                        plan.plan(),
+                        test.error().orElse(Message.EMPTY)),
+                    Message.of(
+                        "remedy.recovery-plans.test-failed",
+                        "See 'quorate recovery show {plan}'. To inspect the copies, repeat the test with --keep.",
+                        plan.plan()))));
     if (plan.testOverdue().isPresent()) {
       findings.add(
           Finding.warning(

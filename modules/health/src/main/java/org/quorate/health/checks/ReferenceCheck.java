@@ -52,16 +52,15 @@ public record ReferenceCheck(ClusterFacts cluster, SettingsAudit audit) {
         .forEach(group -> findings.add(ofGuests(group.getKey(), group.getValue())));
     others.entrySet().stream()
         .limit(FINDINGS_MAX)
-        .forEach(
-            one ->
-                findings.add(
-                    finding(
-                            Message.of("finding.references.entry", "{problem}", one.getKey()),
-                            Message.of(
-                                "remedy.references.entry",
-                                "Correct or remove the entry in /etc/pve/{file}.",
-                                one.getValue().file()))
-                        .about(Finding.ACCESS, String.join(" ", one.getValue().accessPaths()))));
+        .forEach(one ->
+            findings.add(
+                finding(
+                        Message.of("finding.references.entry", "{problem}", one.getKey()),
+                        Message.of(
+                            "remedy.references.entry",
+                            "Correct or remove the entry in /etc/pve/{file}.",
+                            one.getValue().file()))
+                    .about(Finding.ACCESS, String.join(" ", one.getValue().accessPaths()))));
     if (findings.size() < guests.size() + others.size()) {
       findings.add(
           finding(

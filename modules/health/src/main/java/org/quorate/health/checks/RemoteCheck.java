@@ -71,37 +71,35 @@ public record RemoteCheck(ClusterFacts cluster) {
     List<ProbeResult> failed = inState(remote, ProbeResult.State.UNREACHABLE);
     return failed.stream()
         .findFirst()
-        .map(
-            _ ->
-                Finding.warning(
-                        "remotes/unreachable:" + remote.remote(),
-                        Message.of(
-                            "finding.remotes.unreachable",
-                            "remote '{remote}' is unreachable from {nodes}",
-                            remote.remote(),
-                            Words.listed(failed.stream().map(ProbeResult::node).toList())),
-                        Message.of(
-                            "remedy.remotes.unreachable",
-                            "See the cause with 'quorate remote status'. Check the link, quorate-api on the remote's nodes, and that their firewall admits this cluster on the API port."))
-                    .notifiedAfter(LASTS));
+        .map(_ ->
+            Finding.warning(
+                    "remotes/unreachable:" + remote.remote(),
+                    Message.of(
+                        "finding.remotes.unreachable",
+                        "remote '{remote}' is unreachable from {nodes}",
+                        remote.remote(),
+                        Words.listed(failed.stream().map(ProbeResult::node).toList())),
+                    Message.of(
+                        "remedy.remotes.unreachable",
+                        "See the cause with 'quorate remote status'. Check the link, quorate-api on the remote's nodes, and that their firewall admits this cluster on the API port."))
+                .notifiedAfter(LASTS));
   }
 
   private static Optional<Finding> unusable(RemoteStatus remote) {
     return inState(remote, ProbeResult.State.UNUSABLE).stream()
         .findFirst()
-        .map(
-            probe ->
-                Finding.warning(
-                        "remotes/unusable:" + remote.remote(),
-                        Message.of(
-                            "finding.remotes.unusable",
-                            "guests cannot be sent to remote '{remote}'",
-                            remote.remote()),
-                        Message.of(
-                            "remedy.remotes.unusable",
-                            "Correct the cause: {cause}.",
-                            probe.error().orElse(Message.EMPTY)))
-                    .notifiedAfter(LASTS));
+        .map(probe ->
+            Finding.warning(
+                    "remotes/unusable:" + remote.remote(),
+                    Message.of(
+                        "finding.remotes.unusable",
+                        "guests cannot be sent to remote '{remote}'",
+                        remote.remote()),
+                    Message.of(
+                        "remedy.remotes.unusable",
+                        "Correct the cause: {cause}.",
+                        probe.error().orElse(Message.EMPTY)))
+                .notifiedAfter(LASTS));
   }
 
   /** Compares with the release of the node that probed, which differs during an update. */
@@ -109,20 +107,19 @@ public record RemoteCheck(ClusterFacts cluster) {
     return inState(remote, ProbeResult.State.OK).stream()
         .filter(probe -> !probe.version().equals(Optional.of(probe.ownVersion())))
         .findFirst()
-        .map(
-            probe ->
-                Finding.warning(
-                        "remotes/release:" + remote.remote(),
-                        Message.of(
-                            "finding.remotes.release",
-                            "remote '{remote}' runs Quorate {version}, but {node} runs {own}",
-                            remote.remote(),
-                            probe.version().orElse(""),
-                            probe.node(),
-                            probe.ownVersion()),
-                        Message.of(
-                            "remedy.remotes.release",
-                            "Update the older cluster. The releases are compatible, but the older one may refuse guests that use newer options."))
-                    .notifiedAfter(Duration.ofDays(1)));
+        .map(probe ->
+            Finding.warning(
+                    "remotes/release:" + remote.remote(),
+                    Message.of(
+                        "finding.remotes.release",
+                        "remote '{remote}' runs Quorate {version}, but {node} runs {own}",
+                        remote.remote(),
+                        probe.version().orElse(""),
+                        probe.node(),
+                        probe.ownVersion()),
+                    Message.of(
+                        "remedy.remotes.release",
+                        "Update the older cluster. The releases are compatible, but the older one may refuse guests that use newer options."))
+                .notifiedAfter(Duration.ofDays(1)));
   }
 }

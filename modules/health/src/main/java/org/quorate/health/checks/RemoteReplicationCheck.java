@@ -91,21 +91,19 @@ public record RemoteReplicationCheck(Callable<List<RemoteSyncRow>> syncs) {
   private static Finding finding(RemoteSyncRow row) {
     Message problem =
         row.error()
-            .map(
-                error ->
-                    Message.of(
-                        "finding.remote-replication.failed",
-                        "remote replication job {job} failed for guest {vmid}: {reason}",
-                        row.job(),
-                        row.guest(),
-                        error))
-            .orElseGet(
-                () ->
-                    Message.of(
-                        "finding.remote-replication.overdue",
-                        "remote replication job {job} is overdue for guest {vmid}",
-                        row.job(),
-                        row.guest()));
+            .map(error ->
+                Message.of(
+                    "finding.remote-replication.failed",
+                    "remote replication job {job} failed for guest {vmid}: {reason}",
+                    row.job(),
+                    row.guest(),
+                    error))
+            .orElseGet(() ->
+                Message.of(
+                    "finding.remote-replication.overdue",
+                    "remote replication job {job} is overdue for guest {vmid}",
+                    row.job(),
+                    row.guest()));
     return Finding.warning(
             "remote-replication/" + row.guest(),
             problem,

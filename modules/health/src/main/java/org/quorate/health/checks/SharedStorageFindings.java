@@ -38,15 +38,13 @@ final class SharedStorageFindings {
     SortedMap<String, SortedSet<NodeName>> missing = new TreeMap<>();
     Map<String, NodeObservation.Lack> lacks = new HashMap<>();
     nodes.keySet().retainAll(cluster.members());
-    nodes.forEach(
-        (node, seen) ->
-            seen.lacks().stream()
-                .filter(lack -> lack.differsFrom().isEmpty())
-                .forEach(
-                    lack -> {
-                      missing.computeIfAbsent(lack.volume(), _ -> new TreeSet<>()).add(node);
-                      lacks.put(lack.volume(), lack);
-                    }));
+    nodes.forEach((node, seen) ->
+        seen.lacks().stream()
+            .filter(lack -> lack.differsFrom().isEmpty())
+            .forEach(lack -> {
+              missing.computeIfAbsent(lack.volume(), _ -> new TreeSet<>()).add(node);
+              lacks.put(lack.volume(), lack);
+            }));
     missing.forEach(
         (volume, where) -> findings.add(missing(Objects.requireNonNull(lacks.get(volume)), where)));
     return findings;

@@ -45,31 +45,30 @@ public record StorageChecks(ClusterFacts cluster) {
       }
     }
     List<Finding> findings = new ArrayList<>();
-    unavailable.forEach(
-        (storage, nodes) -> {
-          Finding finding =
-              Finding.critical(
-                      "storages/" + storage,
-                      reasons.containsKey(storage)
-                          ? Message.of(
-                              "finding.storages.unavailable",
-                              "storage '{storage}' is unavailable on {nodes}: {reason}",
-                              storage,
-                              Words.listed(nodes),
-                              reasons.getOrDefault(storage, Message.EMPTY))
-                          : Message.of(
-                              "finding.storages.unavailable.no-reason",
-                              "storage '{storage}' is unavailable on {nodes}",
-                              storage,
-                              Words.listed(nodes)),
-                      Message.of(
-                          "remedy.storages.unavailable",
-                          "Run 'pvesm status' there, and check the storage's directory, or its server and network. If a node should not use it, set 'nodes' in its definition."))
-                  .about(Finding.STORAGE, storage)
-                  .notifiedAfter(Duration.ofMinutes(1)); // mounts take a while after a boot
-          finding = nodes.size() == 1 ? finding.about(Finding.NODE, nodes.first()) : finding;
-          findings.add(isCeph(storage) ? finding.causedBy("ceph/*") : finding);
-        });
+    unavailable.forEach((storage, nodes) -> {
+      Finding finding =
+          Finding.critical(
+                  "storages/" + storage,
+                  reasons.containsKey(storage)
+                      ? Message.of(
+                          "finding.storages.unavailable",
+                          "storage '{storage}' is unavailable on {nodes}: {reason}",
+                          storage,
+                          Words.listed(nodes),
+                          reasons.getOrDefault(storage, Message.EMPTY))
+                      : Message.of(
+                          "finding.storages.unavailable.no-reason",
+                          "storage '{storage}' is unavailable on {nodes}",
+                          storage,
+                          Words.listed(nodes)),
+                  Message.of(
+                      "remedy.storages.unavailable",
+                      "Run 'pvesm status' there, and check the storage's directory, or its server and network. If a node should not use it, set 'nodes' in its definition."))
+              .about(Finding.STORAGE, storage)
+              .notifiedAfter(Duration.ofMinutes(1)); // mounts take a while after a boot
+      finding = nodes.size() == 1 ? finding.about(Finding.NODE, nodes.first()) : finding;
+      findings.add(isCeph(storage) ? finding.causedBy("ceph/*") : finding);
+    });
     findings.addAll(LostDiskFindings.of(cluster));
     findings.addAll(SharedStorageFindings.of(cluster));
     return CheckOutcome.of(

@@ -24,12 +24,11 @@ public record DatastoreInstance(StorageDefinition storage, Optional<NodeName> no
   static List<DatastoreInstance> all(StorageConfig config, Collection<NodeName> nodes) {
     return config.storages().stream()
         .filter(storage -> storage.has(StorageTrait.DEDUPLICATED))
-        .flatMap(
-            storage ->
-                nodes.stream()
-                    .filter(node -> storage.nodes().isEmpty() || storage.nodes().contains(node))
-                    .map(node -> on(node, storage))
-                    .distinct())
+        .flatMap(storage ->
+            nodes.stream()
+                .filter(node -> storage.nodes().isEmpty() || storage.nodes().contains(node))
+                .map(node -> on(node, storage))
+                .distinct())
         .toList();
   }
 

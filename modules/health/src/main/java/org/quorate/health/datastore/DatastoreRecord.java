@@ -79,11 +79,10 @@ public record DatastoreRecord(
     JobHistory history = job(job);
     Instant last = Instant.ofEpochSecond(history.last().map(MaintenanceRun::endtime).orElse(since));
     return job.schedule(instance.storage())
-        .flatMap(
-            event ->
-                last.isAfter(now.plus(MAX_SKEW))
-                    ? Optional.of(now)
-                    : event.after(last, ZoneId.of(zone)));
+        .flatMap(event ->
+            last.isAfter(now.plus(MAX_SKEW))
+                ? Optional.of(now)
+                : event.after(last, ZoneId.of(zone)));
   }
 
   boolean isDue(DatastoreInstance instance, MaintenanceJob job, Instant now) {

@@ -70,15 +70,11 @@ final class DatastoreRecords {
   synchronized void save() throws IOException {
     List<Change> changes = List.copyOf(unsaved);
     if (!changes.isEmpty()) {
-      edit(
-          all ->
-              changes.forEach(
-                  change ->
-                      all.put(
-                          change.instance().key(),
-                          change
-                              .edit()
-                              .apply(new Content(all).of(change.instance(), clock.instant())))));
+      edit(all ->
+          changes.forEach(change ->
+              all.put(
+                  change.instance().key(),
+                  change.edit().apply(new Content(all).of(change.instance(), clock.instant())))));
       unsaved.removeAll(changes);
     }
   }

@@ -47,10 +47,8 @@ public record DatastoreState(
     return record
         .job(job)
         .begun()
-        .filter(
-            run ->
-                !run.interrupted()
-                    && nodes.stream().anyMatch(node -> node.value().equals(run.node())));
+        .filter(run ->
+            !run.interrupted() && nodes.stream().anyMatch(node -> node.value().equals(run.node())));
   }
 
   /** In the past if the job is due. */
@@ -74,10 +72,8 @@ public record DatastoreState(
         && history
             .last()
             .filter(run -> run.error().isPresent() && !run.upid().isEmpty())
-            .filter(
-                run ->
-                    now.getEpochSecond() - run.endtime()
-                        >= DatastoreRecord.REPEAT_DELAY.toSeconds())
+            .filter(run ->
+                now.getEpochSecond() - run.endtime() >= DatastoreRecord.REPEAT_DELAY.toSeconds())
             .map(run -> Upid.parse(run.upid()).node())
             .filter(node -> nodes.contains(node) && !able.contains(node))
             .isPresent();
@@ -95,9 +91,8 @@ public record DatastoreState(
   public boolean hasSuspendedJobs() {
     return readOnly()
         && Stream.of(MaintenanceJob.values())
-            .anyMatch(
-                job ->
-                    job.schedule(instance.storage()).isPresent()
-                        && (job == MaintenanceJob.SYNC || record.job(job).last().isPresent()));
+            .anyMatch(job ->
+                job.schedule(instance.storage()).isPresent()
+                    && (job == MaintenanceJob.SYNC || record.job(job).last().isPresent()));
   }
 }

@@ -75,10 +75,8 @@ public record DatastoreStates(
     for (DatastoreInstance instance : instances) {
       List<NodeName> able =
           online.stream()
-              .filter(
-                  node ->
-                      instance.isUsableOn(node)
-                          && available.containsKey(node + "/" + instance.id()))
+              .filter(node ->
+                  instance.isUsableOn(node) && available.containsKey(node + "/" + instance.id()))
               .toList();
       DatastoreRecord record = records.of(instance, now);
       Optional<StorageDefinition> target =
@@ -92,13 +90,12 @@ public record DatastoreStates(
               able,
               able.stream()
                   .filter(record::isWritableOn)
-                  .filter(
-                      node ->
-                          target
-                              .filter(one -> available.containsKey(node + "/" + one.id()))
-                              .map(one -> records.of(DatastoreInstance.on(node, one), now))
-                              .filter(other -> other.isWritableOn(node))
-                              .isPresent())
+                  .filter(node ->
+                      target
+                          .filter(one -> available.containsKey(node + "/" + one.id()))
+                          .map(one -> records.of(DatastoreInstance.on(node, one), now))
+                          .filter(other -> other.isWritableOn(node))
+                          .isPresent())
                   .toList(),
               able.stream().findFirst().map(node -> available.get(node + "/" + instance.id())),
               now));

@@ -55,15 +55,14 @@ public record DatastoreStatus(
         usage.flatMap(DatastoreUsage::deduplication),
         state.instance().syncTarget(),
         state.jobs().stream()
-            .map(
-                job ->
-                    new MaintenanceStatus(
-                        job,
-                        job.schedule(state.instance().storage()).map(CalendarEvent::toString),
-                        state.next(job).map(Instant::getEpochSecond),
-                        state.runner(job),
-                        state.running(job).map(JobHistory.Begun::upid),
-                        record.job(job).last()))
+            .map(job ->
+                new MaintenanceStatus(
+                    job,
+                    job.schedule(state.instance().storage()).map(CalendarEvent::toString),
+                    state.next(job).map(Instant::getEpochSecond),
+                    state.runner(job),
+                    state.running(job).map(JobHistory.Begun::upid),
+                    record.job(job).last()))
             .toList());
   }
 }

@@ -163,9 +163,8 @@ public record DatastoreSurvey(
             all.stream().filter(backup -> !backup.verified() && backup.damage().isEmpty()).count(),
         (int) problems.stream().filter(problem -> problem.kind() == Kind.BOOT_FAILED).count(),
         Stream.of(Kind.values())
-            .flatMap(
-                kind ->
-                    problems.stream().filter(problem -> problem.kind() == kind).limit(MAX_PROBLEMS))
+            .flatMap(kind ->
+                problems.stream().filter(problem -> problem.kind() == kind).limit(MAX_PROBLEMS))
             .toList(),
         store.writers().stream()
             .filter(writer -> now.getEpochSecond() - writer.started() > LONGEST_BACKUP.toSeconds())
@@ -174,14 +173,13 @@ public record DatastoreSurvey(
         newestConfigurations(listed, now),
         lastBoots(all),
         GarbageCollection.last(store)
-            .map(
-                last ->
-                    new DatastoreUsage(
-                        last.time(),
-                        last.logicalBytes(),
-                        last.bytes(),
-                        last.chunks(),
-                        last.removedBytes())),
+            .map(last ->
+                new DatastoreUsage(
+                    last.time(),
+                    last.logicalBytes(),
+                    last.bytes(),
+                    last.chunks(),
+                    last.removedBytes())),
         groups.values().stream()
             .flatMap(group -> suspectsOf(group).stream())
             .sorted(Comparator.comparing(found -> !found.newest()))
@@ -195,10 +193,8 @@ public record DatastoreSurvey(
     List<Examined> suspect = newestFirst.stream().filter(Examined::suspect).toList();
     return suspect.stream()
         .findFirst()
-        .map(
-            first ->
-                new Suspects(
-                    first.id().toString(), suspect.size(), newestFirst.getFirst().suspect()));
+        .map(first ->
+            new Suspects(first.id().toString(), suspect.size(), newestFirst.getFirst().suspect()));
   }
 
   private static Map<String, LastBoot> lastBoots(List<Examined> all) {
@@ -270,22 +266,20 @@ public record DatastoreSurvey(
                 .flatMap(backup -> backup.damage().map(why -> backup.problem(damage, why)).stream())
                 .findFirst(),
             newestFirst.stream()
-                .flatMap(
-                    backup ->
-                        backup
-                            .mismatch()
-                            .map(where -> backup.problem(Kind.BITMAP_MISMATCH, where))
-                            .stream())
+                .flatMap(backup ->
+                    backup
+                        .mismatch()
+                        .map(where -> backup.problem(Kind.BITMAP_MISMATCH, where))
+                        .stream())
                 .findFirst(),
             newestFirst.stream()
                 .filter(backup -> backup.boot().isPresent())
                 .findFirst()
-                .flatMap(
-                    backup ->
-                        backup
-                            .boot()
-                            .filter(test -> test.state() == BootTest.State.FAILED)
-                            .map(test -> backup.problem(Kind.BOOT_FAILED, test.reason()))))
+                .flatMap(backup ->
+                    backup
+                        .boot()
+                        .filter(test -> test.state() == BootTest.State.FAILED)
+                        .map(test -> backup.problem(Kind.BOOT_FAILED, test.reason()))))
         .flatMap(Optional::stream);
   }
 }

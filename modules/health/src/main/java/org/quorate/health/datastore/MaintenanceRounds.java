@@ -115,16 +115,15 @@ public final class MaintenanceRounds {
             || (periodic
                 && Duration.between(last.at(), state.now()).abs().compareTo(last.lifetime()) >= 0);
     if (due && surveying.add(id)) {
-      threads.execute(
-          () -> {
-            Duration lifetime = SURVEY_RETRY;
-            try {
-              lifetime = maintenance.survey(state.instance()) ? SURVEY_INTERVAL : SURVEY_RETRY;
-            } finally {
-              surveyed.put(id, new Surveyed(inputs, states.clock().instant(), lifetime));
-              surveying.remove(id);
-            }
-          });
+      threads.execute(() -> {
+        Duration lifetime = SURVEY_RETRY;
+        try {
+          lifetime = maintenance.survey(state.instance()) ? SURVEY_INTERVAL : SURVEY_RETRY;
+        } finally {
+          surveyed.put(id, new Surveyed(inputs, states.clock().instant(), lifetime));
+          surveying.remove(id);
+        }
+      });
     }
   }
 }

@@ -52,10 +52,9 @@ public record StalledRestores(List<Restore> restores) {
     StalledRestores stalled =
         new StalledRestores(
             unfinished.stream()
-                .filter(
-                    restore ->
-                        restore.error().isPresent()
-                            || now.getEpochSecond() - restore.lastProgress() > STALL.toSeconds())
+                .filter(restore ->
+                    restore.error().isPresent()
+                        || now.getEpochSecond() - restore.lastProgress() > STALL.toSeconds())
                 .limit(MAX_RESTORES)
                 .toList());
     return stalled.equals(of(cluster, node))

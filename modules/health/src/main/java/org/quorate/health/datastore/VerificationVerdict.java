@@ -35,13 +35,12 @@ final class VerificationVerdict {
     }
     return result.damaged().stream()
         .findFirst()
-        .map(
-            first ->
-                Message.of(
-                    "maintenance.damaged",
-                    "{count} {count|backup is|backups are} damaged; '{backup}': {reason}",
-                    result.damaged().size(),
-                    first.backup(),
-                    first.reason()));
+        .map(first ->
+            Message.of(
+                "maintenance.damaged",
+                "{count} {count|backup is|backups are} damaged; '{backup}': {reason}",
+                result.damaged().size(),
+                first.backup(),
+                first.reason()));
   }
 }

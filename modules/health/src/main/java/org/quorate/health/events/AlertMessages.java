@@ -49,10 +49,8 @@ record AlertMessages(NodeName node, HealthReport report, Instant now) {
     List<Alert> alerts = group.stream().map(Alerts.Raised::alert).toList();
     boolean error =
         alerts.stream()
-            .anyMatch(
-                alert ->
-                    alert.notified() == HealthStatus.CRITICAL
-                        || type(alert) == EventType.REPLICATION);
+            .anyMatch(alert ->
+                alert.notified() == HealthStatus.CRITICAL || type(alert) == EventType.REPLICATION);
     return notification(
         "raised",
         alerts,
@@ -64,12 +62,11 @@ record AlertMessages(NodeName node, HealthReport report, Instant now) {
   private Notification resolved(List<Alert> alerts) {
     String text =
         alerts.stream()
-            .map(
-                alert ->
-                    "Resolved after %s: %s\n"
-                        .formatted(
-                            Words.duration(Duration.ofMillis(alert.goneMs() - alert.sinceMs())),
-                            alert.title()))
+            .map(alert ->
+                "Resolved after %s: %s\n"
+                    .formatted(
+                        Words.duration(Duration.ofMillis(alert.goneMs() - alert.sinceMs())),
+                        alert.title()))
             .collect(Collectors.joining());
     return notification("resolved", alerts, Severity.NOTICE, "resolved: " + title(alerts), text);
   }

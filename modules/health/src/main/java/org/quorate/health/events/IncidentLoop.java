@@ -289,11 +289,10 @@ public final class IncidentLoop {
       case FAILED_OVER ->
           incident.guests().stream()
               .filter(guest -> Integer.toString(guest.vmid()).equals(event.subject()))
-              .forEach(
-                  guest ->
-                      clusterLog.accept(
-                          guest.dataLoss().isEmpty() ? Severity.WARNING : Severity.ERROR,
-                          text.guest(guest)));
+              .forEach(guest ->
+                  clusterLog.accept(
+                      guest.dataLoss().isEmpty() ? Severity.WARNING : Severity.ERROR,
+                      text.guest(guest)));
       case SETTLED ->
           post(
               event,
@@ -360,9 +359,8 @@ public final class IncidentLoop {
   private boolean isRecoveryFromAMember(PastDecision past) throws IOException {
     return DecisionText.isRecovery(past)
         && cluster.ha().managerStatus().unresponsive().stream()
-            .anyMatch(
-                from ->
-                    cluster.members().contains(from) && DecisionText.isRecoveryFrom(past, from));
+            .anyMatch(from ->
+                cluster.members().contains(from) && DecisionText.isRecoveryFrom(past, from));
   }
 
   private void reportDecisions(List<PastDecision> decisions, Incidents incidents, Instant now)

@@ -131,20 +131,18 @@ final class ObservedCluster implements IncidentFacts {
     List<Incident.AffectedGuest> affected = new ArrayList<>();
     new PublishedStatus(cluster.view())
         .guests(new NodeName(node))
-        .forEach(
-            (id, state) -> {
-              ReportedGuest row =
-                  id.matches("[0-9]{1,9}") ? guests().get(Integer.valueOf(id)) : null;
-              if (row != null && "running".equals(state.get("status"))) {
-                affected.add(
-                    Incident.AffectedGuest.down(
-                        row.type(),
-                        Integer.parseInt(id),
-                        Quoted.of(row.name()),
-                        node,
-                        !row.haState().isEmpty()));
-              }
-            });
+        .forEach((id, state) -> {
+          ReportedGuest row = id.matches("[0-9]{1,9}") ? guests().get(Integer.valueOf(id)) : null;
+          if (row != null && "running".equals(state.get("status"))) {
+            affected.add(
+                Incident.AffectedGuest.down(
+                    row.type(),
+                    Integer.parseInt(id),
+                    Quoted.of(row.name()),
+                    node,
+                    !row.haState().isEmpty()));
+          }
+        });
     affected.sort(Comparator.comparingInt(Incident.AffectedGuest::vmid));
     return affected;
   }
@@ -175,10 +173,9 @@ final class ObservedCluster implements IncidentFacts {
     return Optional.of(
         new LedgerView(
             entries.stream()
-                .map(
-                    entry ->
-                        new Incident.LedgerEntry(
-                            entry.wallMs(), entry.kind(), entry.by(), entry.detail()))
+                .map(entry ->
+                    new Incident.LedgerEntry(
+                        entry.wallMs(), entry.kind(), entry.by(), entry.detail()))
                 .toList(),
             proven == null ? "" : proven.proof(),
             proven == null ? 0 : proven.wallMs()));
@@ -187,57 +184,52 @@ final class ObservedCluster implements IncidentFacts {
   @Override
   public Optional<GuestStatus> guest(int vmid, long lostMs) {
     return Optional.ofNullable(guests().get(vmid))
-        .map(
-            row -> {
-              List<PastDecision> own =
-                  decisions().stream()
-                      .filter(
-                          past ->
-                              past.service().name().equals(Integer.toString(vmid))
-                                  && past.wallSeconds() * 1000 + DECISION_SLACK_MS >= lostMs)
-                      .toList();
-              long uptime =
-                  row.usage().uptime() instanceof Number seconds ? seconds.longValue() : 0;
-              String node = row.node().value();
-              // Until its daemon reports again, a rebooted node shows the status from before.
-              NodeName home = new NodeName(node);
-              boolean current = reporting().contains(home);
-              boolean runs =
-                  "running".equals(row.status())
-                      && !row.isHeld()
-                      && (current || cluster.hasNoReports(home));
-              return new GuestStatus(
-                  node,
-                  runs ? nowMs - uptime * 1000 : 0,
-                  "error".equals(row.haState()),
-                  own.stream()
-                      .filter(DecisionText::isRecovery)
-                      .mapToLong(past -> past.wallSeconds() * 1000)
-                      .findFirst()
-                      .orElse(0),
-                  own.stream()
-                      .filter(DecisionText::isFromReplica)
-                      .map(PastDecision::sentence)
-                      .findFirst()
-                      .orElse(""),
-                  !runs && !current && cluster.members().contains(home));
-            });
+        .map(row -> {
+          List<PastDecision> own =
+              decisions().stream()
+                  .filter(past ->
+                      past.service().name().equals(Integer.toString(vmid))
+                          && past.wallSeconds() * 1000 + DECISION_SLACK_MS >= lostMs)
+                  .toList();
+          long uptime = row.usage().uptime() instanceof Number seconds ? seconds.longValue() : 0;
+          String node = row.node().value();
+          // Until its daemon reports again, a rebooted node shows the status from before.
+          NodeName home = new NodeName(node);
+          boolean current = reporting().contains(home);
+          boolean runs =
+              "running".equals(row.status())
+                  && !row.isHeld()
+                  && (current || cluster.hasNoReports(home));
+          return new GuestStatus(
+              node,
+              runs ? nowMs - uptime * 1000 : 0,
+              "error".equals(row.haState()),
+              own.stream()
+                  .filter(DecisionText::isRecovery)
+                  .mapToLong(past -> past.wallSeconds() * 1000)
+                  .findFirst()
+                  .orElse(0),
+              own.stream()
+                  .filter(DecisionText::isFromReplica)
+                  .map(PastDecision::sentence)
+                  .findFirst()
+                  .orElse(""),
+              !runs && !current && cluster.members().contains(home));
+        });
   }
 
   @Override
   public List<Incident.DisplacedGuest> displaced(long lostMs) {
     return decisions().stream()
-        .filter(
-            past ->
-                DecisionText.isDisplacement(past)
-                    && VmId.isValid(past.service().name())
-                    && past.wallSeconds() * 1000 + DECISION_SLACK_MS >= lostMs)
-        .map(
-            past ->
-                new Incident.DisplacedGuest(
-                    past.service().toString(),
-                    Integer.parseInt(past.service().name()),
-                    past.sentence()))
+        .filter(past ->
+            DecisionText.isDisplacement(past)
+                && VmId.isValid(past.service().name())
+                && past.wallSeconds() * 1000 + DECISION_SLACK_MS >= lostMs)
+        .map(past ->
+            new Incident.DisplacedGuest(
+                past.service().toString(),
+                Integer.parseInt(past.service().name()),
+                past.sentence()))
         .toList();
   }
 
@@ -271,10 +263,8 @@ final class ObservedCluster implements IncidentFacts {
             cluster
                 .view()
                 .published(node, DecisionLogJson.KEY)
-                .map(
-                    value ->
-                        LOGS.of(
-                            ByteBuffer.wrap(value), _ -> List.copyOf(DecisionLogJson.parse(value))))
+                .map(value ->
+                    LOGS.of(ByteBuffer.wrap(value), _ -> List.copyOf(DecisionLogJson.parse(value))))
                 .orElse(List.of()));
   }
 }

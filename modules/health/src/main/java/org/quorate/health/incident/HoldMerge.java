@@ -66,14 +66,13 @@ final class HoldMerge {
             .anyMatch(other -> overlaps(hold, other.sinceMs(), other.endMs()))
         || incident.nodes().stream()
             .filter(node -> node.name().equals(hold.node()))
-            .anyMatch(
-                node ->
-                    overlaps(
-                        hold,
-                        node.lostMs(),
-                        node.returnedMs() == 0 && !incident.closed()
-                            ? hold.endMs()
-                            : node.returnedMs()));
+            .anyMatch(node ->
+                overlaps(
+                    hold,
+                    node.lostMs(),
+                    node.returnedMs() == 0 && !incident.closed()
+                        ? hold.endMs()
+                        : node.returnedMs()));
   }
 
   private static boolean overlaps(Incident.Hold hold, long fromMs, long toMs) {

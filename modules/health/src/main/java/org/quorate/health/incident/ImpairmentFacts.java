@@ -32,10 +32,9 @@ public record ImpairmentFacts(
   /** Whether the guest has failed over since that time. */
   boolean wasRecovered(ServiceId sid, long sinceMs) {
     return decisions.stream()
-        .anyMatch(
-            past ->
-                past.service().equals(sid)
-                    && past.wallSeconds() * 1000 >= sinceMs
-                    && DecisionText.isRecovery(past));
+        .anyMatch(past ->
+            past.service().equals(sid)
+                && past.wallSeconds() * 1000 >= sinceMs
+                && DecisionText.isRecovery(past));
   }
 }

@@ -33,14 +33,13 @@ public record IncidentText(Incident incident, ZoneId zone) {
 
   static {
     var unused =
-        READ_BACK.add(
-            values ->
-                Message.of(
-                    "incident.evidence.read-back",
-                    "{device}: {seen} of {needed}",
-                    values[0],
-                    values[1],
-                    values[2]));
+        READ_BACK.add(values ->
+            Message.of(
+                "incident.evidence.read-back",
+                "{device}: {seen} of {needed}",
+                values[0],
+                values[1],
+                values[2]));
   }
 
   private static Message seconds(long ms) {
@@ -62,14 +61,13 @@ public record IncidentText(Incident incident, ZoneId zone) {
         incident.guests().stream().filter(guest -> !guest.dataLoss().isEmpty()).count();
     incident
         .failoverMs()
-        .ifPresent(
-            ms ->
-                parts.add(
-                    Message.of(
-                        "incident.restarted",
-                        "HA restarted {n} {n|guest|guests} within {time}",
-                        recovered(),
-                        seconds(ms))));
+        .ifPresent(ms ->
+            parts.add(
+                Message.of(
+                    "incident.restarted",
+                    "HA restarted {n} {n|guest|guests} within {time}",
+                    recovered(),
+                    seconds(ms))));
     if (fromReplica > 0) {
       parts.add(
           Message.of("incident.from-replica", "{n} from a replica, with data loss", fromReplica));
@@ -291,16 +289,13 @@ public record IncidentText(Incident incident, ZoneId zone) {
     text.append("\nTimeline, from the failure:\n").append(new IncidentTimeline(incident).text());
     text.append("\nPhases:\n");
     phases()
-        .forEach(
-            (phase, ms) ->
-                text.append(
-                    "  %-10s %8s%s\n"
-                        .formatted(
-                            phase,
-                            seconds(ms),
-                            phase.equals("detection")
-                                ? "  (Corosync's timeouts; not measured)"
-                                : "")));
+        .forEach((phase, ms) ->
+            text.append(
+                "  %-10s %8s%s\n"
+                    .formatted(
+                        phase,
+                        seconds(ms),
+                        phase.equals("detection") ? "  (Corosync's timeouts; not measured)" : "")));
     text.append(
         incident.guests().isEmpty()
             ? "\nNo guest was running there.\n"

@@ -15,13 +15,12 @@ record IncidentTimeline(Incident incident) {
   String text() {
     return lines().stream()
         .sorted(Comparator.comparingLong(Line::timeMs))
-        .map(
-            line ->
-                String.format(
-                    Locale.ROOT,
-                    "  %+8.1f s  %s\n",
-                    (line.timeMs() - failedMs()) / 1000.0,
-                    line.sentence()))
+        .map(line ->
+            String.format(
+                Locale.ROOT,
+                "  %+8.1f s  %s\n",
+                (line.timeMs() - failedMs()) / 1000.0,
+                line.sentence()))
         .collect(Collectors.joining());
   }
 
@@ -46,22 +45,19 @@ record IncidentTimeline(Incident incident) {
     incident.nodes().forEach(node -> add(node, lines));
     incident
         .quorumLoss()
-        .ifPresent(
-            loss -> {
-              lines.add(
-                  new Line(loss.lostMs(), "Quorum was lost (reported by " + loss.witness() + ")"));
-              lines.add(new Line(loss.regainedMs(), "Quorum was regained"));
-            });
+        .ifPresent(loss -> {
+          lines.add(
+              new Line(loss.lostMs(), "Quorum was lost (reported by " + loss.witness() + ")"));
+          lines.add(new Line(loss.regainedMs(), "Quorum was regained"));
+        });
     incident.guests().stream()
         .filter(guest -> guest.managed() && guest.fate() == Incident.Fate.RESTARTED)
         .mapToLong(Incident.AffectedGuest::runningMs)
         .max()
-        .ifPresent(
-            last ->
-                lines.add(
-                    new Line(
-                        Math.max(last, incident.provenMs()),
-                        "The last recovered HA guest started")));
+        .ifPresent(last ->
+            lines.add(
+                new Line(
+                    Math.max(last, incident.provenMs()), "The last recovered HA guest started")));
     return lines;
   }
 

@@ -101,10 +101,9 @@ public record Incidents(
     return impairments.stream()
         .flatMap(one -> one.moves().stream())
         .filter(move -> move.sid().equals(past.service()) && timeMs >= move.orderedMs())
-        .anyMatch(
-            move ->
-                move.outcome() == ImpairmentIncident.Outcome.MOVING
-                    || timeMs <= Math.max(move.orderedMs(), move.arrivedMs()));
+        .anyMatch(move ->
+            move.outcome() == ImpairmentIncident.Outcome.MOVING
+                || timeMs <= Math.max(move.orderedMs(), move.arrivedMs()));
   }
 
   /** The confirmed incidents, oldest first. */
@@ -124,16 +123,15 @@ public record Incidents(
     }
     List<Incident> next = new ArrayList<>(HoldMerge.merged(reported, facts));
     new TreeMap<>(nodes)
-        .forEach(
-            (node, presence) -> {
-              if (presence != IncidentFacts.Presence.MEMBER && !isRecordedAsLost(next, node)) {
-                if (presence == IncidentFacts.Presence.PLANNED || planned.contains(node)) {
-                  stillPlanned.add(node);
-                } else {
-                  add(next, node, facts, nowMs);
-                }
-              }
-            });
+        .forEach((node, presence) -> {
+          if (presence != IncidentFacts.Presence.MEMBER && !isRecordedAsLost(next, node)) {
+            if (presence == IncidentFacts.Presence.PLANNED || planned.contains(node)) {
+              stillPlanned.add(node);
+            } else {
+              add(next, node, facts, nowMs);
+            }
+          }
+        });
     List<Event> events = new ArrayList<>();
     List<Incident> followed = new ArrayList<>();
     int last = lastNumber();
@@ -159,9 +157,8 @@ public record Incidents(
     return incidents.stream()
         .filter(incident -> !incident.closed())
         .flatMap(incident -> incident.guests().stream())
-        .anyMatch(
-            guest ->
-                Integer.toString(guest.vmid()).equals(vmid) && guest.dataLoss().equals(dataLoss));
+        .anyMatch(guest ->
+            Integer.toString(guest.vmid()).equals(vmid) && guest.dataLoss().equals(dataLoss));
   }
 
   private static boolean isRecordedAsLost(List<Incident> incidents, String node) {
@@ -213,13 +210,9 @@ public record Incidents(
         before.number() > 0 || before.quorumLoss().isPresent() || !before.holds().isEmpty();
     List<Incident.LostNode> nodes =
         before.nodes().stream()
-            .map(
-                node ->
-                    follow(
-                        node,
-                        presence.get(node.name()) == IncidentFacts.Presence.MEMBER,
-                        facts,
-                        nowMs))
+            .map(node ->
+                follow(
+                    node, presence.get(node.name()) == IncidentFacts.Presence.MEMBER, facts, nowMs))
             // A node that returns before the incident is confirmed is no part of it.
             .filter(node -> certain || node.returnedMs() == 0 || node.provenMs() != 0)
             .toList();
@@ -231,13 +224,11 @@ public record Incidents(
             .orElse(nowMs);
     List<Incident.AffectedGuest> guests =
         before.guests().stream()
-            .filter(
-                guest ->
-                    before.quorumLoss().isPresent()
-                        || nodes.stream().anyMatch(node -> node.name().equals(guest.from())))
-            .map(
-                guest ->
-                    guest.isAwaited() ? follow(guest, before, nodes, lostMs, facts, nowMs) : guest)
+            .filter(guest ->
+                before.quorumLoss().isPresent()
+                    || nodes.stream().anyMatch(node -> node.name().equals(guest.from())))
+            .map(guest ->
+                guest.isAwaited() ? follow(guest, before, nodes, lostMs, facts, nowMs) : guest)
             .toList();
     boolean back =
         nodes.stream()
@@ -372,12 +363,11 @@ public record Incidents(
     boolean outdated =
         nodes.stream()
             .filter(node -> node.name().equals(status.node()))
-            .anyMatch(
-                node ->
-                    node.returnedMs() == 0
-                        || nowMs - node.returnedMs() < REPUBLISHED_MS
-                        // No guest outlives the fencing of its node, except by a hold.
-                        || (status.startedMs() < node.provenMs() && !incident.survived(node)));
+            .anyMatch(node ->
+                node.returnedMs() == 0
+                    || nowMs - node.returnedMs() < REPUBLISHED_MS
+                    // No guest outlives the fencing of its node, except by a hold.
+                    || (status.startedMs() < node.provenMs() && !incident.survived(node)));
     boolean runs = status.startedMs() != 0 && !outdated;
     Incident.Fate fate =
         !runs
@@ -410,9 +400,8 @@ public record Incidents(
   /** Nothing is reported of an incident before it is confirmed. */
   private static void addEvents(Optional<Incident> stored, Incident now, List<Event> events) {
     Set<List<Object>> known = new HashSet<>();
-    stored.ifPresent(
-        before ->
-            happened(before).forEach(event -> known.add(List.of(event.kind(), event.subject()))));
+    stored.ifPresent(before ->
+        happened(before).forEach(event -> known.add(List.of(event.kind(), event.subject()))));
     if (now.harmless() && stored.filter(Incident::notified).isEmpty()) {
       known.add(List.of(Kind.RETURNED, "")); // the first message says it all
       known.add(List.of(Kind.ENDED, ""));
@@ -436,9 +425,8 @@ public record Incidents(
     }
     incident.guests().stream()
         .filter(guest -> guest.fate() == Incident.Fate.RESTARTED && guest.managed())
-        .forEach(
-            guest ->
-                events.add(new Event(Kind.FAILED_OVER, incident, Integer.toString(guest.vmid()))));
+        .forEach(guest ->
+            events.add(new Event(Kind.FAILED_OVER, incident, Integer.toString(guest.vmid()))));
     if (incident.notified()) {
       events.add(new Event(Kind.SETTLED, incident, ""));
       if (!incident.nodes().isEmpty()

@@ -38,12 +38,11 @@ final class OutageMerge {
     incident.nodes().forEach(node -> nodes.put(node.name(), node));
     outage.failed().stream()
         .filter(name -> !earlier.contains(name))
-        .forEach(
-            name ->
-                nodes.merge(
-                    name,
-                    new Incident.LostNode(name, outage.lostMs(), List.of(), "", 0, 0),
-                    (known, _) -> known.lostBy(outage.lostMs())));
+        .forEach(name ->
+            nodes.merge(
+                name,
+                new Incident.LostNode(name, outage.lostMs(), List.of(), "", 0, 0),
+                (known, _) -> known.lostBy(outage.lostMs())));
     Map<Integer, Incident.AffectedGuest> guests = new LinkedHashMap<>();
     incident.guests().forEach(guest -> guests.put(guest.vmid(), guest));
     outage.guests().stream()
@@ -72,11 +71,10 @@ final class OutageMerge {
                 loss -> loss.lostMs() < outage.regainedMs() && outage.lostMs() < loss.regainedMs())
             .isPresent()
         || incident.nodes().stream()
-            .anyMatch(
-                node ->
-                    node.name().equals(outage.witness())
-                        && node.lostMs() < outage.regainedMs()
-                        && ((node.returnedMs() == 0 && !incident.closed())
-                            || node.returnedMs() > outage.lostMs() + SLACK_MS));
+            .anyMatch(node ->
+                node.name().equals(outage.witness())
+                    && node.lostMs() < outage.regainedMs()
+                    && ((node.returnedMs() == 0 && !incident.closed())
+                        || node.returnedMs() > outage.lostMs() + SLACK_MS));
   }
 }

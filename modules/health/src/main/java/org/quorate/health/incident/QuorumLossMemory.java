@@ -60,17 +60,16 @@ public sealed interface QuorumLossMemory {
     List<String> failed = new ArrayList<>();
     List<Incident.AffectedGuest> guests = new ArrayList<>();
     new TreeMap<>(facts.nodes())
-        .forEach(
-            (node, presence) -> {
-              if (presence == IncidentFacts.Presence.LOST) {
-                failed.add(node);
-                guests.addAll(facts.guestsOf(node));
-              } else if (presence == IncidentFacts.Presence.MEMBER) {
-                facts.guestsOf(node).stream()
-                    .filter(Incident.AffectedGuest::managed)
-                    .forEach(guests::add);
-              }
-            });
+        .forEach((node, presence) -> {
+          if (presence == IncidentFacts.Presence.LOST) {
+            failed.add(node);
+            guests.addAll(facts.guestsOf(node));
+          } else if (presence == IncidentFacts.Presence.MEMBER) {
+            facts.guestsOf(node).stream()
+                .filter(Incident.AffectedGuest::managed)
+                .forEach(guests::add);
+          }
+        });
     return failed.isEmpty() && guests.isEmpty()
         ? Optional.empty()
         : Optional.of(new QuorumOutage(self, nowMs, 0, failed, guests));

@@ -62,12 +62,11 @@ public record ClusterMetrics(
   private static final Function<Map<ServiceId, ServiceRecord>, Map<VmId, String>> HA_STATES =
       services -> {
         Map<VmId, String> states = HashMap.newHashMap(services.size());
-        services.forEach(
-            (sid, service) -> {
-              if (VmId.isValid(sid.name())) {
-                states.put(VmId.parse(sid.name()), service.state().text());
-              }
-            });
+        services.forEach((sid, service) -> {
+          if (VmId.isValid(sid.name())) {
+            states.put(VmId.parse(sid.name()), service.state().text());
+          }
+        });
         return states;
       };
 
@@ -158,18 +157,17 @@ public record ClusterMetrics(
     }
     report.findings().stream()
         .filter(finding -> shown.test(finding.subject()))
-        .forEach(
-            finding ->
-                out.gauge(
-                    "quorate_finding",
-                    "A problem that no other finding explains.",
-                    1,
-                    "check",
-                    finding.check(),
-                    "finding",
-                    finding.id(),
-                    "severity",
-                    finding.status().word()));
+        .forEach(finding ->
+            out.gauge(
+                "quorate_finding",
+                "A problem that no other finding explains.",
+                1,
+                "check",
+                finding.check(),
+                "finding",
+                finding.id(),
+                "severity",
+                finding.status().word()));
   }
 
   private void resources(
@@ -197,15 +195,14 @@ public record ClusterMetrics(
     }
     metrics.guests(
         guests.stream()
-            .map(
-                row ->
-                    new ResourceMetrics.Guest(
-                        row,
-                        row.usage(),
-                        reporting.contains(row.node()),
-                        members.contains(row.node()),
-                        onboot.contains(row.vmid()),
-                        states.getOrDefault(row.vmid(), "")))
+            .map(row ->
+                new ResourceMetrics.Guest(
+                    row,
+                    row.usage(),
+                    reporting.contains(row.node()),
+                    members.contains(row.node()),
+                    onboot.contains(row.vmid()),
+                    states.getOrDefault(row.vmid(), "")))
             .toList());
     metrics.storages(
         cluster.storages().stream()
@@ -213,17 +210,16 @@ public record ClusterMetrics(
             .toList());
     cluster
         .reported(NodeReport::rootDisk)
-        .forEach(
-            (node, disk) -> {
-              if (shown.test(Map.of(Finding.NODE, node.value()))) {
-                out.gauge(
-                    "quorate_root_disk_usage_ratio",
-                    "The usage of the node's root disk or /var/lib, whichever is fuller.",
-                    disk.usedRatio(),
-                    "id",
-                    "node/" + node);
-              }
-            });
+        .forEach((node, disk) -> {
+          if (shown.test(Map.of(Finding.NODE, node.value()))) {
+            out.gauge(
+                "quorate_root_disk_usage_ratio",
+                "The usage of the node's root disk or /var/lib, whichever is fuller.",
+                disk.usedRatio(),
+                "id",
+                "node/" + node);
+          }
+        });
   }
 
   private void membership(Exposition out, ClusterInfo info, HealthReport report)
@@ -245,25 +241,22 @@ public record ClusterMetrics(
           labels);
       path.latencyMs()
           .filter(_ -> path.connected())
-          .ifPresent(
-              ms ->
-                  out.gauge(
-                      "quorate_link_latency_seconds",
-                      "The link's round-trip time.",
-                      ms / 1000,
-                      labels));
+          .ifPresent(ms ->
+              out.gauge(
+                  "quorate_link_latency_seconds",
+                  "The link's round-trip time.",
+                  ms / 1000,
+                  labels));
     }
     Optional<String> witness = quorum.witness();
     Optional<CheckOutcome> vote =
         report
             .check("qdevice")
             .map(HealthReport.Entry::outcome)
-            .filter(
-                outcome ->
-                    !outcome.failed()
-                        && (!outcome.findings().isEmpty()
-                            || cluster.members().stream()
-                                .noneMatch(outcome.unchecked()::contains)));
+            .filter(outcome ->
+                !outcome.failed()
+                    && (!outcome.findings().isEmpty()
+                        || cluster.members().stream().noneMatch(outcome.unchecked()::contains)));
     if (witness.isPresent() && vote.isPresent()) {
       ConfSettings device =
           ConfSettings.of(cluster.corosyncConf()).section("quorum").section("device");
@@ -353,57 +346,56 @@ public record ClusterMetrics(
     Map<String, String> ids = new HashMap<>();
     guests.forEach(row -> ids.put(row.vmid().toString(), row.id()));
     Set<String> seen = new HashSet<>(); // two nodes report a job while its guest migrates
-    reported.forEach(
-        (node, jobs) -> {
-          for (NodeReport.ReplicationStatus job : jobs) {
-            if (shown.test(Map.of(Finding.VMID, job.vmid())) && seen.add(job.id())) {
-              out.gauge(
-                  "pve_replication_info",
-                  "A replication job.",
-                  1,
-                  "id",
-                  job.id(),
-                  "guest",
-                  ids.getOrDefault(job.vmid(), "qemu/" + job.vmid()),
-                  "source",
-                  "node/" + node,
-                  "target",
-                  "node/" + job.target(),
-                  "type",
-                  "local");
-              out.gauge(
-                  "pve_replication_duration_seconds",
-                  "The duration of the last sync.",
-                  job.duration(),
-                  "id",
-                  job.id());
-              out.gauge(
-                  "pve_replication_last_sync_timestamp_seconds",
-                  "The recovery point of the replica.",
-                  job.lastSync(),
-                  "id",
-                  job.id());
-              out.gauge(
-                  "pve_replication_last_try_timestamp_seconds",
-                  "When the last sync began.",
-                  job.lastTry(),
-                  "id",
-                  job.id());
-              out.gauge(
-                  "pve_replication_next_sync_timestamp_seconds",
-                  "When the next sync is due.",
-                  job.nextSync(),
-                  "id",
-                  job.id());
-              out.gauge(
-                  "pve_replication_failed_syncs",
-                  "The number of consecutive failed syncs.",
-                  job.failures(),
-                  "id",
-                  job.id());
-            }
-          }
-        });
+    reported.forEach((node, jobs) -> {
+      for (NodeReport.ReplicationStatus job : jobs) {
+        if (shown.test(Map.of(Finding.VMID, job.vmid())) && seen.add(job.id())) {
+          out.gauge(
+              "pve_replication_info",
+              "A replication job.",
+              1,
+              "id",
+              job.id(),
+              "guest",
+              ids.getOrDefault(job.vmid(), "qemu/" + job.vmid()),
+              "source",
+              "node/" + node,
+              "target",
+              "node/" + job.target(),
+              "type",
+              "local");
+          out.gauge(
+              "pve_replication_duration_seconds",
+              "The duration of the last sync.",
+              job.duration(),
+              "id",
+              job.id());
+          out.gauge(
+              "pve_replication_last_sync_timestamp_seconds",
+              "The recovery point of the replica.",
+              job.lastSync(),
+              "id",
+              job.id());
+          out.gauge(
+              "pve_replication_last_try_timestamp_seconds",
+              "When the last sync began.",
+              job.lastTry(),
+              "id",
+              job.id());
+          out.gauge(
+              "pve_replication_next_sync_timestamp_seconds",
+              "When the next sync is due.",
+              job.nextSync(),
+              "id",
+              job.id());
+          out.gauge(
+              "pve_replication_failed_syncs",
+              "The number of consecutive failed syncs.",
+              job.failures(),
+              "id",
+              job.id());
+        }
+      }
+    });
   }
 
   private void incidents(Exposition out) throws IOException {
@@ -413,26 +405,24 @@ public record ClusterMetrics(
     all.reversed().stream()
         .filter(incident -> incident.failoverMs().isPresent())
         .findFirst()
-        .ifPresent(
-            last -> {
-              out.gauge(
-                  "quorate_last_failover_seconds",
-                  "The longest downtime of an HA guest in the last failover.",
-                  last.failoverMs().orElse(0) / 1000.0);
-              out.gauge(
-                  "quorate_last_failover_timestamp_seconds",
-                  "When the last failover began.",
-                  last.lostMs() / 1000);
-              new IncidentText(last, ZoneId.systemDefault())
-                  .phases()
-                  .forEach(
-                      (phase, ms) ->
-                          out.gauge(
-                              "quorate_last_failover_phase_seconds",
-                              "The duration of a phase of the last failover.",
-                              ms / 1000.0,
-                              "phase",
-                              phase));
-            });
+        .ifPresent(last -> {
+          out.gauge(
+              "quorate_last_failover_seconds",
+              "The longest downtime of an HA guest in the last failover.",
+              last.failoverMs().orElse(0) / 1000.0);
+          out.gauge(
+              "quorate_last_failover_timestamp_seconds",
+              "When the last failover began.",
+              last.lostMs() / 1000);
+          new IncidentText(last, ZoneId.systemDefault())
+              .phases()
+              .forEach((phase, ms) ->
+                  out.gauge(
+                      "quorate_last_failover_phase_seconds",
+                      "The duration of a phase of the last failover.",
+                      ms / 1000.0,
+                      "phase",
+                      phase));
+        });
   }
 }

@@ -19,19 +19,18 @@ record DatastoreMetrics(Exposition out) {
       Object[] labels = {"storage", storage, "node", node, "type", job.word()};
       history
           .last()
-          .ifPresent(
-              run -> {
-                out.gauge(
-                    "quorate_datastore_job_failed",
-                    "Whether the job's last run failed.",
-                    run.error().isPresent() ? 1 : 0,
-                    labels);
-                out.gauge(
-                    "quorate_datastore_job_success_timestamp_seconds",
-                    "When the job last completed; 0 if it never has.",
-                    history.success(),
-                    labels);
-              });
+          .ifPresent(run -> {
+            out.gauge(
+                "quorate_datastore_job_failed",
+                "Whether the job's last run failed.",
+                run.error().isPresent() ? 1 : 0,
+                labels);
+            out.gauge(
+                "quorate_datastore_job_success_timestamp_seconds",
+                "When the job last completed; 0 if it never has.",
+                history.success(),
+                labels);
+          });
     }
   }
 
@@ -55,18 +54,17 @@ record DatastoreMetrics(Exposition out) {
         labels);
     survey
         .usage()
-        .ifPresent(
-            usage -> {
-              out.gauge(
-                  "quorate_datastore_logical_bytes",
-                  "The size of all backups at the last garbage collection.",
-                  usage.logical(),
-                  labels);
-              out.gauge(
-                  "quorate_datastore_stored_bytes",
-                  "The size of their chunk files.",
-                  usage.stored(),
-                  labels);
-            });
+        .ifPresent(usage -> {
+          out.gauge(
+              "quorate_datastore_logical_bytes",
+              "The size of all backups at the last garbage collection.",
+              usage.logical(),
+              labels);
+          out.gauge(
+              "quorate_datastore_stored_bytes",
+              "The size of their chunk files.",
+              usage.stored(),
+              labels);
+        });
   }
 }

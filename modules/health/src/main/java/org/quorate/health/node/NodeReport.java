@@ -88,14 +88,11 @@ public record NodeReport(
         installedVersion,
         rebootReason,
         Optional.empty(),
-        links.map(
-            all ->
-                all.stream()
-                    .map(
-                        one ->
-                            new PeerLink(
-                                one.link(), one.peerId(), one.connected(), Optional.empty()))
-                    .toList()),
+        links.map(all ->
+            all.stream()
+                .map(one ->
+                    new PeerLink(one.link(), one.peerId(), one.connected(), Optional.empty()))
+                .toList()),
         nameProblem,
         replication,
         notices,

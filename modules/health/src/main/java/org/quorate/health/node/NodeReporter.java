@@ -150,12 +150,9 @@ public final class NodeReporter {
         List.of(
             version, reboot, disk, links, name, replication, drift, refusal, interfaces, networks);
     List<Sample<?>> costly = List.of(name, interfaces, networks);
-    SampleBatch.run(
-        batch ->
-            samples.forEach(
-                sample ->
-                    batch.refresh(
-                        sample, nodes, costly.contains(sample) ? SLOW : Duration.ZERO, false)));
+    SampleBatch.run(batch ->
+        samples.forEach(sample ->
+            batch.refresh(sample, nodes, costly.contains(sample) ? SLOW : Duration.ZERO, false)));
     notices.refresh(nodes, NOTICES_INTERVAL); // not awaited: a later report has it
     long deadlineNs = System.nanoTime() + WAIT.toNanos();
     for (Sample<?> sample : samples) {

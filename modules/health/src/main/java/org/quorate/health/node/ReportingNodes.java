@@ -60,10 +60,9 @@ public final class ReportingNodes {
       cluster
           .published(node.name(), NodeReport.KEY)
           .map(value -> see(node.name(), value, online))
-          .filter(
-              now ->
-                  now.changedNs().isPresent()
-                      && nanos.getAsLong() - now.changedNs().getAsLong() < LIFETIME.toNanos())
+          .filter(now ->
+              now.changedNs().isPresent()
+                  && nanos.getAsLong() - now.changedNs().getAsLong() < LIFETIME.toNanos())
           .flatMap(Seen::report)
           .ifPresent(report -> reports.put(node.name(), report));
     }

@@ -65,19 +65,17 @@ record CopyCosts(
     return new RecoveryCost(
         RecoveryCost.Recovery.MANUAL,
         copy.plan()
-            .map(
-                plan ->
-                    Message.of(
-                        "protection.plan",
-                        "run 'quorate recovery failover {plan}' on remote '{remote}'",
-                        plan,
-                        copy.remote()))
-            .orElseGet(
-                () ->
-                    Message.of(
-                        "protection.no-plan",
-                        "remote '{remote}' has a replica, but no recovery plan for it",
-                        copy.remote())),
+            .map(plan ->
+                Message.of(
+                    "protection.plan",
+                    "run 'quorate recovery failover {plan}' on remote '{remote}'",
+                    plan,
+                    copy.remote()))
+            .orElseGet(() ->
+                Message.of(
+                    "protection.no-plan",
+                    "remote '{remote}' has a replica, but no recovery plan for it",
+                    copy.remote())),
         shown.filter(_ -> copy.plan().isPresent()).flatMap(RecoveryCost.RecoveryProof::seconds),
         age(copy.point().get().getEpochSecond()),
         shown,
@@ -199,21 +197,19 @@ record CopyCosts(
         found.stream()
             .flatMap(survey -> Stream.ofNullable(survey.bootTests().get(BackupId.VM + "/" + guest)))
             .max(Comparator.comparing(DatastoreSurvey.LastBoot::time))
-            .map(
-                boot ->
-                    new RecoveryCost.RecoveryProof(
-                        RecoveryCost.RecoveryProof.Kind.BOOT_TEST,
-                        boot.time(),
-                        boot.passed(),
-                        Optional.of(boot.seconds()).filter(_ -> boot.passed()),
-                        storage));
+            .map(boot ->
+                new RecoveryCost.RecoveryProof(
+                    RecoveryCost.RecoveryProof.Kind.BOOT_TEST,
+                    boot.time(),
+                    boot.passed(),
+                    Optional.of(boot.seconds()).filter(_ -> boot.passed()),
+                    storage));
     boolean unusable =
         found.stream()
             .flatMap(survey -> survey.problems().stream())
-            .anyMatch(
-                problem ->
-                    problem.kind() != DatastoreSurvey.Kind.BITMAP_MISMATCH
-                        && kept.name().endsWith("/" + problem.backup()));
+            .anyMatch(problem ->
+                problem.kind() != DatastoreSurvey.Kind.BITMAP_MISMATCH
+                    && kept.name().endsWith("/" + problem.backup()));
     if (found.stream()
         .flatMap(survey -> survey.suspects().stream())
         .anyMatch(suspects -> kept.name().endsWith("/" + suspects.backup()))) {

@@ -83,11 +83,9 @@ final class FailoverCosts {
     }
     forecast
         .stranded()
-        .forEach(
-            guest ->
-                costs.put(
-                    guest.sid().name(),
-                    RecoveryCost.without(RecoveryCost.Recovery.NONE, guest.why())));
+        .forEach(guest ->
+            costs.put(
+                guest.sid().name(), RecoveryCost.without(RecoveryCost.Recovery.NONE, guest.why())));
     return costs;
   }
 
@@ -96,19 +94,15 @@ final class FailoverCosts {
     return incidents.stream()
         .filter(
             incident -> incident.number() > 0 && (nodes == 1 || incident.nodes().size() >= nodes))
-        .flatMap(
-            incident ->
-                incident.guests().stream()
-                    .filter(
-                        one ->
-                            one.vmid() == guest.vmid().value()
-                                && one.name().equals(guest.name())
-                                && one.managed())
-                    .filter(
-                        one ->
-                            one.fate() == Incident.Fate.RESTARTED
-                                || one.fate() == Incident.Fate.ERROR)
-                    .map(one -> proof(incident, one)))
+        .flatMap(incident ->
+            incident.guests().stream()
+                .filter(one ->
+                    one.vmid() == guest.vmid().value()
+                        && one.name().equals(guest.name())
+                        && one.managed())
+                .filter(one ->
+                    one.fate() == Incident.Fate.RESTARTED || one.fate() == Incident.Fate.ERROR)
+                .map(one -> proof(incident, one)))
         .max(Comparator.comparing(RecoveryCost.RecoveryProof::time));
   }
 

@@ -66,10 +66,8 @@ public record RecoveryStatements(
     BiFunction<VmId, Belonging, List<String>> copied =
         (vmid, part) ->
             Stream.ofNullable(stored.get(vmid))
-                .flatMap(
-                    guest ->
-                        OptionParts.copiedDisks(guest.type(), guest.config().settings(), part)
-                            .stream())
+                .flatMap(guest ->
+                    OptionParts.copiedDisks(guest.type(), guest.config().settings(), part).stream())
                 .toList();
     CopyCosts copies =
         asked.test(GuestLoss.DELETION)
@@ -148,9 +146,8 @@ public record RecoveryStatements(
 
   private static Stream<String> options(StoredGuest guest, Belonging part) {
     return guest.config().settings().entrySet().stream()
-        .filter(
-            option ->
-                OptionParts.of(guest.type(), option.getKey(), option.getValue()).contains(part))
+        .filter(option ->
+            OptionParts.of(guest.type(), option.getKey(), option.getValue()).contains(part))
         .map(Map.Entry::getKey)
         .sorted();
   }
@@ -171,10 +168,9 @@ public record RecoveryStatements(
         .filter(_ -> sites.all().size() > 1)
         .map(site -> sites.all().get(site))
         .map(nodes -> failovers.orElseThrow().of(guest, nodes))
-        .filter(
-            own ->
-                own.recovery() == RecoveryCost.Recovery.AUTOMATIC
-                    || remote.recovery() == RecoveryCost.Recovery.NONE)
+        .filter(own ->
+            own.recovery() == RecoveryCost.Recovery.AUTOMATIC
+                || remote.recovery() == RecoveryCost.Recovery.NONE)
         .orElse(remote);
   }
 

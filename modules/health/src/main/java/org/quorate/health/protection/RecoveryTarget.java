@@ -74,10 +74,9 @@ public record RecoveryTarget(Optional<Long> rto, Optional<Long> rpo) {
   private static Assessment ofTime(RecoveryCost cost, long most, Instant now) {
     Optional<Long> suffered =
         cost.shown()
-            .filter(
-                proof ->
-                    proof.kind() == RecoveryCost.RecoveryProof.Kind.INCIDENT
-                        && now.getEpochSecond() - proof.time() < INCIDENT_COUNTS.toSeconds())
+            .filter(proof ->
+                proof.kind() == RecoveryCost.RecoveryProof.Kind.INCIDENT
+                    && now.getEpochSecond() - proof.time() < INCIDENT_COUNTS.toSeconds())
             .flatMap(RecoveryCost.RecoveryProof::seconds)
             .filter(seconds -> seconds > most);
     if (suffered.isPresent()) {
@@ -90,22 +89,20 @@ public record RecoveryTarget(Optional<Long> rto, Optional<Long> rpo) {
               period(most)));
     }
     return cost.downtime()
-        .map(
-            down ->
-                within(
-                    down,
-                    most,
-                    Message.of(
-                        "protection.rto.missed",
-                        "it would be down for {downtime}, and its RTO is {rto}",
-                        period(down),
-                        period(most))))
-        .orElseGet(
-            () ->
-                new Assessment(
-                    TargetState.UNPROVEN,
-                    Message.of(
-                        "protection.rto.unknown", "no successful test has measured its downtime")));
+        .map(down ->
+            within(
+                down,
+                most,
+                Message.of(
+                    "protection.rto.missed",
+                    "it would be down for {downtime}, and its RTO is {rto}",
+                    period(down),
+                    period(most))))
+        .orElseGet(() ->
+            new Assessment(
+                TargetState.UNPROVEN,
+                Message.of(
+                    "protection.rto.unknown", "no successful test has measured its downtime")));
   }
 
   private static Assessment within(long seconds, long most, Message otherwise) {

@@ -91,11 +91,10 @@ public record RecoveryTargets(SectionConfig file) {
   private RecoveryTarget of(String id, GuestLoss loss) {
     return file.section(id)
         .filter(section -> section.type().equals(TYPE))
-        .map(
-            section ->
-                new RecoveryTarget(
-                    section.get(key(loss, "rto")).flatMap(RecoveryTargets::seconds),
-                    section.get(key(loss, "rpo")).flatMap(RecoveryTargets::seconds)))
+        .map(section ->
+            new RecoveryTarget(
+                section.get(key(loss, "rto")).flatMap(RecoveryTargets::seconds),
+                section.get(key(loss, "rpo")).flatMap(RecoveryTargets::seconds)))
         .orElse(RecoveryTarget.NONE);
   }
 
@@ -141,21 +140,20 @@ public record RecoveryTargets(SectionConfig file) {
       }
       section
           .properties()
-          .forEach(
-              (key, value) -> {
-                if (!keys.contains(key)) {
-                  notices.add(
-                      section.notice(
-                          FILE,
-                          Message.of(
-                              "protection.unknown-key",
-                              "'{key}' is not one of {keys}",
-                              Quoted.of(key),
-                              keys)));
-                } else if (seconds(value).isEmpty()) {
-                  notices.add(section.notice(FILE, invalid(value)));
-                }
-              });
+          .forEach((key, value) -> {
+            if (!keys.contains(key)) {
+              notices.add(
+                  section.notice(
+                      FILE,
+                      Message.of(
+                          "protection.unknown-key",
+                          "'{key}' is not one of {keys}",
+                          Quoted.of(key),
+                          keys)));
+            } else if (seconds(value).isEmpty()) {
+              notices.add(section.notice(FILE, invalid(value)));
+            }
+          });
     }
     return notices;
   }

@@ -154,13 +154,12 @@ public final class HealthMonitor {
                 inputs, _ -> new Sample<>("check-inputs", interned(inputs), nanos));
     this.checks =
         checks.stream()
-            .map(
-                check ->
-                    new Monitored(
-                        check,
-                        new Sample<>("check-" + check.name(), check.body(), nanos),
-                        check.inputs().map(sampleOf),
-                        new UnchangedInputs(nanos, UnchangedInputs.LONG_LIFETIME)))
+            .map(check ->
+                new Monitored(
+                    check,
+                    new Sample<>("check-" + check.name(), check.body(), nanos),
+                    check.inputs().map(sampleOf),
+                    new UnchangedInputs(nanos, UnchangedInputs.LONG_LIFETIME)))
             .toList();
     this.cluster = cluster;
     this.nanos = nanos;
@@ -221,11 +220,10 @@ public final class HealthMonitor {
         (one, membership) ->
             one.inputs()
                 .flatMap(inputs -> inputs.valid(membership, HUNG))
-                .ifPresent(
-                    reading ->
-                        confirmed.put(
-                            one.check().name(),
-                            Duration.ofNanos(nanos.getAsLong() - reading.beganNs())));
+                .ifPresent(reading ->
+                    confirmed.put(
+                        one.check().name(),
+                        Duration.ofNanos(nanos.getAsLong() - reading.beganNs())));
 
     List<HealthReport.Entry> entries = new ArrayList<>();
     for (HealthReport.Entry entry :
@@ -309,12 +307,11 @@ public final class HealthMonitor {
     } catch (Refused unavailable) {
       return withoutClusterFs(selected);
     }
-    SampleBatch.run(
-        batch -> {
-          batch.refresh(daemon, membership, Duration.ZERO, true);
-          batch.refresh(maintenance, membership, Duration.ZERO, true);
-          maxAge.prepare(batch, membership);
-        });
+    SampleBatch.run(batch -> {
+      batch.refresh(daemon, membership, Duration.ZERO, true);
+      batch.refresh(maintenance, membership, Duration.ZERO, true);
+      maxAge.prepare(batch, membership);
+    });
     if (!daemonResponds()) {
       return withoutClusterFs(selected);
     }
@@ -343,12 +340,10 @@ public final class HealthMonitor {
     }
     return new HealthReport(
         selected.stream()
-            .map(
-                one ->
-                    isRunnable.test(one)
-                        ? entry(one, membership)
-                        : unknown(
-                            one, Message.of("health.check.no-quorum", "this node has no quorum")))
+            .map(one ->
+                isRunnable.test(one)
+                    ? entry(one, membership)
+                    : unknown(one, Message.of("health.check.no-quorum", "this node has no quorum")))
             .toList());
   }
 
@@ -386,24 +381,22 @@ public final class HealthMonitor {
   private HealthReport.Entry entry(Monitored one, Membership membership) {
     return one.sample()
         .valid(membership, HUNG)
-        .map(
-            reading ->
-                new HealthReport.Entry(
-                    one.check().name(),
-                    unlessBooting(
-                        membership.booting(),
-                        reading.value().orElseGet(() -> CheckOutcome.unknown(reading.error()))),
-                    Duration.ofNanos(nanos.getAsLong() - reading.beganNs())))
-        .orElseGet(
-            () ->
-                unknown(
-                    one,
-                    one.sample().running().toSeconds() == 0
-                        ? Message.of("health.check.no-result", "it has no result yet")
-                        : Message.of(
-                            "health.check.running",
-                            "it is still running after {time}",
-                            Words.period(one.sample().running()))));
+        .map(reading ->
+            new HealthReport.Entry(
+                one.check().name(),
+                unlessBooting(
+                    membership.booting(),
+                    reading.value().orElseGet(() -> CheckOutcome.unknown(reading.error()))),
+                Duration.ofNanos(nanos.getAsLong() - reading.beganNs())))
+        .orElseGet(() ->
+            unknown(
+                one,
+                one.sample().running().toSeconds() == 0
+                    ? Message.of("health.check.no-result", "it has no result yet")
+                    : Message.of(
+                        "health.check.running",
+                        "it is still running after {time}",
+                        Words.period(one.sample().running()))));
   }
 
   private HealthReport withoutClusterFs(List<Monitored> selected) {
@@ -418,20 +411,17 @@ public final class HealthMonitor {
             .notNotified();
     return new HealthReport(
         selected.stream()
-            .map(
-                one ->
-                    one.check().name().equals(QUORUM)
-                        ? new HealthReport.Entry(
-                            QUORUM,
-                            unlessBooting(
-                                booting.getAsBoolean(),
-                                CheckOutcome.of(Message.EMPTY, List.of(down))),
-                            Duration.ZERO)
-                        : unknown(
-                            one,
-                            Message.of(
-                                "health.check.no-clusterfs",
-                                "the cluster file system is unavailable")))
+            .map(one ->
+                one.check().name().equals(QUORUM)
+                    ? new HealthReport.Entry(
+                        QUORUM,
+                        unlessBooting(
+                            booting.getAsBoolean(), CheckOutcome.of(Message.EMPTY, List.of(down))),
+                        Duration.ZERO)
+                    : unknown(
+                        one,
+                        Message.of(
+                            "health.check.no-clusterfs", "the cluster file system is unavailable")))
             .toList());
   }
 

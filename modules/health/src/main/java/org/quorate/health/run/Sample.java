@@ -156,9 +156,8 @@ public final class Sample<T> {
   /** The last reading, unless it had another context or the next one has run for too long. */
   public synchronized Optional<Reading<T>> valid(Object context, Duration patience) {
     return Optional.ofNullable(last)
-        .filter(
-            reading ->
-                Objects.equals(reading.context(), context) && running().compareTo(patience) <= 0);
+        .filter(reading ->
+            Objects.equals(reading.context(), context) && running().compareTo(patience) <= 0);
   }
 
   /** How long the current reading has run; zero if none runs. */

@@ -26,11 +26,10 @@ public final class SampleBatch {
       add.accept(batch);
       CountDownLatch done = new CountDownLatch(1);
       if (!batch.readings.isEmpty()) {
-        Sample.THREADS.execute(
-            () -> {
-              batch.drain(Runnable::run);
-              done.countDown();
-            });
+        Sample.THREADS.execute(() -> {
+          batch.drain(Runnable::run);
+          done.countDown();
+        });
         var unused = done.await(SLOW.toNanos(), TimeUnit.NANOSECONDS);
       }
     } finally {

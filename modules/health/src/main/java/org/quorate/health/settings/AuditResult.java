@@ -46,20 +46,19 @@ public record AuditResult(List<IneffectiveSetting> settings, List<String> unread
                 () -> warnings.add(setting.message()));
       }
     }
-    places.forEach(
-        (object, where) ->
-            warnings.add(
-                where.size() == 1
-                    ? Message.of(
-                        "reference.missing",
-                        "{object} does not exist, but is referenced by {places}. Create it, or remove the reference",
-                        object.label(),
-                        where)
-                    : Message.of(
-                        "reference.missing-several",
-                        "{object} does not exist, but is referenced by {places}. Create it, or remove the references: see 'quorate doctor'",
-                        object.label(),
-                        Words.listed(where))));
+    places.forEach((object, where) ->
+        warnings.add(
+            where.size() == 1
+                ? Message.of(
+                    "reference.missing",
+                    "{object} does not exist, but is referenced by {places}. Create it, or remove the reference",
+                    object.label(),
+                    where)
+                : Message.of(
+                    "reference.missing-several",
+                    "{object} does not exist, but is referenced by {places}. Create it, or remove the references: see 'quorate doctor'",
+                    object.label(),
+                    Words.listed(where))));
     if (warnings.size() > WARNINGS_MAX) {
       warnings.subList(WARNINGS_MAX - 1, warnings.size()).clear();
       warnings.add(

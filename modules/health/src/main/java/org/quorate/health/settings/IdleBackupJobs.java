@@ -86,25 +86,21 @@ record IdleBackupJobs(
     Set<NodeName> runsOn = node.map(Set::of).orElse(homes);
     return job.get("storage")
         .flatMap(_ -> storages.storage(request.storage()))
-        .filter(
-            storage ->
-                !runsOn.isEmpty()
-                    && !storage.nodes().isEmpty()
-                    && Collections.disjoint(storage.nodes(), runsOn))
-        .map(
-            _ ->
-                Message.of(
-                    "reference.job.restricted",
-                    "uses a storage that is restricted to other nodes"));
+        .filter(storage ->
+            !runsOn.isEmpty()
+                && !storage.nodes().isEmpty()
+                && Collections.disjoint(storage.nodes(), runsOn))
+        .map(_ ->
+            Message.of(
+                "reference.job.restricted", "uses a storage that is restricted to other nodes"));
   }
 
   private List<VmId> members(String pool) {
     return references.stream()
-        .filter(
-            member ->
-                member.entry().type().equals("pool")
-                    && member.entry().id().equals(pool)
-                    && member.target().kind() == Kind.GUEST)
+        .filter(member ->
+            member.entry().type().equals("pool")
+                && member.entry().id().equals(pool)
+                && member.target().kind() == Kind.GUEST)
         .map(member -> VmId.parse(member.target().name()))
         .toList();
   }

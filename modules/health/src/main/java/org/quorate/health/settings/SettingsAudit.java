@@ -135,18 +135,17 @@ public final class SettingsAudit {
               : NamedObject.label(Message.of("reference.noun.matcher", "matcher"), entry.id());
       config
           .whyIdle(entry)
-          .ifPresent(
-              why ->
-                  idle.add(
-                      new IneffectiveSetting(
-                          NotificationConfig.FILE,
-                          entry.line(),
-                          holder,
-                          "",
-                          why,
-                          Optional.empty(),
-                          List.of(target.accessPath()),
-                          true)));
+          .ifPresent(why ->
+              idle.add(
+                  new IneffectiveSetting(
+                      NotificationConfig.FILE,
+                      entry.line(),
+                      holder,
+                      "",
+                      why,
+                      Optional.empty(),
+                      List.of(target.accessPath()),
+                      true)));
     }
     return idle;
   }
@@ -201,10 +200,8 @@ public final class SettingsAudit {
     List<IneffectiveSetting> dangling(List<ConfigReference> references) {
       return references.stream()
           .filter(ConfigReference::required)
-          .filter(
-              reference ->
-                  !defined.contains(reference.target())
-                      && !unknown.contains(reference.target().kind()))
+          .filter(reference ->
+              !defined.contains(reference.target()) && !unknown.contains(reference.target().kind()))
           .map(reference -> IneffectiveSetting.of(reference, !reference.entry().disabled()))
           .toList();
     }

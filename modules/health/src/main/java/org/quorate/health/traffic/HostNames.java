@@ -103,9 +103,8 @@ final class HostNames {
         .join();
     Map<String, Known> known = new TreeMap<>();
     Map.copyOf(lookups)
-        .forEach(
-            (name, lookup) ->
-                known.put(name, collect(name, lookup, before.getOrDefault(name, Known.NONE))));
+        .forEach((name, lookup) ->
+            known.put(name, collect(name, lookup, before.getOrDefault(name, Known.NONE))));
     return known;
   }
 

@@ -51,10 +51,9 @@ record HostSources(Path root) {
         RESOLVER
             .matcher(texts(List.of("etc/resolv.conf", "run/systemd/resolve/resolv.conf")))
             .results()
-            .flatMap(
-                server ->
-                    Stream.of(
-                        ServerPorts.udp(server.group(1), 53), ServerPorts.tcp(server.group(1), 53)))
+            .flatMap(server ->
+                Stream.of(
+                    ServerPorts.udp(server.group(1), 53), ServerPorts.tcp(server.group(1), 53)))
             .toList();
     return new Reading(Need.to("DNS", servers), List.of(), !servers.isEmpty());
   }

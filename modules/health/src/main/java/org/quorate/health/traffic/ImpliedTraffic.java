@@ -122,15 +122,14 @@ public record ImpliedTraffic(Tree tree) implements ImpliedConnection.Source {
             .or(() -> server.get("proto"))
             .orElse(server.type().matches("graphite|influxdb") ? "udp" : "tcp");
     return port(server, "port")
-        .map(
-            port ->
-                new ImpliedConnection(
-                    Message.of("firewall.purpose.metrics", "metric server '{id}'", server.id()),
-                    Direction.OUT,
-                    server.get("server").flatMap(Address::parse),
-                    false,
-                    protocol.equals("udp") ? Service.UDP : Service.TCP,
-                    port));
+        .map(port ->
+            new ImpliedConnection(
+                Message.of("firewall.purpose.metrics", "metric server '{id}'", server.id()),
+                Direction.OUT,
+                server.get("server").flatMap(Address::parse),
+                false,
+                protocol.equals("udp") ? Service.UDP : Service.TCP,
+                port));
   }
 
   private static List<ImpliedConnection> ofRealm(Section realm) {

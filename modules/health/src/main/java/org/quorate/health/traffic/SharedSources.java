@@ -80,10 +80,8 @@ record SharedSources(Tree tree, Path root, InstantSource clock) {
     needs.addAll(ClusterNeeds.joiningNode(Direction.OUT));
     PING.matcher(text)
         .results()
-        .forEach(
-            ping ->
-                needs.addAll(
-                    ClusterNeeds.ping("QDevice heuristics", Direction.OUT, ping.group(1))));
+        .forEach(ping ->
+            needs.addAll(ClusterNeeds.ping("QDevice heuristics", Direction.OUT, ping.group(1))));
     List<String> links = ClusterNeeds.linkAddresses(keys);
     return new Reading(needs, links, !links.isEmpty());
   }
@@ -135,11 +133,10 @@ record SharedSources(Tree tree, Path root, InstantSource clock) {
 
   private Reading transfers(String option) throws IOException {
     return TransferNetwork.of(text("datacenter.cfg"), option)
-        .map(
-            network ->
-                AddressRange.parse(network).isPresent()
-                    ? Reading.of(ClusterNeeds.transfers(option + " network", network))
-                    : Reading.UNKNOWN)
+        .map(network ->
+            AddressRange.parse(network).isPresent()
+                ? Reading.of(ClusterNeeds.transfers(option + " network", network))
+                : Reading.UNKNOWN)
         .orElse(Reading.NOTHING);
   }
 

@@ -53,13 +53,12 @@ record Topology(Reading corosync, List<String> interfaces, List<String> publishe
     }
     return needs.stream()
         .filter(need -> SERVED.matcher(need.purpose()).matches())
-        .filter(
-            need ->
-                need.peer().equals(ServerPorts.ANY_HOST)
-                    ? need.purpose().startsWith("storage ")
-                    : known.addresses(need.peer(), Direction.OUT).stream()
-                        .anyMatch(
-                            server -> nodes.stream().anyMatch(own -> server.contains(own.first()))))
+        .filter(need ->
+            need.peer().equals(ServerPorts.ANY_HOST)
+                ? need.purpose().startsWith("storage ")
+                : known.addresses(need.peer(), Direction.OUT).stream()
+                    .anyMatch(
+                        server -> nodes.stream().anyMatch(own -> server.contains(own.first()))))
         .map(Need::otherEnd)
         .toList();
   }

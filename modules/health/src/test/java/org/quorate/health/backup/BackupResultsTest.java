@@ -255,9 +255,9 @@ class BackupResultsTest {
       tree.write(
           "priv/health/backups-node1.json",
           """
-  {"guests":{},"jobs":{"often":{"schedule":"*:*","expectedSince":1,
-  "last":{"end":800,"task":"","guests":7,"failed":0,"error":""}}}}
-  """);
+          {"guests":{},"jobs":{"often":{"schedule":"*:*","expectedSince":1,
+          "last":{"end":800,"task":"","guests":7,"failed":0,"error":""}}}}
+          """);
       assertThat(shown(records(tree, NODE1, "UTC"), tree, NODE1))
           .as("from 0.3.0")
           .contains("guests=7");

@@ -141,13 +141,12 @@ class ChecksTest {
     fault.execute();
     assertThat(cluster.check().findings())
         .singleElement()
-        .satisfies(
-            finding -> {
-              assertThat(finding.id()).isEqualTo(id);
-              assertThat(finding.status()).isEqualTo(status);
-              assertThat(finding.title().text()).contains(title);
-              assertThat(finding.remedy().text()).endsWith(".");
-            });
+        .satisfies(finding -> {
+          assertThat(finding.id()).isEqualTo(id);
+          assertThat(finding.status()).isEqualTo(status);
+          assertThat(finding.title().text()).contains(title);
+          assertThat(finding.remedy().text()).endsWith(".");
+        });
     repair.execute();
     is(check, OK);
   }
@@ -802,10 +801,9 @@ class ChecksTest {
 
   private void memory(long bytes) {
     List.of(1, 3)
-        .forEach(
-            id ->
-                cluster.publish(
-                    id, PublishedStatus.NODE, "{\"maxcpu\":8,\"mem\":1,\"maxmem\":" + bytes + "}"));
+        .forEach(id ->
+            cluster.publish(
+                id, PublishedStatus.NODE, "{\"maxcpu\":8,\"mem\":1,\"maxmem\":" + bytes + "}"));
   }
 
   @Test
@@ -903,12 +901,11 @@ class ChecksTest {
     cluster.quorate = true;
     assertThat(incidentsAfterAMinute())
         .singleElement()
-        .satisfies(
-            incident -> {
-              assertThat(incident.quorumLoss()).isPresent();
-              assertThat(incident.nodes()).hasSize(2);
-              assertThat(incident.guests()).hasSize(1);
-            });
+        .satisfies(incident -> {
+          assertThat(incident.quorumLoss()).isPresent();
+          assertThat(incident.nodes()).hasSize(2);
+          assertThat(incident.guests()).hasSize(1);
+        });
     assertThat(cluster.tree.list("priv/health/quorum-loss")).isEmpty();
   }
 

@@ -28,12 +28,11 @@ class CurrentReportTest {
 
   private static void shows(TestCluster cluster, String check, HealthStatus status, String text) {
     await()
-        .untilAsserted(
-            () -> {
-              HealthReport report = cluster.module.monitor().current(check);
-              assertThat(report.status()).isEqualTo(status);
-              assertThat(report.checks().getFirst().outcome().text()).contains(text);
-            });
+        .untilAsserted(() -> {
+          HealthReport report = cluster.module.monitor().current(check);
+          assertThat(report.status()).isEqualTo(status);
+          assertThat(report.checks().getFirst().outcome().text()).contains(text);
+        });
   }
 
   @Test

@@ -141,10 +141,9 @@ class DatastoreMaintenanceTest {
         id,
         PublishedStatus.STORAGES,
         Stream.of(storages)
-            .map(
-                name ->
-                    "{\"node\":\"node%d\",\"storage\":\"%s\",\"status\":\"available\",\"maxdisk\":100,\"disk\":1}"
-                        .formatted(id, name))
+            .map(name ->
+                "{\"node\":\"node%d\",\"storage\":\"%s\",\"status\":\"available\",\"maxdisk\":100,\"disk\":1}"
+                    .formatted(id, name))
             .toList()
             .toString());
   }
@@ -173,18 +172,17 @@ class DatastoreMaintenanceTest {
     List<String> ends = new ArrayList<>();
     List<Task> tasks = List.copyOf(pending);
     pending.clear();
-    tasks.forEach(
-        task ->
-            CurrentTask.run(
-                task.upid(),
-                () -> {
-                  try {
-                    task.body().run(log);
-                    ends.add("OK");
-                  } catch (Exception failed) {
-                    ends.add(ErrorText.describe(failed));
-                  }
-                }));
+    tasks.forEach(task ->
+        CurrentTask.run(
+            task.upid(),
+            () -> {
+              try {
+                task.body().run(log);
+                ends.add("OK");
+              } catch (Exception failed) {
+                ends.add(ErrorText.describe(failed));
+              }
+            }));
     return ends;
   }
 
@@ -226,11 +224,8 @@ class DatastoreMaintenanceTest {
 
   private List<String> findings() throws Exception {
     return cluster.check("datastores").findings().stream()
-        .map(
-            found ->
-                found.status().word()
-                    + " "
-                    + found.title().code().replace("finding.datastores.", ""))
+        .map(found ->
+            found.status().word() + " " + found.title().code().replace("finding.datastores.", ""))
         .toList();
   }
 
@@ -278,11 +273,10 @@ class DatastoreMaintenanceTest {
     daemons.remove(1);
     assertThat(after(Duration.ofDays(3))).isEmpty();
     assertThat(findings()).containsExactly("warning job-slow");
-    assertThatThrownBy(
-            () ->
-                node(2)
-                    .maintenance()
-                    .collect(node(2).tasks(), UserId.ROOT, MAIN, Optional.empty(), false))
+    assertThatThrownBy(() ->
+            node(2)
+                .maintenance()
+                .collect(node(2).tasks(), UserId.ROOT, MAIN, Optional.empty(), false))
         .hasMessageContaining("already running on node 'node1'");
     cluster.host(1).reports = false;
     reach(2, "copy");

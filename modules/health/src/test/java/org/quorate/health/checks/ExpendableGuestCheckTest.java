@@ -17,8 +17,8 @@ class ExpendableGuestCheckTest {
       cluster.manager(
           "stopped",
           """
-    "quorate_displaced":{"vm:100":{"down":1,"node":"node2","bytes":1,"since":1}},
-    """);
+          "quorate_displaced":{"vm:100":{"down":1,"node":"node2","bytes":1,"since":1}},
+          """);
       assertThat(cluster.check("ha").checks().getFirst().outcome().findings())
           .filteredOn(finding -> finding.id().equals("ha/vm:100"))
           .extracting(Finding::status)

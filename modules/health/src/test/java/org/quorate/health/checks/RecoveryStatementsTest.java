@@ -68,20 +68,19 @@ class RecoveryStatementsTest {
     PlanName plan = new PlanName("shop");
     List<RunResults.GuestRun> runs =
         Stream.of(newestFirst)
-            .map(
-                state ->
-                    new RunResults.GuestRun(
-                        plan,
-                        RunKind.TEST,
-                        cluster.now,
-                        new GuestResult(
-                            new GuestIdentity("0123456789abcdef"),
-                            WEB,
-                            "web",
-                            state,
-                            Optional.of(41_200L),
-                            Optional.of(5L),
-                            Optional.empty())))
+            .map(state ->
+                new RunResults.GuestRun(
+                    plan,
+                    RunKind.TEST,
+                    cluster.now,
+                    new GuestResult(
+                        new GuestIdentity("0123456789abcdef"),
+                        WEB,
+                        "web",
+                        state,
+                        Optional.of(41_200L),
+                        Optional.of(5L),
+                        Optional.empty())))
             .toList();
     cluster.offsite =
         new OffsiteCopies(

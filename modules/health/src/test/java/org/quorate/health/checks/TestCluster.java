@@ -213,10 +213,9 @@ final class TestCluster implements ClusterView, AutoCloseable {
   void corosync(String device) throws IOException {
     String nodes =
         IntStream.rangeClosed(1, hosts.size())
-            .mapToObj(
-                id ->
-                    "node {\nname: node%d\nnodeid: %d\nquorum_votes: 1\nring0_addr: a%d\nring1_addr: b%d\n}\n"
-                        .formatted(id, id, id, id))
+            .mapToObj(id ->
+                "node {\nname: node%d\nnodeid: %d\nquorum_votes: 1\nring0_addr: a%d\nring1_addr: b%d\n}\n"
+                    .formatted(id, id, id, id))
             .collect(Collectors.joining());
     write(
         "corosync.conf",
@@ -313,12 +312,11 @@ final class TestCluster implements ClusterView, AutoCloseable {
 
   private List<LinkInterface> interfaces(Host host) {
     return IntStream.range(0, host.devices.size())
-        .mapToObj(
-            n ->
-                new LinkInterface(
-                    new Cidr("10.0." + n + "." + (hosts.indexOf(host) + 1), 24),
-                    Set.of(host.devices.get(n)),
-                    host.links.contains(n) ? Set.of(n) : Set.of()))
+        .mapToObj(n ->
+            new LinkInterface(
+                new Cidr("10.0." + n + "." + (hosts.indexOf(host) + 1), 24),
+                Set.of(host.devices.get(n)),
+                host.links.contains(n) ? Set.of(n) : Set.of()))
         .toList();
   }
 
@@ -391,14 +389,9 @@ final class TestCluster implements ClusterView, AutoCloseable {
         1,
         1,
         IntStream.rangeClosed(1, hosts.size())
-            .mapToObj(
-                id ->
-                    new ClusterNode(
-                        name(id),
-                        id,
-                        host(id).member,
-                        host(id).member && host(id).fileSystemRuns,
-                        ""))
+            .mapToObj(id ->
+                new ClusterNode(
+                    name(id), id, host(id).member, host(id).member && host(id).fileSystemRuns, ""))
             .toList(),
         new OpenEpoch(
             0,

@@ -85,9 +85,8 @@ class UnchangedClusterTest {
         "{'guests':[{'sid':'vm:100','state':'suspect','strikes':2,'check':'agent','reason':''}]}";
     isNoticed(() -> cluster.publish(2, HealthJson.KEY, probe.replace('\'', '"')));
     isNoticed(() -> cluster.unpublish(3, PublishedStatus.GUESTS));
-    isNoticed(
-        () ->
-            cluster.publish(2, StartReportJson.KEY, "{\"obstacles\":{},\"waiting\":[\"vm:100\"]}"));
+    isNoticed(() ->
+        cluster.publish(2, StartReportJson.KEY, "{\"obstacles\":{},\"waiting\":[\"vm:100\"]}"));
     isNoticed(() -> cluster.files.write(cluster.files.managerStatus().withTimestamp(1)));
     idle();
     cluster.host(3).haRuns = false;

@@ -93,9 +93,8 @@ class IncidentsTest implements IncidentFacts {
     ran.put(
         node,
         Stream.of(vmids)
-            .map(
-                vmid ->
-                    Incident.AffectedGuest.down(GuestType.VM, vmid, "vm" + vmid, node, vmid < 200))
+            .map(vmid ->
+                Incident.AffectedGuest.down(GuestType.VM, vmid, "vm" + vmid, node, vmid < 200))
             .toList());
     Stream.of(vmids).forEach(vmid -> guests.put(vmid, new GuestStatus(node, 0, false, 0, "")));
   }
@@ -212,27 +211,27 @@ class IncidentsTest implements IncidentFacts {
     assertThat(text().text(_ -> true))
         .isEqualTo(
             """
-        Incident 1, 2026-01-02 03:04:05: node node2 failed: HA restarted 2 guests within 14.0 s, 1 from a replica, with data loss
+            Incident 1, 2026-01-02 03:04:05: node node2 failed: HA restarted 2 guests within 14.0 s, 1 from a replica, with data loss
 
-        Timeline, from the failure:
-              +0.0 s  node2 stopped responding (estimated from the Corosync timeouts)
-              +8.0 s  node2 left the cluster membership
-             +11.0 s  The fence device accepted the power-off of node2 (bmc, reported by node1)
-             +11.0 s  node2 is fenced by fence device
-             +14.0 s  The last recovered HA guest started
-            +108.0 s  node2 rejoined the cluster
+            Timeline, from the failure:
+                  +0.0 s  node2 stopped responding (estimated from the Corosync timeouts)
+                  +8.0 s  node2 left the cluster membership
+                 +11.0 s  The fence device accepted the power-off of node2 (bmc, reported by node1)
+                 +11.0 s  node2 is fenced by fence device
+                 +14.0 s  The last recovered HA guest started
+                +108.0 s  node2 rejoined the cluster
 
-        Phases:
-          detection     8.0 s  (Corosync's timeouts; not measured)
-          fencing       3.0 s
-          placement     2.0 s
-          start         1.0 s
+            Phases:
+              detection     8.0 s  (Corosync's timeouts; not measured)
+              fencing       3.0 s
+              placement     2.0 s
+              start         1.0 s
 
-        Guests (downtime until the guest ran again, without its boot):
-          VM 100 (vm100) failed over, runs on node node1, downtime 13.0 s
-          VM 101 (vm101) failed over, runs on node node3, downtime 14.0 s; data loss: the last 40 s
-          VM 200 (vm200) was started again on node node2, downtime 113.0 s
-        """);
+            Guests (downtime until the guest ran again, without its boot):
+              VM 100 (vm100) failed over, runs on node node1, downtime 13.0 s
+              VM 101 (vm101) failed over, runs on node node3, downtime 14.0 s; data loss: the last 40 s
+              VM 200 (vm200) was started again on node node2, downtime 113.0 s
+            """);
     JsonNode data = JsonMapper.shared().valueToTree(JsonData.of(text().data(vmid -> vmid == 100)));
     assertThat(data.at("/guests/0/downtime").asDouble()).isEqualTo(13);
     assertThat(data.at("/title-coded/args/parts/0/code").asString()).isEqualTo("incident.failed");

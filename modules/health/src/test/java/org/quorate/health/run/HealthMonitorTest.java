@@ -99,11 +99,10 @@ class HealthMonitorTest implements ClusterView {
   private static void shows(HealthMonitor monitor, String... texts) {
     await()
         .atMost(Duration.ofMinutes(1))
-        .untilAsserted(
-            () ->
-                assertThat(monitor.current().checks())
-                    .extracting(entry -> entry.outcome().text())
-                    .containsExactly(texts));
+        .untilAsserted(() ->
+            assertThat(monitor.current().checks())
+                .extracting(entry -> entry.outcome().text())
+                .containsExactly(texts));
   }
 
   @Test
@@ -138,18 +137,17 @@ class HealthMonitorTest implements ClusterView {
   void aFindingOfACostlyCheckGoesSoonAfterItsRemedy() {
     AtomicInteger problems = new AtomicInteger(1);
     HealthMonitor monitor =
-        monitor(
-            () -> {
-              runs.incrementAndGet();
-              nanos.addAndGet(Duration.ofSeconds(3).toNanos());
-              return problems.get() == 0
-                  ? CheckOutcome.ok(Message.verbatim("fine"))
-                  : CheckOutcome.of(
-                      Message.EMPTY,
-                      List.of(
-                          Finding.warning(
-                              "storages/a", Message.verbatim("gone"), Message.verbatim("Mount."))));
-            });
+        monitor(() -> {
+          runs.incrementAndGet();
+          nanos.addAndGet(Duration.ofSeconds(3).toNanos());
+          return problems.get() == 0
+              ? CheckOutcome.ok(Message.verbatim("fine"))
+              : CheckOutcome.of(
+                  Message.EMPTY,
+                  List.of(
+                      Finding.warning(
+                          "storages/a", Message.verbatim("gone"), Message.verbatim("Mount."))));
+        });
     await().atMost(Duration.ofMinutes(1)).until(() -> isReported(monitor) && runs.get() >= 2);
     problems.set(0);
     nanos.addAndGet(Duration.ofSeconds(5).toNanos());
@@ -171,17 +169,15 @@ class HealthMonitorTest implements ClusterView {
   @Test
   void aCheckThatFailsIsUnknown() {
     shows(
-        monitor(
-            () -> {
-              throw new IOException("I/O error");
-            }),
+        monitor(() -> {
+          throw new IOException("I/O error");
+        }),
         "could not be checked: I/O error",
         "fine");
     shows(
-        monitor(
-            () -> {
-              throw new IllegalStateException("a defect");
-            }),
+        monitor(() -> {
+          throw new IllegalStateException("a defect");
+        }),
         "could not be checked: internal error, see 'journalctl -u quorate-api'",
         "fine");
   }
@@ -205,13 +201,12 @@ class HealthMonitorTest implements ClusterView {
   @Test
   void aCommandWaitsForTheFirstResultAfterAMembershipChange() throws Exception {
     HealthMonitor monitor =
-        monitor(
-            () -> {
-              if (runs.incrementAndGet() == 1) {
-                Thread.sleep(700); // longer than a command waits to replace a result
-              }
-              return CheckOutcome.ok(Message.verbatim("run " + runs));
-            });
+        monitor(() -> {
+          if (runs.incrementAndGet() == 1) {
+            Thread.sleep(700); // longer than a command waits to replace a result
+          }
+          return CheckOutcome.ok(Message.verbatim("run " + runs));
+        });
     var unused = monitor.standby();
     peerOnline = false;
     assertThat(monitor.current().checks().getFirst().outcome().text()).isEqualTo("run 2");
@@ -239,11 +234,10 @@ class HealthMonitorTest implements ClusterView {
   private void untilSkipped(HealthMonitor monitor) {
     await()
         .atMost(Duration.ofMinutes(1))
-        .until(
-            () -> {
-              nanos.addAndGet(Duration.ofSeconds(5).toNanos());
-              return monitor.periodic().checks().getFirst().age().toSeconds() == 20;
-            });
+        .until(() -> {
+          nanos.addAndGet(Duration.ofSeconds(5).toNanos());
+          return monitor.periodic().checks().getFirst().age().toSeconds() == 20;
+        });
   }
 
   /** Waits with a frozen clock, so no result expires. */
@@ -301,12 +295,10 @@ class HealthMonitorTest implements ClusterView {
   void aHangingReadingBlocksNoOtherOfItsBatch() throws Exception {
     answers.drainPermits();
     Sample<CheckOutcome> behind = new Sample<>("behind", FINE, nanos::get);
-    SampleBatch.run(
-        batch -> {
-          batch.refresh(
-              new Sample<>("hanging", this::hanging, nanos::get), NODE, Duration.ZERO, false);
-          batch.refresh(behind, NODE, Duration.ZERO, false);
-        });
+    SampleBatch.run(batch -> {
+      batch.refresh(new Sample<>("hanging", this::hanging, nanos::get), NODE, Duration.ZERO, false);
+      batch.refresh(behind, NODE, Duration.ZERO, false);
+    });
     await().until(() -> behind.valid(NODE, Duration.ZERO).isPresent());
   }
 

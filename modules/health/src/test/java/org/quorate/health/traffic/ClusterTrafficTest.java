@@ -173,17 +173,15 @@ class ClusterTrafficTest {
     int port = Integer.parseInt(words[3]);
     return traffic.of(SELF).stream()
         .filter(entry -> entry.direction().name().equals(words[0]))
-        .filter(
-            entry ->
-                entry.peers().included().stream()
-                    .anyMatch(range -> range.contains(Address.parse(words[2]).orElseThrow())))
+        .filter(entry ->
+            entry.peers().included().stream()
+                .anyMatch(range -> range.contains(Address.parse(words[2]).orElseThrow())))
         .map(RequiredTraffic::service)
         .filter(service -> service.protocol() == Protocols.number(words[1]).orElseThrow())
-        .anyMatch(
-            service ->
-                service.icmpType().orElse(-1) == port
-                    || service.destinationPorts().stream()
-                        .anyMatch(range -> range.first() <= port && port <= range.last()));
+        .anyMatch(service ->
+            service.icmpType().orElse(-1) == port
+                || service.destinationPorts().stream()
+                    .anyMatch(range -> range.first() <= port && port <= range.last()));
   }
 
   @ParameterizedTest

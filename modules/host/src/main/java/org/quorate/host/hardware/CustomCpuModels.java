@@ -63,12 +63,11 @@ public final class CustomCpuModels {
     for (String trait : TRAITS) {
       model
           .get(trait)
-          .ifPresent(
-              value -> {
-                boolean number =
-                    trait.matches("hidden|guest-phys-bits|level") && value.matches("[0-9]{1,9}");
-                row.put(trait, number ? Integer.valueOf(value) : value);
-              });
+          .ifPresent(value -> {
+            boolean number =
+                trait.matches("hidden|guest-phys-bits|level") && value.matches("[0-9]{1,9}");
+            row.put(trait, number ? Integer.valueOf(value) : value);
+          });
     }
     return row;
   }

@@ -85,25 +85,23 @@ public enum MappingKind {
     } catch (InvalidInput wrong) {
       throw refused(map);
     }
-    needed.forEach(
-        (key, pattern) -> {
-          if (!given.get(key).orElse("").matches(pattern)) {
+    needed.forEach((key, pattern) -> {
+      if (!given.get(key).orElse("").matches(pattern)) {
+        throw refused(map);
+      }
+    });
+    given
+        .asMap()
+        .forEach((key, value) -> {
+          boolean known =
+              key.equals("node")
+                  || key.equals("description")
+                  || needed.containsKey(key)
+                  || value.matches(possible.getOrDefault(key, "(?!)"));
+          if (!known) {
             throw refused(map);
           }
         });
-    given
-        .asMap()
-        .forEach(
-            (key, value) -> {
-              boolean known =
-                  key.equals("node")
-                      || key.equals("description")
-                      || needed.containsKey(key)
-                      || value.matches(possible.getOrDefault(key, "(?!)"));
-              if (!known) {
-                throw refused(map);
-              }
-            });
   }
 
   private Refused refused(String map) {

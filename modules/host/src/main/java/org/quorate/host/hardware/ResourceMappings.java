@@ -104,14 +104,13 @@ public final class ResourceMappings {
 
   private static Entry known(MappingKind kind, MappingFile file, String id) {
     return file.find(id)
-        .orElseThrow(
-            () ->
-                Refused.missing(
-                    Message.of(
-                        "host.mapping.missing",
-                        "no such {kind} mapping '{id}': it does not exist",
-                        kind.word(),
-                        Quoted.of(id))));
+        .orElseThrow(() ->
+            Refused.missing(
+                Message.of(
+                    "host.mapping.missing",
+                    "no such {kind} mapping '{id}': it does not exist",
+                    kind.word(),
+                    Quoted.of(id))));
   }
 
   public ResourceMapping get(MappingKind kind, String id) throws IOException {

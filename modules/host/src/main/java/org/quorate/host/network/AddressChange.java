@@ -83,11 +83,10 @@ record AddressChange(String name, boolean six, Map<String, String> changes) {
         text,
         address
             .or(() -> current.map(InterfaceAddress::address))
-            .orElseThrow(
-                () ->
-                    Refused.parameter(
-                        key(ADDRESS),
-                        Message.of("host.network.needs-address", "a netmask requires an address"))),
+            .orElseThrow(() ->
+                Refused.parameter(
+                    key(ADDRESS),
+                    Message.of("host.network.needs-address", "a netmask requires an address"))),
         prefix);
   }
 

@@ -72,13 +72,12 @@ record InterfaceChange(String name, Map<String, String> given) {
   /** The settings that differ from the current ones, as {@link #normal} has them. */
   private Map<String, String> changes(Map<String, Object> current) {
     Map<String, String> changes = new LinkedHashMap<>();
-    given.forEach(
-        (key, value) -> {
-          String wanted = normal(key, value);
-          if (!wanted.equals(normal(key, current.getOrDefault(key, "").toString()))) {
-            changes.put(key, wanted);
-          }
-        });
+    given.forEach((key, value) -> {
+      String wanted = normal(key, value);
+      if (!wanted.equals(normal(key, current.getOrDefault(key, "").toString()))) {
+        changes.put(key, wanted);
+      }
+    });
     for (String end : List.of("", "6")) {
       // An address has two notations, and one may be set while the other is deleted.
       List<String> keys = List.of("cidr" + end, "address" + end, "netmask" + end);
@@ -176,17 +175,16 @@ record InterfaceChange(String name, Map<String, String> given) {
   }
 
   private static void refuseSecond(Map<String, Map<String, Object>> others, String key) {
-    others.forEach(
-        (other, settings) -> {
-          if (settings.containsKey(key)) {
-            throw Refused.parameter(
-                key,
-                Message.of(
-                    "host.network.second-gateway",
-                    "Default gateway already exists on interface '{iface}'.",
-                    other));
-          }
-        });
+    others.forEach((other, settings) -> {
+      if (settings.containsKey(key)) {
+        throw Refused.parameter(
+            key,
+            Message.of(
+                "host.network.second-gateway",
+                "Default gateway already exists on interface '{iface}'.",
+                other));
+      }
+    });
   }
 
   /** A NIC can belong to only one bridge or bond. */
@@ -199,23 +197,19 @@ record InterfaceChange(String name, Map<String, String> given) {
             Message.of(
                 "host.network.own-port", "'{iface}' cannot be its own port or member", name));
       }
-      others.forEach(
-          (other, settings) -> {
-            for (String kind : List.of("bridge_ports", "slaves")) {
-              Set<String> both =
-                  new HashSet<>(ports(settings.get(kind) instanceof String text ? text : null));
-              both.retainAll(wanted);
-              if (!both.isEmpty()) {
-                throw Refused.parameter(
-                    key,
-                    Message.of(
-                        "host.network.ports-used",
-                        "[{ports}] already used by '{iface}'",
-                        both,
-                        other));
-              }
-            }
-          });
+      others.forEach((other, settings) -> {
+        for (String kind : List.of("bridge_ports", "slaves")) {
+          Set<String> both =
+              new HashSet<>(ports(settings.get(kind) instanceof String text ? text : null));
+          both.retainAll(wanted);
+          if (!both.isEmpty()) {
+            throw Refused.parameter(
+                key,
+                Message.of(
+                    "host.network.ports-used", "[{ports}] already used by '{iface}'", both, other));
+          }
+        }
+      });
     }
   }
 

@@ -55,17 +55,16 @@ public final class NetworkEditor {
    */
   private String included(String text, String name) {
     Map<Path, String> included = files.included(text);
-    included.forEach(
-        (file, content) -> {
-          if (InterfacesText.parse(content).has(name)) {
-            throw new Refused(
-                Message.of(
-                    "host.network.included",
-                    "cannot change interface '{iface}': it is configured in {file}. Edit that file, and run 'ifreload -a'",
-                    Quoted.of(name),
-                    Quoted.of(file.toString())));
-          }
-        });
+    included.forEach((file, content) -> {
+      if (InterfacesText.parse(content).has(name)) {
+        throw new Refused(
+            Message.of(
+                "host.network.included",
+                "cannot change interface '{iface}': it is configured in {file}. Edit that file, and run 'ifreload -a'",
+                Quoted.of(name),
+                Quoted.of(file.toString())));
+      }
+    });
     return String.join("\n\n", included.values());
   }
 

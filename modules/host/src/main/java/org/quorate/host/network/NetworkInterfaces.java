@@ -53,17 +53,16 @@ public final class NetworkInterfaces {
     Map<String, Map<String, Object>> all = new TreeMap<>();
     parsed.stanzas().stream()
         .collect(Collectors.groupingBy(Stanza::name))
-        .forEach(
-            (name, stanzas) -> {
-              Map<String, Object> settings = new LinkedHashMap<>();
-              family(stanzas, false, settings);
-              family(stanzas, true, settings);
-              options(stanzas, settings);
-              if (automatic.contains(name)) {
-                settings.put("autostart", 1);
-              }
-              all.put(name, settings);
-            });
+        .forEach((name, stanzas) -> {
+          Map<String, Object> settings = new LinkedHashMap<>();
+          family(stanzas, false, settings);
+          family(stanzas, true, settings);
+          options(stanzas, settings);
+          if (automatic.contains(name)) {
+            settings.put("autostart", 1);
+          }
+          all.put(name, settings);
+        });
     return all;
   }
 
@@ -78,17 +77,16 @@ public final class NetworkInterfaces {
     main.ifPresent(
         one -> settings.put("method" + end, one.method().isEmpty() ? "manual" : one.method()));
     InterfaceAddress.first(stanzas, six)
-        .ifPresent(
-            first -> {
-              if (settings.getOrDefault("method" + end, "manual").equals("manual")) {
-                settings.put("method" + end, "static");
-              }
-              settings.put("address" + end, first.address());
-              if (!first.prefix().isEmpty()) {
-                settings.put("netmask" + end, first.prefix());
-                settings.put("cidr" + end, first.address() + "/" + first.prefix());
-              }
-            });
+        .ifPresent(first -> {
+          if (settings.getOrDefault("method" + end, "manual").equals("manual")) {
+            settings.put("method" + end, "static");
+          }
+          settings.put("address" + end, first.address());
+          if (!first.prefix().isEmpty()) {
+            settings.put("netmask" + end, first.prefix());
+            settings.put("cidr" + end, first.address() + "/" + first.prefix());
+          }
+        });
     stanzas.stream()
         .flatMap(stanza -> stanza.all(Stanza.GATEWAY, six).stream())
         .findFirst()
@@ -105,13 +103,12 @@ public final class NetworkInterfaces {
         values.computeIfAbsent(option.key(), _ -> new ArrayList<>()).add(option.value());
       }
     }
-    values.forEach(
-        (key, all) -> {
-          String name = NAMES.get(key);
-          if (name != null) {
-            settings.put(name, value(key, all));
-          }
-        });
+    values.forEach((key, all) -> {
+      String name = NAMES.get(key);
+      if (name != null) {
+        settings.put(name, value(key, all));
+      }
+    });
   }
 
   private static Object value(String key, List<String> all) {

@@ -34,11 +34,10 @@ public final class NetworkStatus {
   /** The interfaces of a type; {@code include_sdn} selects all, {@code any_bridge} the bridges. */
   public List<HostInterface> list(String type) throws IOException {
     return all().values().stream()
-        .filter(
-            one ->
-                type.equals("include_sdn")
-                    || type.equals(one.type())
-                    || type.startsWith("any_") && "bridge".equals(one.type()))
+        .filter(one ->
+            type.equals("include_sdn")
+                || type.equals(one.type())
+                || type.startsWith("any_") && "bridge".equals(one.type()))
         .toList();
   }
 
@@ -65,15 +64,13 @@ public final class NetworkStatus {
     }
     all.remove("lo");
     Map<String, HostInterface> out = new TreeMap<>();
-    all.forEach(
-        (name, one) -> {
-          Path device = devices.resolve(name);
-          boolean active = text(device.resolve("operstate")).matches("up|unknown");
-          out.put(
-              name,
-              HostInterface.of(
-                  name, type(name, one, device), one, existing.contains(name), active));
-        });
+    all.forEach((name, one) -> {
+      Path device = devices.resolve(name);
+      boolean active = text(device.resolve("operstate")).matches("up|unknown");
+      out.put(
+          name,
+          HostInterface.of(name, type(name, one, device), one, existing.contains(name), active));
+    });
     return out;
   }
 

@@ -85,10 +85,9 @@ public final class WakeOnLan {
         .filter(Inet4Address.class::isInstance)
         .findFirst()
         .map(address -> new InetSocketAddress(address, 0))
-        .orElseThrow(
-            () ->
-                new Refused(
-                    Message.of(
-                        "host.wake.no-address", "interface '{iface}' has no IPv4 address", name)));
+        .orElseThrow(() ->
+            new Refused(
+                Message.of(
+                    "host.wake.no-address", "interface '{iface}' has no IPv4 address", name)));
   }
 }

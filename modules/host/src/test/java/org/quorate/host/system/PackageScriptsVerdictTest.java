@@ -79,9 +79,9 @@ class PackageScriptsVerdictTest {
     sh(
         dir,
         """
-    modules=lib/modules/$(uname -r); mkdir -p $modules; ln -s . usr
-    echo kernel/softdog.ko >$modules/modules.builtin; depmod -b $PWD
-    """);
+        modules=lib/modules/$(uname -r); mkdir -p $modules; ln -s . usr
+        echo kernel/softdog.ko >$modules/modules.builtin; depmod -b $PWD
+        """);
     assertThat(sh(dir, load)).contains(report).doesNotContain("softdog");
   }
 }

@@ -119,15 +119,14 @@ final class ChangeEvents {
   }
 
   private void changed(String entry, int watch) {
-    paths.forEach(
-        (subscriber, sources) -> {
-          for (Source source : sources) {
-            if (source.watch() == watch
-                && (entry.isEmpty() || source.entry().isEmpty() || source.entry().equals(entry))) {
-              subscriber.signal();
-            }
-          }
-        });
+    paths.forEach((subscriber, sources) -> {
+      for (Source source : sources) {
+        if (source.watch() == watch
+            && (entry.isEmpty() || source.entry().isEmpty() || source.entry().equals(entry))) {
+          subscriber.signal();
+        }
+      }
+    });
   }
 
   private synchronized void ended() {

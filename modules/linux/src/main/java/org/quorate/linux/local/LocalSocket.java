@@ -41,12 +41,11 @@ public final class LocalSocket {
     var unused =
         ended
             .orTimeout(Math.max(0, limit.toNanos()), TimeUnit.NANOSECONDS)
-            .whenComplete(
-                (_, timeout) -> {
-                  if (timeout != null) {
-                    abort(channel);
-                  }
-                });
+            .whenComplete((_, timeout) -> {
+              if (timeout != null) {
+                abort(channel);
+              }
+            });
     try {
       return exchange.on(channel);
     } catch (IOException failed) {
@@ -93,14 +92,13 @@ public final class LocalSocket {
     Thread.ofPlatform()
         .daemon()
         .name("connect")
-        .start(
-            () -> {
-              try {
-                connected.complete(channel.connect(UnixDomainSocketAddress.of(socket)));
-              } catch (IOException | RuntimeException failed) {
-                connected.completeExceptionally(failed);
-              }
-            });
+        .start(() -> {
+          try {
+            connected.complete(channel.connect(UnixDomainSocketAddress.of(socket)));
+          } catch (IOException | RuntimeException failed) {
+            connected.completeExceptionally(failed);
+          }
+        });
     boolean done = false;
     try {
       done = connected.get(limit.toMillis(), TimeUnit.MILLISECONDS);

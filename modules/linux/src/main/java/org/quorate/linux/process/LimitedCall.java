@@ -28,11 +28,10 @@ public final class LimitedCall {
   public static void run(String threadName, Duration limit, Work work)
       throws IOException, InterruptedException, TimeoutException {
     FutureTask<Boolean> call =
-        new FutureTask<>(
-            () -> {
-              work.run();
-              return true;
-            });
+        new FutureTask<>(() -> {
+          work.run();
+          return true;
+        });
     Thread.ofPlatform().daemon().name(threadName).start(call);
     try {
       var unused = call.get(limit.toMillis(), TimeUnit.MILLISECONDS);

@@ -96,9 +96,8 @@ public record MountEntry(
   public static String unescaped(String field) {
     return ESCAPE
         .matcher(field)
-        .replaceAll(
-            code ->
-                Matcher.quoteReplacement(Character.toString(Integer.parseInt(code.group(1), 8))));
+        .replaceAll(code ->
+            Matcher.quoteReplacement(Character.toString(Integer.parseInt(code.group(1), 8))));
   }
 
   /** The mounts of a file system in all namespaces, with points that this process can open. */

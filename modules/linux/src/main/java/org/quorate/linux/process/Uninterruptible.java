@@ -29,11 +29,10 @@ public final class Uninterruptible {
   /** As {@link #get}. */
   public static void run(Action work) throws IOException {
     var done =
-        get(
-            () -> {
-              work.run();
-              return true;
-            });
+        get(() -> {
+          work.run();
+          return true;
+        });
   }
 
   /** Runs the work on a separate thread that is never interrupted, and waits for it. */

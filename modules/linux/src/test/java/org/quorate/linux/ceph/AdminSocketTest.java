@@ -25,17 +25,16 @@ class AdminSocketTest {
     ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
     server.bind(UnixDomainSocketAddress.of(AdminSocket.ofMonitor(root, "a").path()));
     FutureTask<String> command =
-        new FutureTask<>(
-            () -> {
-              try (server;
-                  SocketChannel client = server.accept()) {
-                ByteBuffer question = ByteBuffer.allocate(256);
-                client.read(question);
-                client.write(ByteBuffer.allocate(Integer.BYTES).putInt(length).flip());
-                client.write(StandardCharsets.UTF_8.encode(answer));
-                return StandardCharsets.UTF_8.decode(question.flip()).toString();
-              }
-            });
+        new FutureTask<>(() -> {
+          try (server;
+              SocketChannel client = server.accept()) {
+            ByteBuffer question = ByteBuffer.allocate(256);
+            client.read(question);
+            client.write(ByteBuffer.allocate(Integer.BYTES).putInt(length).flip());
+            client.write(StandardCharsets.UTF_8.encode(answer));
+            return StandardCharsets.UTF_8.decode(question.flip()).toString();
+          }
+        });
     Thread.startVirtualThread(command);
     return command;
   }

@@ -23,37 +23,36 @@ class NetworkChangesTest {
     try (ExecutorService thread = Executors.newSingleThreadExecutor();
         NetworkChanges changes = new NetworkChanges()) {
       thread
-          .submit(
-              () -> {
-                new KernelCall("unshare").require("create a network namespace", CLONE_NEWNET);
-                assertThat(calls(changes, 4)).containsExactly(true, true, false, false);
-                NetworkDevice tap = new NetworkDevice("tap100i0");
-                tap.createTap(false);
-                assertThat(calls(changes, 3)).containsExactly(true, true, false);
-                long version = changes.version();
-                for (int mtu = 1500; mtu < 2500; mtu++) {
-                  tap.setMtu(mtu); // overflows the socket
-                }
-                assertThat(calls(changes, 3)).containsExactly(true, true, false);
-                assertThat(calls(changes, NetworkChanges.QUIET_CALLS_MAX)).containsOnlyOnce(true);
-                assertThat(changes.version()).isEqualTo(version + 1);
+          .submit(() -> {
+            new KernelCall("unshare").require("create a network namespace", CLONE_NEWNET);
+            assertThat(calls(changes, 4)).containsExactly(true, true, false, false);
+            NetworkDevice tap = new NetworkDevice("tap100i0");
+            tap.createTap(false);
+            assertThat(calls(changes, 3)).containsExactly(true, true, false);
+            long version = changes.version();
+            for (int mtu = 1500; mtu < 2500; mtu++) {
+              tap.setMtu(mtu); // overflows the socket
+            }
+            assertThat(calls(changes, 3)).containsExactly(true, true, false);
+            assertThat(calls(changes, NetworkChanges.QUIET_CALLS_MAX)).containsOnlyOnce(true);
+            assertThat(changes.version()).isEqualTo(version + 1);
 
-                Semaphore woken = new Semaphore(0);
-                try (ChangeWatch watch = new ChangeWatch(woken::release)) {
-                  for (int mtu : List.of(1400, 1300)) {
-                    assertThat(changes.idleDelay(watch, Duration.ZERO)).isEqualTo(ChangeWatch.IDLE);
-                    assertThat(calls(changes, 2)).containsExactly(true, false);
-                    assertThat(changes.idleDelay(watch, Duration.ZERO)).isEqualTo(ChangeWatch.IDLE);
-                    tap.setMtu(mtu);
-                    assertThat(woken.tryAcquire(30, TimeUnit.SECONDS)).isTrue();
-                    for (int call = 0; call < 2; call++) {
-                      assertThat(changes.mayHaveChanged()).isTrue();
-                      assertThat(changes.idleDelay(watch, Duration.ZERO)).isZero();
-                    }
-                  }
+            Semaphore woken = new Semaphore(0);
+            try (ChangeWatch watch = new ChangeWatch(woken::release)) {
+              for (int mtu : List.of(1400, 1300)) {
+                assertThat(changes.idleDelay(watch, Duration.ZERO)).isEqualTo(ChangeWatch.IDLE);
+                assertThat(calls(changes, 2)).containsExactly(true, false);
+                assertThat(changes.idleDelay(watch, Duration.ZERO)).isEqualTo(ChangeWatch.IDLE);
+                tap.setMtu(mtu);
+                assertThat(woken.tryAcquire(30, TimeUnit.SECONDS)).isTrue();
+                for (int call = 0; call < 2; call++) {
+                  assertThat(changes.mayHaveChanged()).isTrue();
+                  assertThat(changes.idleDelay(watch, Duration.ZERO)).isZero();
                 }
-                return null;
-              })
+              }
+            }
+            return null;
+          })
           .get();
     }
   }

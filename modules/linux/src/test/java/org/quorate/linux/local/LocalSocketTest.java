@@ -41,14 +41,13 @@ class LocalSocketTest {
 
       CompletableFuture<SocketChannel> late = new CompletableFuture<>();
       Thread.ofVirtual()
-          .start(
-              () -> {
-                try {
-                  late.complete(LocalSocket.connect(socket, LONG));
-                } catch (IOException failed) {
-                  late.completeExceptionally(failed);
-                }
-              });
+          .start(() -> {
+            try {
+              late.complete(LocalSocket.connect(socket, LONG));
+            } catch (IOException failed) {
+              late.completeExceptionally(failed);
+            }
+          });
       for (int i = 0; i < clients.size(); i++) {
         server.accept().close();
       }

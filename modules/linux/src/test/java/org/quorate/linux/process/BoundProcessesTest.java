@@ -15,14 +15,13 @@ class BoundProcessesTest {
   @Test
   void aProgramOutlivesTheThreadThatStartedIt() throws Exception {
     FutureTask<Process> start =
-        new FutureTask<>(
-            () -> {
-              Process cat = BoundProcesses.start(new ProcessBuilder("cat"));
-              cat.getOutputStream().write('x');
-              cat.getOutputStream().flush();
-              assertThat(cat.getInputStream().read()).isEqualTo('x');
-              return cat;
-            });
+        new FutureTask<>(() -> {
+          Process cat = BoundProcesses.start(new ProcessBuilder("cat"));
+          cat.getOutputStream().write('x');
+          cat.getOutputStream().flush();
+          assertThat(cat.getInputStream().read()).isEqualTo('x');
+          return cat;
+        });
     Thread.ofPlatform().start(start).join();
     Process process = start.get();
     try {

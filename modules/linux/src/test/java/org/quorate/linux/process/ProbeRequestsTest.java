@@ -21,20 +21,18 @@ class ProbeRequestsTest {
     Path fifo = dir.resolve("hangs");
     Program.run(List.of("mkfifo", fifo.toString()), Duration.ofMinutes(1));
     var write =
-        new FutureTask<>(
-            () -> {
-              ProbeRequests.write(fifo, 4096);
-              return true;
-            });
+        new FutureTask<>(() -> {
+          ProbeRequests.write(fifo, 4096);
+          return true;
+        });
     Thread.ofVirtual().start(write);
 
     await()
-        .until(
-            () ->
-                ProcessHandle.current()
-                    .children()
-                    .filter(child -> child.info().commandLine().orElse("").contains("of=" + fifo))
-                    .anyMatch(ProcessHandle::destroyForcibly));
+        .until(() ->
+            ProcessHandle.current()
+                .children()
+                .filter(child -> child.info().commandLine().orElse("").contains("of=" + fifo))
+                .anyMatch(ProcessHandle::destroyForcibly));
 
     assertThatThrownBy(write::get)
         .cause()

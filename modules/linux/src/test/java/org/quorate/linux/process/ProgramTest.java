@@ -73,7 +73,8 @@ class ProgramTest {
         """
         cpu=$(taskset -cp $$ | sed 's/.*[ ,-]//')
         for i in 1 2 3 4; do taskset -c "$cpu" timeout 20 sha256sum /dev/zero & done
-        wait; sleep 600""";
+        wait; sleep 600\
+        """;
     Duration limit = Duration.ofMillis(400);
     long start = System.nanoTime();
     assertThatThrownBy(() -> Program.run(List.of("sh", "-c", script), limit))
@@ -124,11 +125,10 @@ class ProgramTest {
     List<ProcessHandle> children = new ArrayList<>();
     Program script =
         Program.of(List.of("sh", "-c", child + " & echo $!; wait"))
-            .lines(
-                pid -> {
-                  children.add(ProcessHandle.of(Long.parseLong(pid)).orElseThrow());
-                  Thread.currentThread().interrupt();
-                });
+            .lines(pid -> {
+              children.add(ProcessHandle.of(Long.parseLong(pid)).orElseThrow());
+              Thread.currentThread().interrupt();
+            });
     assertThatThrownBy(() -> options.apply(script).run(LIMIT))
         .isInstanceOf(InterruptedException.class);
     return children.getFirst();

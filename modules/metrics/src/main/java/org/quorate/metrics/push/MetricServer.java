@@ -39,11 +39,10 @@ public record MetricServer(Section settings, Secret token) {
     String root = settings.get("path").orElse("proxmox");
     List<String> lines =
         metrics.stream()
-            .flatMap(
-                one ->
-                    influx
-                        ? java.util.stream.Stream.of(one.influx(seconds))
-                        : one.graphite(root, seconds).stream())
+            .flatMap(one ->
+                influx
+                    ? java.util.stream.Stream.of(one.influx(seconds))
+                    : one.graphite(root, seconds).stream())
             .toList();
     String way = settings.get(influx ? "influxdbproto" : "proto").orElse("udp");
     switch (way) {

@@ -159,14 +159,13 @@ public final class MetricServers {
   }
 
   private void keepToken(String id, Optional<Secret> token) {
-    token.ifPresent(
-        text ->
-            lock.edit(
-                FILE,
-                () -> {
-                  tree.directories("priv/metricserver");
-                  tree.write(secret(id), text.reveal() + "\n");
-                }));
+    token.ifPresent(text ->
+        lock.edit(
+            FILE,
+            () -> {
+              tree.directories("priv/metricserver");
+              tree.write(secret(id), text.reveal() + "\n");
+            }));
   }
 
   /** A server whose {@code disable} option is unparsable counts as disabled. */

@@ -142,10 +142,9 @@ final class OtlpRequest {
 
   private static List<Map<String, Object>> attributes(Map<String, String> values) {
     return values.entrySet().stream()
-        .map(
-            entry ->
-                Map.<String, Object>of(
-                    "key", entry.getKey(), "value", Map.of("stringValue", entry.getValue())))
+        .map(entry ->
+            Map.<String, Object>of(
+                "key", entry.getKey(), "value", Map.of("stringValue", entry.getValue())))
         .toList();
   }
 }

@@ -93,14 +93,12 @@ public final class MetricExport {
     if (asked.contains(me)) {
       history
           .lastHour(me)
-          .forEach(
-              (id, hour) ->
-                  hour.forEach(
-                      row -> {
-                        if (row.time() > start) {
-                          add(points, id, row.time(), row.values(), Set.of());
-                        }
-                      }));
+          .forEach((id, hour) ->
+              hour.forEach(row -> {
+                if (row.time() > start) {
+                  add(points, id, row.time(), row.values(), Set.of());
+                }
+              }));
     }
     remote.forEach(answer -> points.addAll(answer.join()));
     return points;
@@ -132,23 +130,22 @@ public final class MetricExport {
 
   private static void add(
       List<Object> points, String id, long time, Map<String, ?> row, Set<String> counters) {
-    row.forEach(
-        (name, value) -> {
-          if (value instanceof Number && !name.equals("time") && !NOT_METRICS.contains(name)) {
-            points.add(
-                Map.of(
-                    "id",
-                    id,
-                    "metric",
-                    name,
-                    "timestamp",
-                    time,
-                    "type",
-                    counters.contains(name) ? "counter" : "gauge",
-                    "value",
-                    value));
-          }
-        });
+    row.forEach((name, value) -> {
+      if (value instanceof Number && !name.equals("time") && !NOT_METRICS.contains(name)) {
+        points.add(
+            Map.of(
+                "id",
+                id,
+                "metric",
+                name,
+                "timestamp",
+                time,
+                "type",
+                counters.contains(name) ? "counter" : "gauge",
+                "value",
+                value));
+      }
+    });
   }
 
   /** Each node has the history of what ran there. */

@@ -41,14 +41,13 @@ class SendFailureTest {
               .with("port", String.valueOf(closed.getLocalPort()))
               .with(key, way);
       Exception failure =
-          Assertions.catchException(
-              () -> {
-                if (type.equals(OpenTelemetryServer.TYPE)) {
-                  new OpenTelemetryServer(server).send(ROWS, Map.of(), Instant.EPOCH, () -> http);
-                } else {
-                  new MetricServer(server, Secret.of("")).send(Measurement.of(ROWS), 0, () -> http);
-                }
-              });
+          Assertions.catchException(() -> {
+            if (type.equals(OpenTelemetryServer.TYPE)) {
+              new OpenTelemetryServer(server).send(ROWS, Map.of(), Instant.EPOCH, () -> http);
+            } else {
+              new MetricServer(server, Secret.of("")).send(Measurement.of(ROWS), 0, () -> http);
+            }
+          });
       assertThat(ErrorText.describe(failure)).contains(why);
     }
   }

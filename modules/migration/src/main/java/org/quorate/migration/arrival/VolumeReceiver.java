@@ -155,14 +155,13 @@ public abstract class VolumeReceiver<C extends EditableConfig<C>> {
   protected final IncomingCopies require(Migration migration) throws IOException {
     return read(migration.vmid())
         .filter(incoming -> incoming.migration().equals(migration))
-        .orElseThrow(
-            () ->
-                new Refused(
-                    Message.of(
-                        "migration.unexpected",
-                        "node '{node}' does not expect this migration of {guest}",
-                        node.name(),
-                        label(migration.vmid()))));
+        .orElseThrow(() ->
+            new Refused(
+                Message.of(
+                    "migration.unexpected",
+                    "node '{node}' does not expect this migration of {guest}",
+                    node.name(),
+                    label(migration.vmid()))));
   }
 
   protected final IncomingCopies write(IncomingCopies incoming) throws IOException {

@@ -450,10 +450,9 @@ public final class MigrationPreconditions {
     Set<VolumeId> drives = new HashSet<>();
     if (!synced.disks().isEmpty()) {
       snapshotObstacle(config)
-          .ifPresent(
-              why -> {
-                throw new Refused(why);
-              });
+          .ifPresent(why -> {
+            throw new Refused(why);
+          });
       Drive.in(config.values()).forEach(drive -> drive.volume().ifPresent(drives::add));
     }
     for (VolumeId volume : ConfiguredDisks.owned(vmid, LostSnapshots.without(config))) {
@@ -475,18 +474,17 @@ public final class MigrationPreconditions {
     List<String> found = new ArrayList<>();
     config
         .values()
-        .forEach(
-            (key, value) -> {
-              boolean serial = key.matches("serial[0-3]") && value.startsWith("/dev/");
-              boolean usb = key.matches("usb[0-9]+") && !value.startsWith("spice");
-              boolean forgets = Drive.of(key, value).filter(Drive::discardsWrites).isPresent();
-              if (serial
-                  || usb
-                  || forgets
-                  || key.matches("(hostpci|parallel|virtiofs)[0-9]+|ivshmem|amd-sev|intel-tdx")) {
-                found.add(key);
-              }
-            });
+        .forEach((key, value) -> {
+          boolean serial = key.matches("serial[0-3]") && value.startsWith("/dev/");
+          boolean usb = key.matches("usb[0-9]+") && !value.startsWith("spice");
+          boolean forgets = Drive.of(key, value).filter(Drive::discardsWrites).isPresent();
+          if (serial
+              || usb
+              || forgets
+              || key.matches("(hostpci|parallel|virtiofs)[0-9]+|ivshmem|amd-sev|intel-tdx")) {
+            found.add(key);
+          }
+        });
     return found;
   }
 

@@ -29,9 +29,8 @@ public record ContainerMigration(
     if (!node.replicas().has(request.vmid())) { // else the takeover decides which volumes it has
       TargetStartup startup = conditions.nodes().startup();
       var route =
-          Uninterruptible.get(
-              () ->
-                  conditions.require(request, config, () -> !startup.isPending(request.target())));
+          Uninterruptible.get(() ->
+              conditions.require(request, config, () -> !startup.isPending(request.target())));
     }
   }
 

@@ -147,12 +147,11 @@ public record ContainerMigrationConditions(
     return MigrationVerdict.refusing(
         obstacles.stream()
             .filter(obstacle -> running && !route.resolves(obstacle))
-            .filter(
-                obstacle ->
-                    script.isEmpty()
-                        || script.get().equals(obstacle.name())
-                        || obstacle.kind() == StartObstacle.Kind.CLAIM
-                        || !obstacle.kind().isTransient())
+            .filter(obstacle ->
+                script.isEmpty()
+                    || script.get().equals(obstacle.name())
+                    || obstacle.kind() == StartObstacle.Kind.CLAIM
+                    || !obstacle.kind().isTransient())
             .map(StartObstacle::message)
             .toList());
   }
@@ -200,23 +199,20 @@ public record ContainerMigrationConditions(
       } else {
         route.copied().put(volume, to);
         noCopies
-            .map(
-                why ->
-                    Message.of(
-                        "ct.migration.local-volume",
-                        "'{volume}' is on local storage: {remedy}",
-                        volume,
-                        why))
+            .map(why ->
+                Message.of(
+                    "ct.migration.local-volume",
+                    "'{volume}' is on local storage: {remedy}",
+                    volume,
+                    why))
             .or(() -> copyObstacle(vmid, config, volume, known, to))
-            .or(
-                () ->
-                    storageObstacle(known, to, target)
-                        .map(
-                            why ->
-                                Message.of(
-                                    "ct.migration.target-storage",
-                                    "{reason}; choose another storage with --target-storage",
-                                    why)))
+            .or(() ->
+                storageObstacle(known, to, target)
+                    .map(why ->
+                        Message.of(
+                            "ct.migration.target-storage",
+                            "{reason}; choose another storage with --target-storage",
+                            why)))
             .ifPresent(route.obstacles()::add);
       }
     }

@@ -75,14 +75,13 @@ public final class ContainerReceiver extends VolumeReceiver<ContainerConfig> {
           node.store()
               .read(migration.source(), vmid)
               .filter(_ -> !migration.source().equals(node.name()))
-              .orElseThrow(
-                  () ->
-                      new Refused(
-                          Message.of(
-                              "ct.migration.wrong-source",
-                              "CT {vmid} is not on node '{source}'",
-                              vmid,
-                              migration.source())));
+              .orElseThrow(() ->
+                  new Refused(
+                      Message.of(
+                          "ct.migration.wrong-source",
+                          "CT {vmid} is not on node '{source}'",
+                          vmid,
+                          migration.source())));
       for (VolumeRequest request : requests) {
         if (!request.volume().owner().equals(Optional.of(vmid))
             || config.volumes().stream().noneMatch(request.volume()::isSameAs)) {
@@ -241,13 +240,12 @@ public final class ContainerReceiver extends VolumeReceiver<ContainerConfig> {
     VolumeId original = copy.request().orElseThrow().volume();
     Map<String, String> changed = new TreeMap<>();
     ContainerConfig.volumesIn(values)
-        .forEach(
-            (key, volume) -> {
-              if (volume.isSameAs(original) && !volume.equals(copy.end())) {
-                String value = values.getOrDefault(key, "");
-                changed.put(key, value.replace(volume.toString(), copy.end().toString()));
-              }
-            });
+        .forEach((key, volume) -> {
+          if (volume.isSameAs(original) && !volume.equals(copy.end())) {
+            String value = values.getOrDefault(key, "");
+            changed.put(key, value.replace(volume.toString(), copy.end().toString()));
+          }
+        });
     return changed;
   }
 }

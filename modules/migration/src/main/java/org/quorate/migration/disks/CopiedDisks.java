@@ -61,9 +61,8 @@ public record CopiedDisks(Storages nodeStorages, TargetStorages storages, Set<St
   /** Whether any disk goes to a storage with a different name. */
   public boolean renames(VmId vmid, VmConfig config) throws IOException {
     return of(vmid, config).entrySet().stream()
-        .anyMatch(
-            disk ->
-                !disk.getValue().equals(ConfiguredDisks.volume(config, disk.getKey()).storage()));
+        .anyMatch(disk ->
+            !disk.getValue().equals(ConfiguredDisks.volume(config, disk.getKey()).storage()));
   }
 
   /** Refuses other storages for the disks of these options, whose replicas become the disks. */
@@ -121,11 +120,9 @@ public record CopiedDisks(Storages nodeStorages, TargetStorages storages, Set<St
       long now =
           nodeStorages
               .find(volume)
-              .orElseThrow(
-                  () ->
-                      new Refused(
-                          Message.of(
-                              "migration.volume-missing", "'{volume}' does not exist", volume)))
+              .orElseThrow(() ->
+                  new Refused(
+                      Message.of("migration.volume-missing", "'{volume}' does not exist", volume)))
               .size()
               .bytes();
       // A TPM state file is only as long as the data stored so far.

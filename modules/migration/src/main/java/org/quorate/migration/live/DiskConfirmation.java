@@ -29,11 +29,10 @@ final class DiskConfirmation {
   DiskConfirmation(VmId vmid, BooleanSupplier alive, Uninterruptible.Action work) {
     this.alive = alive;
     result =
-        new FutureTask<>(
-            () -> {
-              work.run();
-              return true;
-            });
+        new FutureTask<>(() -> {
+          work.run();
+          return true;
+        });
     thread = Thread.ofVirtual().name("confirm-disks-" + vmid).start(result);
   }
 
@@ -43,24 +42,23 @@ final class DiskConfirmation {
    * @param quorate whether this node has quorum, without which the work cannot succeed
    */
   void await(BooleanSupplier quorate) throws IOException {
-    Uninterruptible.run(
-        () -> {
-          while (!thread.join(POLL)) {
-            if (!quorate.getAsBoolean()) {
-              throw new ExplainedIOException(
-                  Message.of(
-                      "migration.quorum-lost", "the cluster has no quorum (see 'pvecm status')"));
-            }
-            if (!alive.getAsBoolean()) {
-              throw new IOException("the target node did not confirm the last disk writes");
-            }
-          }
-          try {
-            var done = Uninterruptible.resultOf(result);
-          } catch (Refused | InvalidInput no) {
-            throw new IOException(ErrorText.describe(no), no);
-          }
-        });
+    Uninterruptible.run(() -> {
+      while (!thread.join(POLL)) {
+        if (!quorate.getAsBoolean()) {
+          throw new ExplainedIOException(
+              Message.of(
+                  "migration.quorum-lost", "the cluster has no quorum (see 'pvecm status')"));
+        }
+        if (!alive.getAsBoolean()) {
+          throw new IOException("the target node did not confirm the last disk writes");
+        }
+      }
+      try {
+        var done = Uninterruptible.resultOf(result);
+      } catch (Refused | InvalidInput no) {
+        throw new IOException(ErrorText.describe(no), no);
+      }
+    });
   }
 
   /** Ends the work, and returns when it can record nothing any more. */

@@ -256,13 +256,12 @@ public final class IncomingQemu {
     }
     Thread.ofVirtual()
         .name("unlock-" + vmid)
-        .start(
-            () -> {
-              if (followed.remove(vmid)) {
-                new PostCopy(processes, vmid).awaitArrival(process);
-              }
-              unlock(vmid);
-            });
+        .start(() -> {
+          if (followed.remove(vmid)) {
+            new PostCopy(processes, vmid).awaitArrival(process);
+          }
+          unlock(vmid);
+        });
   }
 
   private static void awaitTranslation() {
@@ -331,11 +330,10 @@ public final class IncomingQemu {
   void watchPostCopy(VmId vmid) throws IOException {
     processes
         .find(vmid)
-        .ifPresent(
-            process ->
-                Thread.ofVirtual()
-                    .name("post-copy-" + vmid)
-                    .start(() -> new PostCopy(processes, vmid).awaitArrival(process)));
+        .ifPresent(process ->
+            Thread.ofVirtual()
+                .name("post-copy-" + vmid)
+                .start(() -> new PostCopy(processes, vmid).awaitArrival(process)));
   }
 
   /** This node owns the guest, but it is not running and has to be restarted. */

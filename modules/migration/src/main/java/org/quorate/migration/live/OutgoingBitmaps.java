@@ -62,32 +62,29 @@ final class OutgoingBitmaps {
    * downtime, fail the migration if it cannot, and drop them from its memory.
    */
   void detach(Uninterruptible.Work<VmConfig> config) throws InterruptedException {
-    attempt(
-        () -> {
-          if (!tracked.isEmpty() || !bitmaps.any(BackupBitmap::isName)) {
-            return;
-          }
-          for (Drive drive : Drive.in(config.run().values())) {
-            String node = blocks.findOwn(drive.key()).orElse("");
-            List<String> names =
-                bitmaps.of(node, true).stream().filter(BackupBitmap::isName).toList();
-            if (!names.isEmpty()) {
-              tracked.add(new Tracked(drive.key(), node, names));
-            }
-          }
-          setPersistent(false);
-        });
+    attempt(() -> {
+      if (!tracked.isEmpty() || !bitmaps.any(BackupBitmap::isName)) {
+        return;
+      }
+      for (Drive drive : Drive.in(config.run().values())) {
+        String node = blocks.findOwn(drive.key()).orElse("");
+        List<String> names = bitmaps.of(node, true).stream().filter(BackupBitmap::isName).toList();
+        if (!names.isEmpty()) {
+          tracked.add(new Tracked(drive.key(), node, names));
+        }
+      }
+      setPersistent(false);
+    });
   }
 
   /** Call when the guest stays. After a complete stream, a paused guest's images are inactive. */
   void reattach() throws InterruptedException {
-    attempt(
-        () -> {
-          if (!tracked.isEmpty()
-              && blocks.execute("query-status", Map.of()).path("running").asBoolean(false)) {
-            setPersistent(true);
-          }
-        });
+    attempt(() -> {
+      if (!tracked.isEmpty()
+          && blocks.execute("query-status", Map.of()).path("running").asBoolean(false)) {
+        setPersistent(true);
+      }
+    });
   }
 
   private void setPersistent(boolean persistent) throws IOException, InterruptedException {
@@ -101,11 +98,10 @@ final class OutgoingBitmaps {
   /** Call before the memory is sent, and after the disks were copied, which is no change. */
   void announce() throws InterruptedException {
     if (!tracked.isEmpty() && target.sharesBackups()) {
-      attempt(
-          () -> {
-            target.trackWrites(migration, tracked.stream().map(Tracked::drive).toList());
-            announced = true;
-          });
+      attempt(() -> {
+        target.trackWrites(migration, tracked.stream().map(Tracked::drive).toList());
+        announced = true;
+      });
     }
   }
 
@@ -113,38 +109,35 @@ final class OutgoingBitmaps {
   void read() throws InterruptedException {
     if (announced) {
       announced = false;
-      attempt(
-          () -> {
-            for (Tracked disk : tracked) {
-              Map<String, BitSet> chunks = new HashMap<>();
-              for (String name : disk.names()) {
-                chunks.put(name, new ChunkBitmaps(blocks).read(disk.node(), name));
-              }
-              changes.put(disk.drive(), new ChangedChunks(chunks));
-            }
-          });
+      attempt(() -> {
+        for (Tracked disk : tracked) {
+          Map<String, BitSet> chunks = new HashMap<>();
+          for (String name : disk.names()) {
+            chunks.put(name, new ChunkBitmaps(blocks).read(disk.node(), name));
+          }
+          changes.put(disk.drive(), new ChangedChunks(chunks));
+        }
+      });
     }
   }
 
   /** Call when the target has unlocked the guest. */
   void send() throws InterruptedException {
-    attempt(
-        () -> {
-          for (Map.Entry<String, ChangedChunks> disk : changes.entrySet()) {
-            changes.remove(disk.getKey());
-            target.adoptBitmaps(migration, disk.getKey(), disk.getValue());
-          }
-        });
+    attempt(() -> {
+      for (Map.Entry<String, ChangedChunks> disk : changes.entrySet()) {
+        changes.remove(disk.getKey());
+        target.adoptBitmaps(migration, disk.getKey(), disk.getValue());
+      }
+    });
   }
 
   private void attempt(Uninterruptible.Action step) throws InterruptedException {
     FutureTask<Boolean> task =
         new FutureTask<>(
-            OperationGuard.inherited(
-                () -> {
-                  step.run();
-                  return true;
-                }));
+            OperationGuard.inherited(() -> {
+              step.run();
+              return true;
+            }));
     try {
       if (!Thread.ofVirtual().name("bitmaps-" + migration.vmid()).start(task).join(TIMEOUT)) {
         throw new IOException("timed out");

@@ -91,14 +91,13 @@ public final class TargetPreparation {
     VmConfig config =
         store
             .read(migration.source(), vmid)
-            .orElseThrow(
-                () ->
-                    new Refused(
-                        Message.of(
-                            "migration.not-on-source",
-                            "VM {vmid} is not on node '{source}'",
-                            vmid,
-                            migration.source())));
+            .orElseThrow(() ->
+                new Refused(
+                    Message.of(
+                        "migration.not-on-source",
+                        "VM {vmid} is not on node '{source}'",
+                        vmid,
+                        migration.source())));
     if (migration.source().equals(settings.node())
         || config.get("lock").filter(ConfigLock.MIGRATE::equals).isEmpty()) {
       throw new Refused(

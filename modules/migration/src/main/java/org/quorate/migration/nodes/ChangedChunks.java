@@ -17,13 +17,12 @@ public record ChangedChunks(Map<String, BitSet> bitmaps) {
   /** As {@code NAME=BASE64,…}. */
   public String text() {
     return bitmaps.entrySet().stream()
-        .map(
-            one ->
-                one.getKey()
-                    + "="
-                    + Base64.getUrlEncoder()
-                        .withoutPadding()
-                        .encodeToString(one.getValue().toByteArray()))
+        .map(one ->
+            one.getKey()
+                + "="
+                + Base64.getUrlEncoder()
+                    .withoutPadding()
+                    .encodeToString(one.getValue().toByteArray()))
         .collect(Collectors.joining(","));
   }
 

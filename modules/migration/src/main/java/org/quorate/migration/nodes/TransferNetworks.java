@@ -36,12 +36,11 @@ public final class TransferNetworks {
     if (network.isEmpty()) {
       return cluster
           .address(node)
-          .orElseThrow(
-              () ->
-                  new Refused(
-                      Message.of(
-                          "migration.own-address-unknown",
-                          "cannot determine this node's cluster address")));
+          .orElseThrow(() ->
+              new Refused(
+                  Message.of(
+                      "migration.own-address-unknown",
+                      "cannot determine this node's cluster address")));
     }
     Cidr wanted = parse(network.get());
     return NetworkInterface.networkInterfaces()
@@ -50,13 +49,12 @@ public final class TransferNetworks {
         .map(InetAddress::getHostAddress)
         .map(text -> text.replaceFirst("%.*", ""))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new Refused(
-                    Message.of(
-                        "migration.not-in-network",
-                        "node '{node}' has no address in the migration network '{network}'",
-                        node,
-                        wanted)));
+        .orElseThrow(() ->
+            new Refused(
+                Message.of(
+                    "migration.not-in-network",
+                    "node '{node}' has no address in the migration network '{network}'",
+                    node,
+                    wanted)));
   }
 }

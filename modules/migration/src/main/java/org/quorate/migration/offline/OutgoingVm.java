@@ -92,13 +92,12 @@ final class OutgoingVm extends OutgoingGuest<VmConfig> {
         fallback()
             .map(network -> network.text())
             .or(() -> node.cluster().address(there))
-            .orElseThrow(
-                () ->
-                    new Refused(
-                        Message.of(
-                            "migration.target-address-unknown",
-                            "cannot determine the address of node '{node}'",
-                            there)));
+            .orElseThrow(() ->
+                new Refused(
+                    Message.of(
+                        "migration.target-address-unknown",
+                        "cannot determine the address of node '{node}'",
+                        there)));
     int port = target.openDisks(migration, fallback().map(Cidr::toString));
     var peer = new Mirrors.Peer(address, port, there.value(), target.zeroedDisks(migration));
     for (String key : requests.keySet()) {

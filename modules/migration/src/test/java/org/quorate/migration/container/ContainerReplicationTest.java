@@ -364,10 +364,9 @@ class ContainerReplicationTest extends ContainerNodes {
         .hasMessageContainingAll("-0: no progress", "node2 loses the writes", "-1: no progress");
     await()
         .atMost(Duration.ofMinutes(1))
-        .until(
-            () ->
-                Thread.getAllStackTraces().keySet().stream()
-                    .noneMatch(thread -> thread.getName().startsWith("replication-" + CT)));
+        .until(() ->
+            Thread.getAllStackTraces().keySet().stream()
+                .noneMatch(thread -> thread.getName().startsWith("replication-" + CT)));
   }
 
   private void survey() throws Exception {

@@ -161,11 +161,10 @@ class InterruptedMigrationTest extends ContainerNodes {
   }
 
   private void assertStartIsRefused(String reason) {
-    assertThatThrownBy(
-            () ->
-                containers(NODE2)
-                    .driver()
-                    .start(CT, StartOptions.DEFAULT.withIgnoreLock(true), Progress.SILENT))
+    assertThatThrownBy(() ->
+            containers(NODE2)
+                .driver()
+                .start(CT, StartOptions.DEFAULT.withIgnoreLock(true), Progress.SILENT))
         .hasMessageContaining(reason)
         .hasMessageContaining("The original data is on node 'node1' ('own:" + RAW + "')");
   }

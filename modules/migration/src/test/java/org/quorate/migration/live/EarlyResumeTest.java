@@ -64,17 +64,16 @@ class EarlyResumeTest extends TwoNodes {
     Path left = dir.resolve("pve/nodes/node1/qemu-server/100.conf");
     Path recovered = dir.resolve("pve/nodes/node2/qemu-server/100.conf");
     List<TargetNode.Resumption> answers = new ArrayList<>();
-    beforeTheStream(
-        migration -> {
-          try {
-            Files.writeString(left, Files.readString(left).replace("lock: migrate\n", ""));
-            Files.move(left, recovered);
-            answers.add(new Direct(destination).resume(migration));
-          } catch (IOException failed) {
-            throw new UncheckedIOException(failed);
-          }
-          throw new Refused("the source has failed");
-        });
+    beforeTheStream(migration -> {
+      try {
+        Files.writeString(left, Files.readString(left).replace("lock: migrate\n", ""));
+        Files.move(left, recovered);
+        answers.add(new Direct(destination).resume(migration));
+      } catch (IOException failed) {
+        throw new UncheckedIOException(failed);
+      }
+      throw new Refused("the source has failed");
+    });
 
     assertThatThrownBy(() -> source.liveMigration().migrate(VM, NODE2, TERMS, false, progress))
         .hasMessageContaining("the source has failed");
@@ -89,25 +88,24 @@ class EarlyResumeTest extends TwoNodes {
     Path left = dir.resolve("pve/nodes/node1/qemu-server/100.conf");
     Path recovered = dir.resolve("pve/nodes/node2/qemu-server/100.conf");
     List<TargetNode.Resumption> answers = new ArrayList<>();
-    beforeTheStream(
-        migration -> {
-          assertThatCode(
-                  () -> {
-                    String pid = Files.readString(dir.resolve("run2/qemu-server/100.pid")).strip();
-                    ProcessHandle qemu = ProcessHandle.of(Long.parseLong(pid)).orElseThrow();
-                    qemu.destroyForcibly();
-                    await().atMost(LIMIT).until(() -> !qemu.isAlive());
-                    Files.writeString(left, Files.readString(left).replace("lock: migrate\n", ""));
-                    FutureTask<TargetNode.Resumption> request =
-                        new FutureTask<>(() -> new Direct(destination).resume(migration));
-                    Thread asking = Thread.ofPlatform().start(request);
-                    await().atMost(LIMIT).until(() -> waitsForTheFile(asking));
-                    Files.move(left, recovered);
-                    answers.add(request.get());
-                  })
-              .doesNotThrowAnyException();
-          throw new Refused("the source has failed");
-        });
+    beforeTheStream(migration -> {
+      assertThatCode(
+              () -> {
+                String pid = Files.readString(dir.resolve("run2/qemu-server/100.pid")).strip();
+                ProcessHandle qemu = ProcessHandle.of(Long.parseLong(pid)).orElseThrow();
+                qemu.destroyForcibly();
+                await().atMost(LIMIT).until(() -> !qemu.isAlive());
+                Files.writeString(left, Files.readString(left).replace("lock: migrate\n", ""));
+                FutureTask<TargetNode.Resumption> request =
+                    new FutureTask<>(() -> new Direct(destination).resume(migration));
+                Thread asking = Thread.ofPlatform().start(request);
+                await().atMost(LIMIT).until(() -> waitsForTheFile(asking));
+                Files.move(left, recovered);
+                answers.add(request.get());
+              })
+          .doesNotThrowAnyException();
+      throw new Refused("the source has failed");
+    });
 
     assertThatThrownBy(() -> source.liveMigration().migrate(VM, NODE2, TERMS, false, progress))
         .hasMessageContaining("the source has failed");

@@ -422,25 +422,23 @@ class LiveMigrationTest extends TwoNodes {
     way.set(muffled);
     Thread cut =
         Thread.ofPlatform()
-            .start(
-                () -> {
-                  Path socket = dir.resolve("run2/qemu-server/100.qmp");
-                  await().atMost(LIMIT).until(() -> muffled.proxy.get() != null);
-                  await()
-                      .atMost(LIMIT)
-                      .ignoreExceptions()
-                      .until(
-                          () -> {
-                            try (QmpClient qmp = QmpClient.connect(socket, LIMIT)) {
-                              return loaded(qmp).equals("paused completed");
-                            }
-                          });
-                  try {
-                    muffled.proxy.get().close();
-                  } catch (IOException closed) {
-                    throw new IllegalStateException(closed);
-                  }
-                });
+            .start(() -> {
+              Path socket = dir.resolve("run2/qemu-server/100.qmp");
+              await().atMost(LIMIT).until(() -> muffled.proxy.get() != null);
+              await()
+                  .atMost(LIMIT)
+                  .ignoreExceptions()
+                  .until(() -> {
+                    try (QmpClient qmp = QmpClient.connect(socket, LIMIT)) {
+                      return loaded(qmp).equals("paused completed");
+                    }
+                  });
+              try {
+                muffled.proxy.get().close();
+              } catch (IOException closed) {
+                throw new IllegalStateException(closed);
+              }
+            });
     stays("the migration stream ended");
     cut.join();
     writes("run1");

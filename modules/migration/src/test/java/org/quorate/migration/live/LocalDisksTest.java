@@ -255,9 +255,8 @@ class LocalDisksTest extends TwoNodes {
     withOwnDisks();
     write(source, "-P 5 1M 1M");
     way.set(new Disturbed(new Direct(destination), () -> quorate = false, () -> {}));
-    assertThatThrownBy(
-            () ->
-                source.liveMigration().migrate(VM, NODE2, TERMS.withLocalDisks(), false, progress))
+    assertThatThrownBy(() ->
+            source.liveMigration().migrate(VM, NODE2, TERMS.withLocalDisks(), false, progress))
         .hasMessageContaining("no quorum");
     quorate = true;
     assertThat(state(source)).isEqualTo("running");
@@ -268,9 +267,8 @@ class LocalDisksTest extends TwoNodes {
     // A stale copy on the target is never mistaken for the guest's disk.
     Files.createDirectories(dir.resolve("own-node2/images/100"));
     Files.createFile(dir.resolve("own-node2/images/100/vm-100-disk-0.qcow2"));
-    assertThatThrownBy(
-            () ->
-                source.liveMigration().migrate(VM, NODE2, TERMS.withLocalDisks(), false, progress))
+    assertThatThrownBy(() ->
+            source.liveMigration().migrate(VM, NODE2, TERMS.withLocalDisks(), false, progress))
         .hasMessageContaining("not a qcow2 file");
   }
 
@@ -282,20 +280,16 @@ class LocalDisksTest extends TwoNodes {
           new Disturbed(way.get(), () -> {}, () -> {}) {
             @Override
             public int openDisks(Migration migration, Optional<String> network) {
-              Thread.startVirtualThread(
-                  () ->
-                      assertThatCode(() -> silent.accept().close())
-                          .as("the probe")
-                          .doesNotThrowAnyException());
+              Thread.startVirtualThread(() ->
+                  assertThatCode(() -> silent.accept().close())
+                      .as("the probe")
+                      .doesNotThrowAnyException());
               return silent.getLocalPort();
             }
           });
 
-      assertThatThrownBy(
-              () ->
-                  source
-                      .liveMigration()
-                      .migrate(VM, NODE2, TERMS.withLocalDisks(), false, progress))
+      assertThatThrownBy(() ->
+              source.liveMigration().migrate(VM, NODE2, TERMS.withLocalDisks(), false, progress))
           .hasMessageContaining("cannot mirror the disks");
 
       assertThat(state(source)).isEqualTo("running");

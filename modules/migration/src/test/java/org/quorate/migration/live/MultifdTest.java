@@ -96,11 +96,10 @@ class MultifdTest extends TwoNodes {
           }
         });
     FutureTask<Boolean> migration =
-        new FutureTask<>(
-            () -> {
-              source.liveMigration().migrate(VM, NODE2, slow, false, progress);
-              return true;
-            });
+        new FutureTask<>(() -> {
+          source.liveMigration().migrate(VM, NODE2, slow, false, progress);
+          return true;
+        });
     Thread task = Thread.ofPlatform().start(migration);
     await().atMost(LIMIT).until(() -> sent() > 1024);
     String pid = Files.readString(dir.resolve("run2/qemu-server/100.pid")).strip();

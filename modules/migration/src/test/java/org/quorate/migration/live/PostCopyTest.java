@@ -100,13 +100,9 @@ class PostCopyTest extends TwoNodes {
             // Pages follow the devices' state. Until then, the VM could continue on the source.
             await()
                 .atMost(LIMIT)
-                .until(
-                    () ->
-                        leaving
-                                .execute("query-migrate", Map.of())
-                                .at("/ram/postcopy-bytes")
-                                .asLong(0)
-                            > 0);
+                .until(() ->
+                    leaving.execute("query-migrate", Map.of()).at("/ram/postcopy-bytes").asLong(0)
+                        > 0);
             Uninterruptible.run(() -> leaving.execute("migrate-pause", Map.of()));
             return super.resume(migration);
           }
@@ -169,10 +165,8 @@ class PostCopyTest extends TwoNodes {
       @Override
       public void line(String text) {
         if (text.startsWith("migration speed limit")) {
-          assertThatCode(
-                  () ->
-                      leaving.execute(
-                          "migrate-set-parameters", Map.of("max-postcopy-bandwidth", 4096)))
+          assertThatCode(() ->
+                  leaving.execute("migrate-set-parameters", Map.of("max-postcopy-bandwidth", 4096)))
               .doesNotThrowAnyException();
         }
       }

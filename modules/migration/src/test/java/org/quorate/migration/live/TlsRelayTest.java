@@ -64,19 +64,17 @@ class TlsRelayTest extends TwoNodes {
     source.changes().set(VM, ConfigChange.set(Map.of("memory", "48", "args", load)), progress);
     source.driver().start(VM, StartOptions.DEFAULT, progress);
     Future<Boolean> migration =
-        tasks.submit(
-            () -> {
-              migrate(new MigrationOptions(64 << 10, 100, Optional.empty()));
-              return true;
-            });
+        tasks.submit(() -> {
+          migrate(new MigrationOptions(64 << 10, 100, Optional.empty()));
+          return true;
+        });
     await()
         .atMost(LIMIT)
-        .until(
-            () -> {
-              try (QmpClient qmp = monitor()) {
-                return new SendingQemu(qmp).transfer().hasFigures();
-              }
-            });
+        .until(() -> {
+          try (QmpClient qmp = monitor()) {
+            return new SendingQemu(qmp).transfer().hasFigures();
+          }
+        });
     return migration;
   }
 

@@ -147,10 +147,9 @@ class BorrowedVolumesTest {
     node.guests.clones().template(VM, QUIET);
     String base = ConfiguredDisks.volume(config(), "scsi0").toString();
     Map.of(base, "base image", seed, "cloud-init", CLAIM + ",media=cdrom", "cannot be a CD")
-        .forEach(
-            (volume, why) ->
-                assertThatThrownBy(() -> set(OTHER, "ide0", volume + ",shared=1"))
-                    .hasMessageContaining(why));
+        .forEach((volume, why) ->
+            assertThatThrownBy(() -> set(OTHER, "ide0", volume + ",shared=1"))
+                .hasMessageContaining(why));
     Path owner = Files.writeString(node.file(new VmId(9999)), "lock: clone\n");
     assertThatThrownBy(() -> set(OTHER, "scsi1", CLAIM)).hasMessageContaining("locked (clone)");
     Path there = Files.createDirectories(dir.resolve("pve/nodes/node2/qemu-server"));
@@ -230,11 +229,10 @@ class BorrowedVolumesTest {
         ReplicatedDisks.of(node.wiring().runtime.storages, VM, config(), NODE2);
     assertThat(replicated.keys(config())).containsExactly("scsi0");
     assertThat(replicated.obstacles()).singleElement().asString().contains("another VMID");
-    assertThatThrownBy(
-            () ->
-                node.guests
-                    .migrationConditions()
-                    .requireCopiedDisks(VM, config(), NODE2, TargetStorages.SAME))
+    assertThatThrownBy(() ->
+            node.guests
+                .migrationConditions()
+                .requireCopiedDisks(VM, config(), NODE2, TargetStorages.SAME))
         .hasMessageContaining("'" + CLAIM + "' is on local storage");
   }
 

@@ -128,11 +128,8 @@ class KernelCopiesTest extends TwoNodes {
   void aMigrationAvoidsNamesThatTheTargetsVolumeGroupUses() throws Exception {
     run("lvcreate", "--yes", "--size", "4M", "--name", "vm-100-disk-0", "node2");
     set("scsi0", "thin:0.004");
-    assertThatThrownBy(
-            () ->
-                source
-                    .offlineMigration()
-                    .migrate(VM, NODE2, TERMS.withLocalDisks(), false, progress))
+    assertThatThrownBy(() ->
+            source.offlineMigration().migrate(VM, NODE2, TERMS.withLocalDisks(), false, progress))
         .hasMessageContaining("another volume of the volume group has that name");
 
     move("own");

@@ -135,10 +135,9 @@ public final class KnownOptions {
                 Message.of(
                     "option-notice.unknown", "is unknown and has no effect: correct or remove it"))
             : check.apply(value))
-        .map(
-            problem ->
-                Message.of(
-                    "option-notice.option", "option '{key}' {problem}", Quoted.of(key), problem));
+        .map(problem ->
+            Message.of(
+                "option-notice.option", "option '{key}' {problem}", Quoted.of(key), problem));
   }
 
   /** The notices about a section's options. */
@@ -162,13 +161,11 @@ public final class KnownOptions {
     for (Map.Entry<String, String> option : section.properties().entrySet()) {
       String key = option.getKey();
       problem(key, option.getValue())
-          .map(
-              why ->
-                  named || has(key)
-                      ? why
-                      : Message.of(
-                          "option-notice.unknown-unnamed",
-                          "this option is unknown and has no effect"))
+          .map(why ->
+              named || has(key)
+                  ? why
+                  : Message.of(
+                      "option-notice.unknown-unnamed", "this option is unknown and has no effect"))
           .ifPresent(
               why -> notices.add(new FileNotice(file, section.line(key), subject.then(": ", why))));
     }

@@ -110,13 +110,12 @@ public record MappingFile(Map<String, Entry> entries) {
   /** The text for the file. */
   public String text() {
     StringBuilder text = new StringBuilder();
-    entries.forEach(
-        (name, entry) -> {
-          text.append(name).append('\n');
-          entry.properties().forEach((key, value) -> line(text, key, value));
-          entry.maps().forEach(map -> line(text, "map", map));
-          text.append('\n');
-        });
+    entries.forEach((name, entry) -> {
+      text.append(name).append('\n');
+      entry.properties().forEach((key, value) -> line(text, key, value));
+      entry.maps().forEach(map -> line(text, "map", map));
+      text.append('\n');
+    });
     return text.toString();
   }
 

@@ -112,19 +112,18 @@ final class MappingReader {
    */
   List<LineNotice> notices(Map<String, String> defined) {
     List<LineNotice> all = new ArrayList<>(notices);
-    mappings.forEach(
-        (name, open) -> {
-          if (defined.containsKey(name)) {
-            all.add(
-                new LineNotice(
-                    open.line(),
-                    Message.of(
-                        "option-notice.mapping-overridden",
-                        "mapping '{name}' has no effect: {file} defines it too. Remove one of the two",
-                        Quoted.of(name),
-                        defined.get(name))));
-          }
-        });
+    mappings.forEach((name, open) -> {
+      if (defined.containsKey(name)) {
+        all.add(
+            new LineNotice(
+                open.line(),
+                Message.of(
+                    "option-notice.mapping-overridden",
+                    "mapping '{name}' has no effect: {file} defines it too. Remove one of the two",
+                    Quoted.of(name),
+                    defined.get(name))));
+      }
+    });
     return all;
   }
 }

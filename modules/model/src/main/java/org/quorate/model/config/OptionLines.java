@@ -60,11 +60,10 @@ public final class OptionLines {
   public static Optional<Message> indentation(String line) {
     return OptionLine.read(line)
         .filter(_ -> Whitespace.is(line.charAt(0)))
-        .map(
-            option ->
-                Message.of(
-                    "option-notice.indented",
-                    "option '{key}' is indented. It applies, but other programs may skip it: remove the indentation",
-                    Quoted.of(option.key())));
+        .map(option ->
+            Message.of(
+                "option-notice.indented",
+                "option '{key}' is indented. It applies, but other programs may skip it: remove the indentation",
+                Quoted.of(option.key())));
   }
 }

@@ -60,12 +60,11 @@ public final class PercentText {
     }
     return COMMENT_ESCAPES
         .matcher(stored)
-        .replaceAll(
-            run -> {
-              String text = text(run.group());
-              boolean exact = encode(text).equals(run.group()) && isComment(text);
-              return Matcher.quoteReplacement(exact ? text : run.group());
-            });
+        .replaceAll(run -> {
+          String text = text(run.group());
+          boolean exact = encode(text).equals(run.group()) && isComment(text);
+          return Matcher.quoteReplacement(exact ? text : run.group());
+        });
   }
 
   /** Whether the text has no control characters other than tabs and line breaks. */

@@ -80,17 +80,15 @@ public final class PropertyString {
    */
   public boolean flag(String key, boolean fallback) {
     return get(key)
-        .map(
-            text ->
-                Flag.parse(text)
-                    .orElseThrow(
-                        () ->
-                            new InvalidInput(
-                                Message.of(
-                                    "property.flag",
-                                    "'{key}' is '{value}': use 1 or 0 (on/off, yes/no, true/false)",
-                                    key,
-                                    Quoted.of(text)))))
+        .map(text ->
+            Flag.parse(text)
+                .orElseThrow(() ->
+                    new InvalidInput(
+                        Message.of(
+                            "property.flag",
+                            "'{key}' is '{value}': use 1 or 0 (on/off, yes/no, true/false)",
+                            key,
+                            Quoted.of(text)))))
         .orElse(fallback);
   }
 

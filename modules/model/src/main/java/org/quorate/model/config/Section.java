@@ -131,16 +131,15 @@ public final class Section {
       return fallback;
     }
     return Flag.parse(text.get())
-        .orElseThrow(
-            () ->
-                new InvalidInput(
-                    Message.of(
-                        "section.flag",
-                        "'{key}' of '{type}: {id}' is '{value}': use 1 or 0",
-                        key,
-                        type,
-                        Quoted.of(id),
-                        Quoted.of(text.get()))));
+        .orElseThrow(() ->
+            new InvalidInput(
+                Message.of(
+                    "section.flag",
+                    "'{key}' of '{type}: {id}' is '{value}': use 1 or 0",
+                    key,
+                    type,
+                    Quoted.of(id),
+                    Quoted.of(text.get()))));
   }
 
   /** Key to value in the order of the file. */

@@ -35,13 +35,12 @@ public final class CodedText {
       case List<?> items -> each(items, CodedText::split);
       case Map<?, ?> fields -> {
         Map<String, @Nullable Object> json = new LinkedHashMap<>();
-        fields.forEach(
-            (key, value) -> {
-              json.put(String.valueOf(key), split(value));
-              if (hasCode(value)) {
-                json.put(key + SUFFIX, write(value));
-              }
-            });
+        fields.forEach((key, value) -> {
+          json.put(String.valueOf(key), split(value));
+          if (hasCode(value)) {
+            json.put(key + SUFFIX, write(value));
+          }
+        });
         yield json;
       }
       case null, default -> data;
@@ -54,13 +53,12 @@ public final class CodedText {
       case List<?> items -> each(items, CodedText::merge);
       case Map<?, ?> fields -> {
         Map<String, @Nullable Object> data = new LinkedHashMap<>();
-        fields.forEach(
-            (key, value) -> {
-              if (!isCoded(String.valueOf(key), value)) {
-                Object coded = fields.get(key + SUFFIX);
-                data.put(String.valueOf(key), isMessage(coded) ? read(coded) : merge(value));
-              }
-            });
+        fields.forEach((key, value) -> {
+          if (!isCoded(String.valueOf(key), value)) {
+            Object coded = fields.get(key + SUFFIX);
+            data.put(String.valueOf(key), isMessage(coded) ? read(coded) : merge(value));
+          }
+        });
         yield data;
       }
       // The mapper would pass a plain Boolean on as 1 or 0.
@@ -75,12 +73,11 @@ public final class CodedText {
       case List<?> items -> each(items, CodedText::omit);
       case Map<?, ?> fields -> {
         Map<Object, @Nullable Object> plain = new LinkedHashMap<>();
-        fields.forEach(
-            (key, value) -> {
-              if (!isCoded(String.valueOf(key), value)) {
-                plain.put(key, omit(value));
-              }
-            });
+        fields.forEach((key, value) -> {
+          if (!isCoded(String.valueOf(key), value)) {
+            plain.put(key, omit(value));
+          }
+        });
         yield plain;
       }
       case null, default -> json;

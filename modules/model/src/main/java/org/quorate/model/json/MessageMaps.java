@@ -26,17 +26,16 @@ final class MessageMaps {
       case List<?> items -> CodedText.each(items, MessageMaps::split);
       case Map<?, ?> fields when CodedText.holds(fields, Value.class) -> {
         Map<Object, @Nullable Object> json = new LinkedHashMap<>();
-        fields.forEach(
-            (key, value) -> {
-              json.put(key, split(value));
-              if (value instanceof Map<?, ?> map
-                  && map.values().stream().anyMatch(Value.class::isInstance)) {
-                Map<Object, @Nullable Object> messages = new LinkedHashMap<>(map);
-                messages.replaceAll(
-                    (_, one) -> one instanceof Value(Message message) ? message : split(one));
-                json.put(key + SUFFIX, messages);
-              }
-            });
+        fields.forEach((key, value) -> {
+          json.put(key, split(value));
+          if (value instanceof Map<?, ?> map
+              && map.values().stream().anyMatch(Value.class::isInstance)) {
+            Map<Object, @Nullable Object> messages = new LinkedHashMap<>(map);
+            messages.replaceAll(
+                (_, one) -> one instanceof Value(Message message) ? message : split(one));
+            json.put(key + SUFFIX, messages);
+          }
+        });
         yield json;
       }
       case null, default -> data;
@@ -49,13 +48,12 @@ final class MessageMaps {
       case List<?> items -> CodedText.each(items, MessageMaps::merge);
       case Map<?, ?> fields -> {
         Map<Object, @Nullable Object> data = new LinkedHashMap<>(fields);
-        data.replaceAll(
-            (key, value) ->
-                value instanceof Map
-                        && fields.get(key + SUFFIX) instanceof Map<?, ?> coded
-                        && value.equals(CodedText.omit(coded))
-                    ? coded
-                    : merge(value));
+        data.replaceAll((key, value) ->
+            value instanceof Map
+                    && fields.get(key + SUFFIX) instanceof Map<?, ?> coded
+                    && value.equals(CodedText.omit(coded))
+                ? coded
+                : merge(value));
         yield data;
       }
       case null, default -> json;

@@ -28,12 +28,11 @@ public record OptionValue(@JsonValue Object plain) {
   /** The options that are not null, in their order. The map may be modified. */
   public static Map<String, OptionValue> ofAll(Map<String, ? extends @Nullable Object> options) {
     Map<String, OptionValue> values = new LinkedHashMap<>();
-    options.forEach(
-        (name, value) -> {
-          if (value != null) {
-            values.put(name, of(value));
-          }
-        });
+    options.forEach((name, value) -> {
+      if (value != null) {
+        values.put(name, of(value));
+      }
+    });
     return values;
   }
 
@@ -52,12 +51,11 @@ public record OptionValue(@JsonValue Object plain) {
       case Collection<?> items -> items.stream().map(OptionValue::normalized).toList();
       case Map<?, ?> options -> {
         Map<String, Object> nested = new LinkedHashMap<>();
-        options.forEach(
-            (name, one) -> {
-              if (one != null) {
-                nested.put(String.valueOf(name), normalized(one));
-              }
-            });
+        options.forEach((name, one) -> {
+          if (one != null) {
+            nested.put(String.valueOf(name), normalized(one));
+          }
+        });
         yield Collections.unmodifiableMap(nested);
       }
       default -> value.toString();

@@ -24,13 +24,12 @@ public record Cidr(String text, int prefix) {
    */
   public static Cidr parse(String text) {
     return of(text.strip())
-        .orElseThrow(
-            () ->
-                new InvalidInput(
-                    Message.of(
-                        "link.invalid-network",
-                        "'{value}' is not a valid network: use CIDR notation, such as 10.0.1.0/24",
-                        Quoted.of(text))));
+        .orElseThrow(() ->
+            new InvalidInput(
+                Message.of(
+                    "link.invalid-network",
+                    "'{value}' is not a valid network: use CIDR notation, such as 10.0.1.0/24",
+                    Quoted.of(text))));
   }
 
   /** As {@link #parse}; empty if it is malformed. No name is resolved. */

@@ -109,10 +109,9 @@ class FileTextTest {
             .list(0, 12)
             .map(list -> String.join("", list));
     Generator<byte[]> whole =
-        parts.flatMap(
-            text ->
-                Generators.of(UTF_8, UTF_16LE, UTF_16BE, Charset.forName("windows-1252"))
-                    .map(text::getBytes));
+        parts.flatMap(text ->
+            Generators.of(UTF_8, UTF_16LE, UTF_16BE, Charset.forName("windows-1252"))
+                .map(text::getBytes));
     return Generators.oneOf(
         whole,
         whole.list(0, 3).map(FileTextTest::joined),

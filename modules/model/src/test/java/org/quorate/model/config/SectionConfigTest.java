@@ -147,10 +147,9 @@ class SectionConfigTest {
 
   Generator<String> values() {
     return Generators.strings()
-        .filter(
-            s ->
-                !s.isEmpty()
-                    && s.equals(Whitespace.strip(s))
-                    && s.chars().noneMatch(Character::isISOControl));
+        .filter(s ->
+            !s.isEmpty()
+                && s.equals(Whitespace.strip(s))
+                && s.chars().noneMatch(Character::isISOControl));
   }
 }

@@ -90,9 +90,8 @@ public final class NotificationConfig {
   public String origin(Section entry) {
     return BUILT_IN
         .section(entry.id())
-        .map(
-            builtIn ->
-                builtIn.equals(entry) && sameLists(builtIn, entry) ? "builtin" : "modified-builtin")
+        .map(builtIn ->
+            builtIn.equals(entry) && sameLists(builtIn, entry) ? "builtin" : "modified-builtin")
         .orElse("user-created");
   }
 
@@ -100,12 +99,11 @@ public final class NotificationConfig {
   static Optional<Message> comment(Section entry) {
     return entry
         .get("comment")
-        .map(
-            text ->
-                Stream.of(TARGET_COMMENT, MATCHER_COMMENT)
-                    .filter(known -> known.text().equals(text))
-                    .findFirst()
-                    .orElse(Message.verbatim(text)));
+        .map(text ->
+            Stream.of(TARGET_COMMENT, MATCHER_COMMENT)
+                .filter(known -> known.text().equals(text))
+                .findFirst()
+                .orElse(Message.verbatim(text)));
   }
 
   private static boolean sameLists(Section first, Section second) {
@@ -190,11 +188,9 @@ public final class NotificationConfig {
     try {
       EntryCheck.require(
           NotificationEntryType.of(entry)
-              .orElseThrow(
-                  () ->
-                      new InvalidInput(
-                          Message.of(
-                              "notification.unsupported-type", "its type is not supported"))),
+              .orElseThrow(() ->
+                  new InvalidInput(
+                      Message.of("notification.unsupported-type", "its type is not supported"))),
           entry);
       return Optional.empty();
     } catch (InvalidInput invalid) {
@@ -213,16 +209,15 @@ public final class NotificationConfig {
     for (Section entry : file.sections()) {
       Message subject = NamedObject.label(Message.verbatim(entry.type()), entry.id());
       error(entry)
-          .ifPresent(
-              why ->
-                  notices.add(
-                      entry.notice(
-                          FILE,
-                          Message.of(
-                              "notification.notice.unused",
-                              "{entry} is not used: {reason}",
-                              subject,
-                              why))));
+          .ifPresent(why ->
+              notices.add(
+                  entry.notice(
+                      FILE,
+                      Message.of(
+                          "notification.notice.unused",
+                          "{entry} is not used: {reason}",
+                          subject,
+                          why))));
       unknownKeys(entry)
           .forEach(key -> notices.add(entry.notice(FILE, unknownOption(subject, key))));
     }
@@ -263,14 +258,12 @@ public final class NotificationConfig {
 
   private static List<String> unknownKeys(Section entry) {
     return NotificationEntryType.of(entry).stream()
-        .flatMap(
-            type ->
-                entry.properties().keySet().stream()
-                    .filter(
-                        key ->
-                            !type.singleKeys().contains(key)
-                                && !type.listKeys().contains(key)
-                                && !key.equals("origin")))
+        .flatMap(type ->
+            entry.properties().keySet().stream()
+                .filter(key ->
+                    !type.singleKeys().contains(key)
+                        && !type.listKeys().contains(key)
+                        && !key.equals("origin")))
         .toList();
   }
 

@@ -51,10 +51,8 @@ public final class NotificationEditor {
     NotificationConfig config = NotificationConfig.read(tree);
     SectionConfig secrets = parse(NotificationConfig.PRIVATE_FILE);
     return config.entries(type).stream()
-        .map(
-            entry ->
-                NotificationEntry.of(
-                    config, entry, secretNames(secrets, entry.id()), Optional.empty()))
+        .map(entry ->
+            NotificationEntry.of(config, entry, secretNames(secrets, entry.id()), Optional.empty()))
         .toList();
   }
 
@@ -64,15 +62,14 @@ public final class NotificationEditor {
     NotificationConfig config = NotificationConfig.read(tree);
     return EnumSet.complementOf(EnumSet.of(NotificationEntryType.MATCHER)).stream()
         .flatMap(type -> config.entries(type).stream())
-        .map(
-            entry ->
-                new NotificationTarget(
-                    entry.id(),
-                    config.origin(entry),
-                    NotificationConfig.comment(entry),
-                    entry.get("disable").map(Flag::isOn),
-                    entry.type(),
-                    whyUnusable.apply(entry)))
+        .map(entry ->
+            new NotificationTarget(
+                entry.id(),
+                config.origin(entry),
+                NotificationConfig.comment(entry),
+                entry.get("disable").map(Flag::isOn),
+                entry.type(),
+                whyUnusable.apply(entry)))
         .toList();
   }
 
@@ -89,12 +86,11 @@ public final class NotificationEditor {
   private static List<String> secretNames(SectionConfig secrets, String target) {
     return secrets.section(target).stream()
         .flatMap(own -> own.all("secret").stream())
-        .map(
-            secret ->
-                Stream.of(secret.split(",", -1))
-                    .filter(part -> part.startsWith("name="))
-                    .findFirst()
-                    .orElse("name="))
+        .map(secret ->
+            Stream.of(secret.split(",", -1))
+                .filter(part -> part.startsWith("name="))
+                .findFirst()
+                .orElse("name="))
         .toList();
   }
 
@@ -249,14 +245,13 @@ public final class NotificationEditor {
               : stored.all("secret").stream()
                   .filter(old -> NamedValue.parse(old).name().equals(secret.name()))
                   .findFirst()
-                  .orElseThrow(
-                      () ->
-                          Refused.parameter(
-                              "secret",
-                              Message.of(
-                                  "notification.secret-required",
-                                  "the new secret '{name}' needs a value",
-                                  secret.name()))));
+                  .orElseThrow(() ->
+                      Refused.parameter(
+                          "secret",
+                          Message.of(
+                              "notification.secret-required",
+                              "the new secret '{name}' needs a value",
+                              secret.name()))));
     }
     return values;
   }
@@ -277,20 +272,19 @@ public final class NotificationEditor {
     return config.entries(type).stream()
         .filter(entry -> entry.id().equals(name))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new Refused(
-                    Refused.Reason.NOT_FOUND,
-                    type == NotificationEntryType.MATCHER
-                        ? Message.of(
-                            "notification.matcher.missing",
-                            "matcher '{name}' does not exist",
-                            Quoted.of(name))
-                        : Message.of(
-                            "notification.target.missing-of-type",
-                            "{type} target '{name}' does not exist",
-                            type.word(),
-                            Quoted.of(name))));
+        .orElseThrow(() ->
+            new Refused(
+                Refused.Reason.NOT_FOUND,
+                type == NotificationEntryType.MATCHER
+                    ? Message.of(
+                        "notification.matcher.missing",
+                        "matcher '{name}' does not exist",
+                        Quoted.of(name))
+                    : Message.of(
+                        "notification.target.missing-of-type",
+                        "{type} target '{name}' does not exist",
+                        type.word(),
+                        Quoted.of(name))));
   }
 
   private SectionConfig parse(String path) throws IOException {

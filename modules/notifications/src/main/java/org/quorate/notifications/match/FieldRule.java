@@ -63,10 +63,9 @@ public final class FieldRule {
   boolean contradicts(List<FieldRule> rules) {
     return !values.isEmpty()
         && values.stream()
-            .noneMatch(
-                value ->
-                    rules.stream()
-                        .allMatch(rule -> !rule.field.equals(field) || rule.test.test(value)));
+            .noneMatch(value ->
+                rules.stream()
+                    .allMatch(rule -> !rule.field.equals(field) || rule.test.test(value)));
   }
 
   /** A field that the notification lacks never matches. */

@@ -256,14 +256,10 @@ final class HttpSender {
     builder.setProxy(host);
     proxy
         .login()
-        .ifPresent(
-            login ->
-                builder.setDefaultCredentialsProvider(
-                    CredentialsProviderBuilder.create()
-                        .add(
-                            new AuthScope(host),
-                            login.user(),
-                            login.password().reveal().toCharArray())
-                        .build()));
+        .ifPresent(login ->
+            builder.setDefaultCredentialsProvider(
+                CredentialsProviderBuilder.create()
+                    .add(new AuthScope(host), login.user(), login.password().reveal().toCharArray())
+                    .build()));
   }
 }

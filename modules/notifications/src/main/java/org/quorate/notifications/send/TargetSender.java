@@ -178,10 +178,9 @@ public final class TargetSender {
                 secrets
                     .get("token")
                     .map(Secret::of)
-                    .orElseThrow(
-                        () ->
-                            new ExplainedIOException(
-                                Message.of("notification.send.no-token", "it has no token"))),
+                    .orElseThrow(() ->
+                        new ExplainedIOException(
+                            Message.of("notification.send.no-token", "it has no token"))),
                 HttpProxy.of(datacenter),
                 message);
         case WEBHOOK ->
@@ -219,11 +218,10 @@ public final class TargetSender {
     String from =
         target
             .get("from-address")
-            .orElseGet(
-                () ->
-                    GuestSummary.parse(datacenter)
-                        .get("email_from", "root@" + node)
-                        .replace("$hostname", node.value()));
+            .orElseGet(() ->
+                GuestSummary.parse(datacenter)
+                    .get("email_from", "root@" + node)
+                    .replace("$hostname", node.value()));
     return new MailSender.Envelope(target.get("author").orElse(AUTHOR), from, recipients);
   }
 
@@ -236,14 +234,13 @@ public final class TargetSender {
     Section target =
         NotificationConfig.read(tree)
             .target(name)
-            .orElseThrow(
-                () ->
-                    new Refused(
-                        Refused.Reason.NOT_FOUND,
-                        Message.of(
-                            "notification.target.missing",
-                            "target '{name}' does not exist",
-                            Quoted.of(name))));
+            .orElseThrow(() ->
+                new Refused(
+                    Refused.Reason.NOT_FOUND,
+                    Message.of(
+                        "notification.target.missing",
+                        "target '{name}' does not exist",
+                        Quoted.of(name))));
     try {
       send(
           target,

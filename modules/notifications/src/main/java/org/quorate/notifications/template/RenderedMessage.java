@@ -34,11 +34,10 @@ public record RenderedMessage(Notification notification, String title, String te
     String text = custom(tree, prefix + "-body.txt.hbs", variables).orElse(notification.text());
     String html =
         custom(tree, prefix + "-body.html.hbs", variables)
-            .orElseGet(
-                () ->
-                    "<html><body><pre style=\"white-space: pre-wrap\">"
-                        + TemplateHelpers.html(text)
-                        + "</pre></body></html>");
+            .orElseGet(() ->
+                "<html><body><pre style=\"white-space: pre-wrap\">"
+                    + TemplateHelpers.html(text)
+                    + "</pre></body></html>");
     return new RenderedMessage(
         notification, title.replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]+", " ").strip(), text, html);
   }
@@ -72,19 +71,18 @@ public record RenderedMessage(Notification notification, String title, String te
             : "the web console";
     String ending = "\n[shortened: see " + rest + "]";
     Map<String, Object> data = new HashMap<>(notification.data());
-    data.replaceAll(
-        (name, value) ->
-            switch (value) {
-              case String more when !name.equals(Notification.CORRELATION_ID) ->
-                  cut(more, length, ending);
-              case List<?> rows ->
-                  rows.subList(
-                      0,
-                      (int)
-                          Math.min(
-                              rows.size(), (long) rows.size() * length / rows.toString().length()));
-              default -> value;
-            });
+    data.replaceAll((name, value) ->
+        switch (value) {
+          case String more when !name.equals(Notification.CORRELATION_ID) ->
+              cut(more, length, ending);
+          case List<?> rows ->
+              rows.subList(
+                  0,
+                  (int)
+                      Math.min(
+                          rows.size(), (long) rows.size() * length / rows.toString().length()));
+          default -> value;
+        });
     return new RenderedMessage(notification.withData(data), title, cut(text, length, ending), html);
   }
 

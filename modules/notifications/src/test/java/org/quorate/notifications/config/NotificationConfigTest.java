@@ -93,27 +93,27 @@ class NotificationConfigTest {
       delimiter = '|',
       textBlock =
           """
-      true  | comment no rules
-      false | disable 1
-      false | invert-match true
-      true  | match-field exact:type=vzdump, fencing
-      false | match-field exact:type=fenc
-      true  | match-field regex:type=enc
-      false | match-field regex:job-id=.*
-      true  | match-field regex:job-id=.*;invert-match true
-      false | match-severity info,notice,unknown
-      false | match-severity error;match-severity info
-      true  | match-severity error;match-severity info;mode any
-      false | match-severity info;match-calendar 0-1;mode any
-      true  | match-calendar 10-12
-      false | match-calendar 8-10
-      true  | match-calendar 8:00-10:01
-      true  | match-calendar sat-mon 0-24
-      false | match-calendar sun,tue-wed,fri 9-17
-      true  | match-calendar sun 22-11
-      false | match-calendar mon 22-11
-      false | match-calendar 9-25
-      """)
+          true  | comment no rules
+          false | disable 1
+          false | invert-match true
+          true  | match-field exact:type=vzdump, fencing
+          false | match-field exact:type=fenc
+          true  | match-field regex:type=enc
+          false | match-field regex:job-id=.*
+          true  | match-field regex:job-id=.*;invert-match true
+          false | match-severity info,notice,unknown
+          false | match-severity error;match-severity info
+          true  | match-severity error;match-severity info;mode any
+          false | match-severity info;match-calendar 0-1;mode any
+          true  | match-calendar 10-12
+          false | match-calendar 8-10
+          true  | match-calendar 8:00-10:01
+          true  | match-calendar sat-mon 0-24
+          false | match-calendar sun,tue-wed,fri 9-17
+          true  | match-calendar sun 22-11
+          false | match-calendar mon 22-11
+          false | match-calendar 9-25
+          """)
   void rules(boolean matches, String rules) {
     assertThat(
             route(

@@ -112,10 +112,8 @@ class NotificationQueueTest implements NotificationQueue.Membership {
   @Test
   void anEventThatEveryNodeReportsIsDeliveredOnce() throws Exception {
     for (int round = 0; round < 2; round++) {
-      queues.forEach(
-          queue ->
-              queue.post(
-                  event("x", "").withData(Map.of("size", 1L, "rows", List.of(List.of("a"))))));
+      queues.forEach(queue ->
+          queue.post(event("x", "").withData(Map.of("size", 1L, "rows", List.of(List.of("a"))))));
       after(10);
     }
     assertThat(requests()).containsExactly("/a/x", "/b/x");

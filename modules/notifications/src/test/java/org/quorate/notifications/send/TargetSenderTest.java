@@ -186,11 +186,9 @@ class TargetSenderTest {
     assertThatThrownBy(sending)
         .isInstanceOf(IOException.class)
         .hasMessageContaining(reason)
-        .satisfies(
-            failure ->
-                assertThat(org.assertj.core.util.Throwables.getStackTrace(failure))
-                    .doesNotContain(
-                        "s3cret", base64("u\0u\0s3cret-old"), base64("\0u\0s3cret-old")));
+        .satisfies(failure ->
+            assertThat(org.assertj.core.util.Throwables.getStackTrace(failure))
+                .doesNotContain("s3cret", base64("u\0u\0s3cret-old"), base64("\0u\0s3cret-old")));
   }
 
   @ParameterizedTest

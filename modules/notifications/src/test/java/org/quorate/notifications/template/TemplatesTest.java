@@ -34,19 +34,19 @@ class TemplatesTest {
       delimiter = '|',
       textBlock =
           """
-      {{ title }}                                  | a "b" & <c>
-      {{ escape title }}                           | a \\"b\\" & <c>
-      {{ url-encode title }}                       | a%20%22b%22%20%26%20%3Cc%3E
-      {{ severity }} {{ timestamp }}               | error 1772445600
-      {{ fields.job-id }}                          | j1
-      [{{ fields.no }}{{ escape fields.no }}]      | []
-      {{ duration total-time }}                    | 1h 2min 3s
-      {{#if fields.job-id}}yes{{else}}no{{/if}}    | yes
-      [{{ title.class }}{{ title.bytes }}]         | []
-      {"a":{"b":{{ json severity }}}}              | {"a":{"b":"error"}}
-      {"time":{{timestamp}}}                       | {"time":1772445600}
-      {"a":{{{ json severity }}}}                  | {"a":"error"}
-      """)
+          {{ title }}                                  | a "b" & <c>
+          {{ escape title }}                           | a \\"b\\" & <c>
+          {{ url-encode title }}                       | a%20%22b%22%20%26%20%3Cc%3E
+          {{ severity }} {{ timestamp }}               | error 1772445600
+          {{ fields.job-id }}                          | j1
+          [{{ fields.no }}{{ escape fields.no }}]      | []
+          {{ duration total-time }}                    | 1h 2min 3s
+          {{#if fields.job-id}}yes{{else}}no{{/if}}    | yes
+          [{{ title.class }}{{ title.bytes }}]         | []
+          {"a":{"b":{{ json severity }}}}              | {"a":{"b":"error"}}
+          {"time":{{timestamp}}}                       | {"time":1772445600}
+          {"a":{{{ json severity }}}}                  | {"a":"error"}
+          """)
   void renders(String template, String expected) throws IOException {
     Templates.requireValid("body", template);
     assertThat(

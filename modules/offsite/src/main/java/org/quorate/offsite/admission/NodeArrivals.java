@@ -43,13 +43,12 @@ public record NodeArrivals(
         && guest.firewall().isPresent()) {
       filter
           .error(guest.vmid(), guest.firewall().get())
-          .ifPresent(
-              error ->
-                  obstacles.add(
-                      Message.of(
-                          "arrival.invalid-rules",
-                          "its firewall rules are invalid there: {error}",
-                          error)));
+          .ifPresent(error ->
+              obstacles.add(
+                  Message.of(
+                      "arrival.invalid-rules",
+                      "its firewall rules are invalid there: {error}",
+                      error)));
     }
     String label = guest.type().label(guest.vmid());
     return new Risks(

@@ -23,14 +23,13 @@ public final class SentText {
     text.lines()
         .filter(line -> line.strip().startsWith("["))
         .findFirst()
-        .ifPresent(
-            line -> {
-              throw new InvalidInput(
-                  Message.of(
-                      "admission.section",
-                      "its configuration has the section '{line}': snapshots and pending changes cannot be sent",
-                      Quoted.of(line)));
-            });
+        .ifPresent(line -> {
+          throw new InvalidInput(
+              Message.of(
+                  "admission.section",
+                  "its configuration has the section '{line}': snapshots and pending changes cannot be sent",
+                  Quoted.of(line)));
+        });
     if (!file.problems().isEmpty()) {
       throw new InvalidInput(
           Message.of(

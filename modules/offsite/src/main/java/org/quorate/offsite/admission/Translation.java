@@ -48,12 +48,11 @@ public final class Translation {
   PropertyString network(PropertyString device) {
     return device
         .get(BRIDGE)
-        .map(
-            there -> {
-              String here = mappings.bridges().of(there);
-              bridges.add(here);
-              return device.with(BRIDGE, here);
-            })
+        .map(there -> {
+          String here = mappings.bridges().of(there);
+          bridges.add(here);
+          return device.with(BRIDGE, here);
+        })
         .orElse(device);
   }
 

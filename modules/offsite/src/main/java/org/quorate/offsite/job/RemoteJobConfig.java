@@ -57,13 +57,12 @@ public record RemoteJobConfig(RemoteCoverage coverage, Remotes remotes, RemoteSy
     }
     RemoteJob read = RemoteJob.of(job);
     String name =
-        id.orElseGet(
-            () ->
-                read.remote()
-                    + "-"
-                    + read.pool()
-                        .map(pool -> pool.replace('/', '.'))
-                        .orElseGet(() -> read.guests().getFirst().toString()));
+        id.orElseGet(() ->
+            read.remote()
+                + "-"
+                + read.pool()
+                    .map(pool -> pool.replace('/', '.'))
+                    .orElseGet(() -> read.guests().getFirst().toString()));
     Section named = changed(Section.of(RemoteJob.TYPE, name), options, List.of());
     var paired = remotes.api(read.remote());
     requireReplicable(read, List.of(), Optional.empty());

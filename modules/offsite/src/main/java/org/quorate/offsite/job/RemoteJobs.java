@@ -392,12 +392,11 @@ public final class RemoteJobs {
   /** A record that stays {@code running} makes the job try again soon. */
   private void store(VmId guest, RemoteName remote, SyncRecord outcome) {
     try {
-      Uninterruptible.run(
-          () -> {
-            if (source.guests().read(guest).isPresent()) {
-              outcome.write(tree, guest, subject(guest, remote));
-            }
-          });
+      Uninterruptible.run(() -> {
+        if (source.guests().read(guest).isPresent()) {
+          outcome.write(tree, guest, subject(guest, remote));
+        }
+      });
     } catch (IOException | RuntimeException failed) {
       LOG.warn("cannot record the sync of guest {}: {}", guest, ErrorText.describe(failed));
     }

@@ -102,11 +102,10 @@ public record LiveSender(
       throws IOException, InterruptedException {
     FutureTask<Boolean> result =
         new FutureTask<>(
-            OperationGuard.inherited(
-                () -> {
-                  work.run();
-                  return true;
-                }));
+            OperationGuard.inherited(() -> {
+              work.run();
+              return true;
+            }));
     Thread thread = Thread.ofVirtual().name("remote-live-migration").start(result);
     try {
       thread.join();

@@ -108,15 +108,14 @@ final class OutgoingRelays implements ObservedTunnel.Observer {
   private void start(Channel channel, Uninterruptible.Action work) {
     Thread.ofVirtual()
         .name("tunnel-relay")
-        .start(
-            () -> {
-              try {
-                work.run();
-              } catch (IOException | InterruptedException | RuntimeException broken) {
-                String what = channel == Channel.DISK ? "a disk" : "the memory";
-                cut("the connection for " + what + " failed: " + ErrorText.describe(broken));
-              }
-            });
+        .start(() -> {
+          try {
+            work.run();
+          } catch (IOException | InterruptedException | RuntimeException broken) {
+            String what = channel == Channel.DISK ? "a disk" : "the memory";
+            cut("the connection for " + what + " failed: " + ErrorText.describe(broken));
+          }
+        });
   }
 
   private <T extends Closeable> T keep(T closeable) throws IOException {

@@ -73,10 +73,9 @@ record Departure(Operation record) {
   /** The target's answer, once it is recorded. */
   Optional<Arrivals.Ended> answer() {
     return Optional.ofNullable(record.details().get(ACCEPTED))
-        .map(
-            accepted ->
-                new Arrivals.Ended(
-                    Flag.isOn(accepted), Optional.ofNullable(record.details().get(PROBLEM))));
+        .map(accepted ->
+            new Arrivals.Ended(
+                Flag.isOn(accepted), Optional.ofNullable(record.details().get(PROBLEM))));
   }
 
   Operation answered(Arrivals.Ended answer) {

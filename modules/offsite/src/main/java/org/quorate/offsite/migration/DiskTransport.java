@@ -60,12 +60,11 @@ record DiskTransport(QemuVolumes vms, DiskCopy copy) implements VolumeTransport<
     SortedMap<String, VolumeId> volumes = new TreeMap<>();
     config
         .values()
-        .forEach(
-            (key, value) -> {
-              if (key.matches("unused[0-9]+")) {
-                ConfiguredDisks.volumeOf(value).ifPresent(volume -> volumes.put(key, volume));
-              }
-            });
+        .forEach((key, value) -> {
+          if (key.matches("unused[0-9]+")) {
+            ConfiguredDisks.volumeOf(value).ifPresent(volume -> volumes.put(key, volume));
+          }
+        });
     for (Drive drive : Drive.in(config.values())) {
       if (!drive.cdrom() && !drive.isSeed()) {
         drive.volume().ifPresent(volume -> volumes.put(drive.key(), volume));
@@ -80,10 +79,9 @@ record DiskTransport(QemuVolumes vms, DiskCopy copy) implements VolumeTransport<
     Volume volume =
         storages()
             .find(id)
-            .orElseThrow(
-                () ->
-                    new Refused(
-                        Message.of("migration.volume-missing", "'{volume}' does not exist", id)));
+            .orElseThrow(() ->
+                new Refused(
+                    Message.of("migration.volume-missing", "'{volume}' does not exist", id)));
     long bytes = DiskSize.inSectors(volume.size().bytes()).bytes();
     return new OfferedVolume(bytes, bytes, volume.format());
   }

@@ -139,12 +139,11 @@ final class IncomingMigration<C extends EditableConfig<C>> {
       guests
           .transport
           .copied(locked)
-          .forEach(
-              (key, id) -> {
-                long bytes = Objects.requireNonNull(offer.volumes().get(key)).bytes();
-                volumes.put(key, new MigratedVolume(id, bytes));
-                report.line(key + " is stored as '" + id + "'");
-              });
+          .forEach((key, id) -> {
+            long bytes = Objects.requireNonNull(offer.volumes().get(key)).bytes();
+            volumes.put(key, new MigratedVolume(id, bytes));
+            report.line(key + " is stored as '" + id + "'");
+          });
 
       IncomingGuest guest = new IncomingGuest(identity, vmid, volumes, offer.details());
       GuestReceiver.Reception reception = receiver.open(guest, report);
@@ -387,10 +386,9 @@ final class IncomingMigration<C extends EditableConfig<C>> {
         && guests
             .store()
             .read(vmid)
-            .filter(
-                config ->
-                    Arrival.digest(config).equals(digest)
-                        || guests.isRecorded(arrival.record(), config, ConfigLock.MIGRATE))
+            .filter(config ->
+                Arrival.digest(config).equals(digest)
+                    || guests.isRecorded(arrival.record(), config, ConfigLock.MIGRATE))
             .isPresent();
   }
 

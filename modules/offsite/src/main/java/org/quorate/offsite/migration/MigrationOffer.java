@@ -66,13 +66,12 @@ record MigrationOffer(
             .put("allow-unfiltered", allowUnfiltered);
     guest.firewall().ifPresent(rules -> json.put("firewall", rules));
     ObjectNode sizes = json.putObject("volumes");
-    volumes.forEach(
-        (key, volume) ->
-            sizes
-                .putObject(key)
-                .put("bytes", volume.bytes())
-                .put("needed-bytes", volume.neededBytes())
-                .put("format", volume.format().word()));
+    volumes.forEach((key, volume) ->
+        sizes
+            .putObject(key)
+            .put("bytes", volume.bytes())
+            .put("needed-bytes", volume.neededBytes())
+            .put("format", volume.format().word()));
     ObjectNode more = json.putObject("details");
     details.forEach(more::put);
     return json.toString();

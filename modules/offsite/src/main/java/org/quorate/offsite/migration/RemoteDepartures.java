@@ -85,12 +85,11 @@ public final class RemoteDepartures<C extends EditableConfig<C>> {
   }
 
   GuestSender liveSender() {
-    return live.orElseThrow(
-        () ->
-            new Refused(
-                Message.of(
-                    "remote-migration.not-live",
-                    "this guest cannot be migrated live to another cluster: shut it down first")));
+    return live.orElseThrow(() ->
+        new Refused(
+            Message.of(
+                "remote-migration.not-live",
+                "this guest cannot be migrated live to another cluster: shut it down first")));
   }
 
   /** Whether the record is of this type of guest. */

@@ -116,18 +116,17 @@ final class PushedBlocks implements BlockReader {
 
   /** Waits for room, and returns the blocks that are still needed. */
   private BitSet nextJob() throws IOException, InterruptedException {
-    return locked(
-        () -> {
-          while (isFull(LOW_CLUSTERS) && !missing.isEmpty()) {
-            room.await();
-          }
-          congested = false;
-          BitSet blocks = new BitSet();
-          if (!closed) {
-            missing.stream().forEach(one -> blocks.set(one / (BLOCK_BYTES / CLUSTER_BYTES)));
-          }
-          return blocks;
-        });
+    return locked(() -> {
+      while (isFull(LOW_CLUSTERS) && !missing.isEmpty()) {
+        room.await();
+      }
+      congested = false;
+      BitSet blocks = new BitSet();
+      if (!closed) {
+        missing.stream().forEach(one -> blocks.set(one / (BLOCK_BYTES / CLUSTER_BYTES)));
+      }
+      return blocks;
+    });
   }
 
   private boolean isFull(int clusters) {

@@ -164,12 +164,11 @@ record SentGuest(
     SortedMap<String, PropertyString> drives = new TreeMap<>();
     config
         .values()
-        .forEach(
-            (key, value) -> {
-              if (DriveKeys.DRIVE.matcher(key).matches() || MountPoint.isKey(key)) {
-                drives.put(key, PropertyString.parse(value, "file"));
-              }
-            });
+        .forEach((key, value) -> {
+          if (DriveKeys.DRIVE.matcher(key).matches() || MountPoint.isKey(key)) {
+            drives.put(key, PropertyString.parse(value, "file"));
+          }
+        });
     return drives;
   }
 
@@ -189,22 +188,18 @@ record SentGuest(
     SortedMap<String, String> values = new TreeMap<>(config.values());
     values
         .keySet()
-        .removeIf(
-            key ->
-                key.equals("parent")
-                    || key.equals("lock")
-                    || DriveKeys.UNUSED.matcher(key).matches());
+        .removeIf(key ->
+            key.equals("parent") || key.equals("lock") || DriveKeys.UNUSED.matcher(key).matches());
     Set<String> excluded = new HashSet<>();
     drives(config)
-        .forEach(
-            (key, drive) -> {
-              if (!isCd(drive) && isExcluded(drive)) {
-                excluded.add(key);
-              } else if (isCd(drive)
-                  && Drive.of(key, drive.toString()).filter(Drive::isSeed).isEmpty()) {
-                values.put(key, "none,media=cdrom");
-              }
-            });
+        .forEach((key, drive) -> {
+          if (!isCd(drive) && isExcluded(drive)) {
+            excluded.add(key);
+          } else if (isCd(drive)
+              && Drive.of(key, drive.toString()).filter(Drive::isSeed).isEmpty()) {
+            values.put(key, "none,media=cdrom");
+          }
+        });
     values.keySet().removeAll(excluded);
     if (config instanceof ContainerConfig container) {
       return container.current().withValues(values).text();
@@ -216,10 +211,9 @@ record SentGuest(
 
   List<ReplicaIntake.Disk> proposed() {
     return disks.stream()
-        .map(
-            disk ->
-                new ReplicaIntake.Disk(
-                    disk.key(), BackupSeries.identity(generation, disk.key()), disk.bytes()))
+        .map(disk ->
+            new ReplicaIntake.Disk(
+                disk.key(), BackupSeries.identity(generation, disk.key()), disk.bytes()))
         .toList();
   }
 

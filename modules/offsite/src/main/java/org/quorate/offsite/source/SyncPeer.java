@@ -59,11 +59,10 @@ record SyncPeer(RemoteApi api, GuestIdentity guest) {
         answer.path("point").asString(""),
         Optional.of(answer.path("warnings"))
             .filter(JsonNode::isArray)
-            .map(
-                all ->
-                    all.valueStream()
-                        .limit(WARNINGS_MAX)
-                        .map(one -> Quoted.upTo(WARNING_CHARS_MAX, one.asString("")))
-                        .toList()));
+            .map(all ->
+                all.valueStream()
+                    .limit(WARNINGS_MAX)
+                    .map(one -> Quoted.upTo(WARNING_CHARS_MAX, one.asString("")))
+                    .toList()));
   }
 }

@@ -129,10 +129,9 @@ final class Intake implements ReplicaIntake {
         .ownership()
         .of(guest)
         .filter(claim -> claim.remote().equals(from))
-        .filter(
-            claim ->
-                claim.role() == GuestOwnership.Role.STANDBY
-                    || claim.role() == GuestOwnership.Role.SUPERSEDED)
+        .filter(claim ->
+            claim.role() == GuestOwnership.Role.STANDBY
+                || claim.role() == GuestOwnership.Role.SUPERSEDED)
         .orElseThrow(() -> notExpected(from, guest));
   }
 

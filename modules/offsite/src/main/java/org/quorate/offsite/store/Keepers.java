@@ -79,13 +79,12 @@ final class Keepers {
         storages.stream().map(StorageId::new).collect(Collectors.toCollection(HashSet::new));
     context.policy(from).historyStorage().ifPresent(needed::add);
     return leastUsed(needed)
-        .orElseThrow(
-            () ->
-                new Refused(
-                    Message.of(
-                        "remote-replica.no-node",
-                        "no online node of the receiving cluster has the storages {storages}: add them there, or map them with --storage-map",
-                        needed.stream().map(StorageId::value).sorted().toList())));
+        .orElseThrow(() ->
+            new Refused(
+                Message.of(
+                    "remote-replica.no-node",
+                    "no online node of the receiving cluster has the storages {storages}: add them there, or map them with --storage-map",
+                    needed.stream().map(StorageId::value).sorted().toList())));
   }
 
   private Optional<NodeName> leastUsed(Set<StorageId> storages) throws IOException {
@@ -94,15 +93,10 @@ final class Keepers {
         context.indexes().all().stream()
             .collect(Collectors.groupingBy(ReplicaIndex::keeper, Collectors.counting()));
     return online().stream()
-        .filter(
-            node ->
-                storages.stream()
-                    .allMatch(
-                        id ->
-                            config
-                                .storage(id)
-                                .filter(one -> one.refusal(node).isEmpty())
-                                .isPresent()))
+        .filter(node ->
+            storages.stream()
+                .allMatch(id ->
+                    config.storage(id).filter(one -> one.refusal(node).isEmpty()).isPresent()))
         .min(Comparator.comparing(node -> counts.getOrDefault(node, 0L)));
   }
 

@@ -200,14 +200,13 @@ final class KeptReplica {
     return history
         .manifest()
         .point(id)
-        .orElseThrow(
-            () ->
-                Refused.missing(
-                    Message.of(
-                        "remote-replica.no-point",
-                        "the replica {vmid} has no recovery point '{point}': see 'quorate remote points {vmid}'",
-                        vmid,
-                        Quoted.of(id))));
+        .orElseThrow(() ->
+            Refused.missing(
+                Message.of(
+                    "remote-replica.no-point",
+                    "the replica {vmid} has no recovery point '{point}': see 'quorate remote points {vmid}'",
+                    vmid,
+                    Quoted.of(id))));
   }
 
   /**
@@ -237,13 +236,9 @@ final class KeptReplica {
                 manifest.bytes(),
                 manifest.activation() != null,
                 manifest.points().reversed().stream()
-                    .map(
-                        point ->
-                            new ReplicaIndex.Point(
-                                point.id(),
-                                point.takenMillis(),
-                                point.last(),
-                                manifest.bytes(point)))
+                    .map(point ->
+                        new ReplicaIndex.Point(
+                            point.id(), point.takenMillis(), point.last(), manifest.bytes(point)))
                     .toList(),
                 problem(manifest),
                 next.warnings(),

@@ -112,11 +112,10 @@ final class PointWriter implements ReplicaIntake.IncomingPoint, KeptReplica.Writ
 
   private void change(Change change) throws IOException {
     var unused =
-        step(
-            () -> {
-              change.run();
-              return true;
-            });
+        step(() -> {
+          change.run();
+          return true;
+        });
   }
 
   @Override
@@ -145,20 +144,18 @@ final class PointWriter implements ReplicaIntake.IncomingPoint, KeptReplica.Writ
 
       @Override
       public void write(int block, ByteBuffer data) throws IOException {
-        change(
-            () -> {
-              admit(data.remaining() + INDEX_BYTES);
-              disk.write(block, data);
-            });
+        change(() -> {
+          admit(data.remaining() + INDEX_BYTES);
+          disk.write(block, data);
+        });
       }
 
       @Override
       public void zero(int firstBlock, int count) throws IOException {
-        change(
-            () -> {
-              admit(INDEX_BYTES);
-              disk.zero(firstBlock, count);
-            });
+        change(() -> {
+          admit(INDEX_BYTES);
+          disk.zero(firstBlock, count);
+        });
       }
     };
   }
@@ -195,29 +192,28 @@ final class PointWriter implements ReplicaIntake.IncomingPoint, KeptReplica.Writ
 
   @Override
   public void complete() throws IOException {
-    change(
-        () -> {
-          var claim = Intake.requireStandby(replica.context, from, replica.index().guest());
-          Uninterruptible.run(() -> new OldDisks(replica, history, claim).giveUp());
-          ReplicaManifest sealed = appender.seal();
-          List<StoredPoint> points = new ArrayList<>(sealed.points());
-          points.add(
-              new StoredPoint(
-                  point.id(),
-                  sealed.sequence(),
-                  taken.toEpochMilli(),
-                  replica.context.clock().millis(),
-                  point.last(),
-                  point.sourceId().value(),
-                  ReplicaConfig.of(guest).name(),
-                  history.store(guest),
-                  appender.disks()));
-          history.commit(sealed.withPoints(points).withoutIncoming().withActivation(null));
-          replica.full = null;
-          replica.outlook = outlook;
-          replica.keepOnly(history, replica.retainedOrAll(history));
-          release();
-        });
+    change(() -> {
+      var claim = Intake.requireStandby(replica.context, from, replica.index().guest());
+      Uninterruptible.run(() -> new OldDisks(replica, history, claim).giveUp());
+      ReplicaManifest sealed = appender.seal();
+      List<StoredPoint> points = new ArrayList<>(sealed.points());
+      points.add(
+          new StoredPoint(
+              point.id(),
+              sealed.sequence(),
+              taken.toEpochMilli(),
+              replica.context.clock().millis(),
+              point.last(),
+              point.sourceId().value(),
+              ReplicaConfig.of(guest).name(),
+              history.store(guest),
+              appender.disks()));
+      history.commit(sealed.withPoints(points).withoutIncoming().withActivation(null));
+      replica.full = null;
+      replica.outlook = outlook;
+      replica.keepOnly(history, replica.retainedOrAll(history));
+      release();
+    });
     afterwards.run();
   }
 

@@ -101,12 +101,11 @@ record ReplicaConfig(GuestType type, ConfigFile file) {
         .filter(drive -> !drive.cdrom() && !drive.isSeed())
         .forEach(drive -> drive.volume().ifPresent(volume -> disks.put(drive.key(), volume)));
     file.values()
-        .forEach(
-            (key, value) -> {
-              if (DriveKeys.UNUSED.matcher(key).matches()) {
-                MountPoint.volumeIn(value).ifPresent(volume -> disks.put(key, volume));
-              }
-            });
+        .forEach((key, value) -> {
+          if (DriveKeys.UNUSED.matcher(key).matches()) {
+            MountPoint.volumeIn(value).ifPresent(volume -> disks.put(key, volume));
+          }
+        });
     return disks;
   }
 
@@ -167,13 +166,12 @@ record ReplicaConfig(GuestType type, ConfigFile file) {
   SortedMap<String, String> bridges() {
     SortedMap<String, String> bridges = new TreeMap<>();
     file.values()
-        .forEach(
-            (key, value) -> {
-              Matcher bridge = BRIDGE.matcher(value);
-              if (NETWORK.matcher(key).matches() && bridge.find()) {
-                bridges.put(key, bridge.group(1));
-              }
-            });
+        .forEach((key, value) -> {
+          Matcher bridge = BRIDGE.matcher(value);
+          if (NETWORK.matcher(key).matches() && bridge.find()) {
+            bridges.put(key, bridge.group(1));
+          }
+        });
     return bridges;
   }
 

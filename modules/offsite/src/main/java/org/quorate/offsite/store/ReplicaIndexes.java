@@ -57,12 +57,11 @@ public record ReplicaIndexes(Path etcPve) {
   public List<Message> usesOf(RemoteName remote) throws IOException {
     return all().stream()
         .filter(index -> index.remote().equals(remote.value()))
-        .map(
-            index ->
-                Message.of(
-                    "remote-replica.uses-remote",
-                    "the replica {vmid} ('quorate remote replica remove {vmid}')",
-                    index.vmid()))
+        .map(index ->
+            Message.of(
+                "remote-replica.uses-remote",
+                "the replica {vmid} ('quorate remote replica remove {vmid}')",
+                index.vmid()))
         .toList();
   }
 

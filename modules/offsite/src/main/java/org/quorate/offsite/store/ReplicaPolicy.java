@@ -73,11 +73,10 @@ record ReplicaPolicy(
     Set<StoredPoint> byRule = rules.map(all -> all.kept(past, time)).orElse(Set.of());
     long since = now.minus(recent).toEpochMilli();
     return points.stream()
-        .filter(
-            point ->
-                point.receivedMillis() > since
-                    || byRule.contains(point)
-                    || point.equals(points.getLast()))
+        .filter(point ->
+            point.receivedMillis() > since
+                || byRule.contains(point)
+                || point.equals(points.getLast()))
         .toList();
   }
 

@@ -99,15 +99,10 @@ record TestCopy(
         if (drive.isSeed()) {
           VolumeId id = drive.volume().orElseThrow();
           var seed =
-              volumes.create(
-                  claim ->
-                      node.storages()
-                          .seed(
-                              id.storage(),
-                              vmid,
-                              DirectoryLayout.format(id),
-                              Drive.SEED_SIZE,
-                              claim));
+              volumes.create(claim ->
+                  node.storages()
+                      .seed(
+                          id.storage(), vmid, DirectoryLayout.format(id), Drive.SEED_SIZE, claim));
         }
       }
       volumes.copyRules(Media.rules(guest), progress);
@@ -130,11 +125,10 @@ record TestCopy(
     VolumeAllocator.requireSpace(node.storages(), storage, new DiskSize(disk.bytes()), progress);
     VolumeId volume = node.freeName(storage, vmid, disk.format(), List.of());
     var made =
-        recorder.create(
-            claim -> {
-              var recorded = claim.claim(volume);
-              return node.create(guest.type(), volume, disk.bytes());
-            });
+        recorder.create(claim -> {
+          var recorded = claim.claim(volume);
+          return node.create(guest.type(), volume, disk.bytes());
+        });
     progress.line(disk.key() + ": copying recovery point " + point.id() + " to '" + volume + "'");
     Heads.fill(
         node, blocks, segments.getOrDefault(disk.key(), List.of()), disk.bytes(), volume, () -> {});

@@ -187,14 +187,12 @@ final class IncomingSync {
     return before.disks().stream()
         .filter(old -> old.identity().equals(disk.identity()) && old.bytes() <= disk.bytes())
         .findFirst()
-        .map(
-            old -> {
-              long partial =
-                  old.bytes() == disk.bytes() ? 0 : old.bytes() % BlockTransfer.BLOCK_BYTES;
-              BitSet blocks = BlockTransfer.allBlocks(old.bytes() - partial);
-              blocks.andNot(stored.delivered());
-              return new KnownBlocks(stored.base().orElseThrow(), blocks);
-            });
+        .map(old -> {
+          long partial = old.bytes() == disk.bytes() ? 0 : old.bytes() % BlockTransfer.BLOCK_BYTES;
+          BitSet blocks = BlockTransfer.allBlocks(old.bytes() - partial);
+          blocks.andNot(stored.delivered());
+          return new KnownBlocks(stored.base().orElseThrow(), blocks);
+        });
   }
 
   /** The point makes its blocks durable, not each disk. */

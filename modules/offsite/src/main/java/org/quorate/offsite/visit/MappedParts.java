@@ -35,14 +35,13 @@ public final class MappedParts {
   /** By option; the values are only compared. */
   public static SortedMap<String, String> of(GuestType type, Map<String, String> options) {
     SortedMap<String, String> placement = new TreeMap<>();
-    options.forEach(
-        (key, value) -> {
-          try {
-            of(type, key, value).ifPresent(place -> placement.put(key, place));
-          } catch (InvalidInput malformed) {
-            // Its admission reports it.
-          }
-        });
+    options.forEach((key, value) -> {
+      try {
+        of(type, key, value).ifPresent(place -> placement.put(key, place));
+      } catch (InvalidInput malformed) {
+        // Its admission reports it.
+      }
+    });
     if (type == GuestType.VM) {
       BOOT.forEach(key -> placement.put(key, TextDigest.of(options.getOrDefault(key, ""))));
     }
@@ -62,11 +61,10 @@ public final class MappedParts {
     }
     return Drive.of(key, value)
         .filter(drive -> !drive.isSeed())
-        .flatMap(
-            drive ->
-                drive.cdrom()
-                    ? Optional.of(TextDigest.of(value))
-                    : drive.volume().map(MappedParts::of));
+        .flatMap(drive ->
+            drive.cdrom()
+                ? Optional.of(TextDigest.of(value))
+                : drive.volume().map(MappedParts::of));
   }
 
   private static String of(VolumeId disk) {

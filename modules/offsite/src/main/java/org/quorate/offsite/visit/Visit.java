@@ -63,29 +63,26 @@ public record Visit(String identity, Map<String, Place> places, String schedule,
   public static Visit of(
       GuestIdentity guest, SenderState sender, Map<String, String> here, Optional<Mappings> back) {
     Map<String, Place> places = new TreeMap<>();
-    here.forEach(
-        (key, place) -> {
-          String there = sender.placement().get(key);
-          if (there != null && !sender.returning().containsKey(key)) {
-            places.put(
-                key,
-                new Place(
-                    there, place, back.map(to -> MappedParts.mapped(place, to)).orElse(null)));
-          }
-        });
+    here.forEach((key, place) -> {
+      String there = sender.placement().get(key);
+      if (there != null && !sender.returning().containsKey(key)) {
+        places.put(
+            key,
+            new Place(there, place, back.map(to -> MappedParts.mapped(place, to)).orElse(null)));
+      }
+    });
     return new Visit(guest.value(), places, sender.schedule(), sender.rate());
   }
 
   /** {@link SenderState#returning} for a guest with this placement. */
   public Map<String, String> returning(Map<String, String> now, Mappings mappings) {
     Map<String, String> returning = new TreeMap<>();
-    now.forEach(
-        (key, value) -> {
-          Place place = places.get(key);
-          if (place != null && place.isUnchanged(value, mappings)) {
-            returning.put(key, place.there());
-          }
-        });
+    now.forEach((key, value) -> {
+      Place place = places.get(key);
+      if (place != null && place.isUnchanged(value, mappings)) {
+        returning.put(key, place.there());
+      }
+    });
     return returning;
   }
 

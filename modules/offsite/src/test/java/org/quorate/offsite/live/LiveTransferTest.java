@@ -82,11 +82,10 @@ class LiveTransferTest extends TwoNodes {
     }
 
     FutureTask<Boolean> sending() {
-      return new FutureTask<>(
-          () -> {
-            offsite(source).liveSender.send(this);
-            return true;
-          });
+      return new FutureTask<>(() -> {
+        offsite(source).liveSender.send(this);
+        return true;
+      });
     }
 
     void moves() throws Exception {

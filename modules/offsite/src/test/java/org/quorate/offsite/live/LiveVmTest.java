@@ -56,9 +56,8 @@ class LiveVmTest {
             "mtus", "net0=1500,mq=on",
             "ejected", "ide2,media=disk",
             "arrangement", "generation=3,net0=pci.0/0x5.0,mq=on")
-        .forEach(
-            (key, value) ->
-                assertThatThrownBy(() -> with(key, value), key).isInstanceOf(InvalidInput.class));
+        .forEach((key, value) ->
+            assertThatThrownBy(() -> with(key, value), key).isInstanceOf(InvalidInput.class));
   }
 
   @Test
@@ -83,16 +82,15 @@ class LiveVmTest {
   @Property
   void anyTextIsRefusedOrReadBackTheSame(@ForAll String text) {
     VM.details()
-        .forEach(
-            (key, value) -> {
-              for (String damaged : List.of(text, value + text, value + "," + text)) {
-                try {
-                  LiveVm read = with(key, damaged);
-                  assertThat(LiveVm.parse(read.details())).isEqualTo(read);
-                } catch (InvalidInput refused) {
-                  assertThat(refused).message().isNotBlank();
-                }
-              }
-            });
+        .forEach((key, value) -> {
+          for (String damaged : List.of(text, value + text, value + "," + text)) {
+            try {
+              LiveVm read = with(key, damaged);
+              assertThat(LiveVm.parse(read.details())).isEqualTo(read);
+            } catch (InvalidInput refused) {
+              assertThat(refused).message().isNotBlank();
+            }
+          }
+        });
   }
 }

@@ -48,14 +48,13 @@ final class MemoryLink {
     wires.addAll(List.of(there, back));
     Thread.ofPlatform()
         .daemon()
-        .start(
-            () -> {
-              try (Tunnel tunnel = new End(there, back)) {
-                server.serve(tunnel);
-              } catch (IOException | InterruptedException broken) {
-                // The source sees that the tunnel has ended.
-              }
-            });
+        .start(() -> {
+          try (Tunnel tunnel = new End(there, back)) {
+            server.serve(tunnel);
+          } catch (IOException | InterruptedException broken) {
+            // The source sees that the tunnel has ended.
+          }
+        });
     return new End(back, there);
   }
 

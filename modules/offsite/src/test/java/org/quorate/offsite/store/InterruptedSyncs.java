@@ -60,11 +60,10 @@ final class InterruptedSyncs implements Tunnels, Tunnels.Offer {
                 new Plain(new Socket(server.getInetAddress(), server.getLocalPort())), 0);
         Tunnel accepted = new Plain(server.accept())) {
       FutureTask<Boolean> served =
-          new FutureTask<>(
-              () -> {
-                offered.serve(accepted);
-                return true;
-              });
+          new FutureTask<>(() -> {
+            offered.serve(accepted);
+            return true;
+          });
       Thread.ofPlatform().start(served);
       SyncMessages messages = new SyncMessages(source);
       messages.propose(

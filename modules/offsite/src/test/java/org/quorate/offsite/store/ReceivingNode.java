@@ -193,11 +193,10 @@ final class ReceivingNode implements GuestOwnership {
   ReplicaIntake.NewPoint nextPoint(Duration age) {
     StringBuilder text = new StringBuilder(config);
     List<Disk> announced = new ArrayList<>();
-    disks.forEach(
-        (key, disk) -> {
-          text.append(key + ": store:100/vm-100-disk-" + announced.size() + extension + "\n");
-          announced.add(new Disk(key, disk.identity(), disk.content().length));
-        });
+    disks.forEach((key, disk) -> {
+      text.append(key + ": store:100/vm-100-disk-" + announced.size() + extension + "\n");
+      announced.add(new Disk(key, disk.identity(), disk.content().length));
+    });
     return new ReplicaIntake.NewPoint(
         "%016x".formatted(++points),
         age,

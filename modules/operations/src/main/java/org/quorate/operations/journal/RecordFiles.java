@@ -85,13 +85,12 @@ final class RecordFiles {
 
   private static void writeDurably(Path directory, Path file, String text) throws IOException {
     boolean first = !Files.isDirectory(directory);
-    uninterruptibly(
-        () -> {
-          DurableFile.write(file, text.getBytes(StandardCharsets.UTF_8));
-          if (first) {
-            DurableFile.sync(directory.resolve(".."));
-          }
-        });
+    uninterruptibly(() -> {
+      DurableFile.write(file, text.getBytes(StandardCharsets.UTF_8));
+      if (first) {
+        DurableFile.sync(directory.resolve(".."));
+      }
+    });
   }
 
   /** Adds a record in memory. A record with a file takes precedence. */

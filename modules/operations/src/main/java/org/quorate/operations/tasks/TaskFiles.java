@@ -156,15 +156,14 @@ public final class TaskFiles {
       if (out.size() < max) {
         try (Stream<String> lines = Files.lines(directory.resolve(name))) {
           lines.toList().reversed().stream()
-              .flatMap(
-                  line ->
-                      parsed
-                          .computeIfAbsent(
-                              line,
-                              _ ->
-                                  Objects.requireNonNullElseGet(
-                                      newest.get(line), () -> TaskRow.parse(line)))
-                          .stream())
+              .flatMap(line ->
+                  parsed
+                      .computeIfAbsent(
+                          line,
+                          _ ->
+                              Objects.requireNonNullElseGet(
+                                  newest.get(line), () -> TaskRow.parse(line)))
+                      .stream())
               .limit(max - out.size())
               .forEach(out::add);
         } catch (NoSuchFileException none) {

@@ -189,12 +189,10 @@ class JournalTest {
       journal.start(scheduler);
 
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(journal.pending())
-                      .containsExactly(
-                          new PendingOperation(
-                              COPY.of("100"), State.RECOVERING, Optional.empty())));
+          .untilAsserted(() ->
+              assertThat(journal.pending())
+                  .containsExactly(
+                      new PendingOperation(COPY.of("100"), State.RECOVERING, Optional.empty())));
     }
   }
 

@@ -23,11 +23,10 @@ class CheckedPeriodTest {
 
   private void runDaemonAt(LocalDateTime now) throws IOException {
     new CheckedPeriod(run.resolve("checked"), now)
-        .extend(
-            seen -> {
-              JobSchedule.lastDue(JOB, seen, now).ifPresent(started::add);
-              return now;
-            });
+        .extend(seen -> {
+          JobSchedule.lastDue(JOB, seen, now).ifPresent(started::add);
+          return now;
+        });
   }
 
   @Test

@@ -15,10 +15,9 @@ class RunningTaskTest {
 
     TaskEnd end =
         new RunningTask(upid, log)
-            .run(
-                _ -> {
-                  throw new NoClassDefFoundError("Gone\n  for good");
-                });
+            .run(_ -> {
+              throw new NoClassDefFoundError("Gone\n  for good");
+            });
 
     assertThat(end)
         .isEqualTo(

@@ -127,12 +127,11 @@ public final class ConfigCheck {
       HostSupport.THIS_HOST.obstacles(config).forEach(obstacle -> ofHost.add(obstacle.text()));
       HostPath.in(config, LxcHost.read(ContainerCgroup.ROOT)).stream()
           .filter(HostPath::isMissing)
-          .map(
-              path ->
-                  path.obstacle(
-                      Message.of(
-                          "ct.host.path.provide",
-                          "does not exist on this host: provide it, or delete the option")))
+          .map(path ->
+              path.obstacle(
+                  Message.of(
+                      "ct.host.path.provide",
+                      "does not exist on this host: provide it, or delete the option")))
           .forEach(obstacle -> ofHost.add(obstacle.text()));
     }
     return finding(vmid, start, ofHost);

@@ -100,12 +100,11 @@ class PublishedContainersTest {
       assertThat(forecast.obstacles()).as(file.getKey()).isEmpty();
       assertThat(obstacles)
           .as("quorate preflight names what %s needs of a host", file.getKey())
-          .allMatch(
-              obstacle ->
-                  obstacle.name().equals("lxc.idmap")
-                      || obstacle.kind() == StartObstacle.Kind.BRIDGE
-                      || forecast.needs().stream()
-                          .anyMatch(need -> obstacle.text().contains("'" + need.path() + "'")));
+          .allMatch(obstacle ->
+              obstacle.name().equals("lxc.idmap")
+                  || obstacle.kind() == StartObstacle.Kind.BRIDGE
+                  || forecast.needs().stream()
+                      .anyMatch(need -> obstacle.text().contains("'" + need.path() + "'")));
       if (obstacles.isEmpty()) {
         host.driver.start(CT, StartOptions.DEFAULT, host);
         assertThat(host.inside("hostname")).as(file.getKey()).isEqualTo(config.hostname(CT));

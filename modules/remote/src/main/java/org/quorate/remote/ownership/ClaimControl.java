@@ -16,16 +16,15 @@ public record ClaimControl(
     ClaimStore store, ClusterBoot boot, ThisCluster cluster, InstantSource clock) {
   /** Lets the guests start that wait for the remote's confirmation, and returns them. */
   public List<VmId> startGuests(RemoteName remote) throws IOException {
-    return edit(
-        table -> {
-          List<VmId> allowed = new ArrayList<>();
-          for (StoredClaim claim : table.of(remote)) {
-            if (!table.put(Steps.after(claim, new ClaimInput.Assume(), 0)).equals(claim)) {
-              allowed.add(claim.vmid());
-            }
-          }
-          return allowed;
-        });
+    return edit(table -> {
+      List<VmId> allowed = new ArrayList<>();
+      for (StoredClaim claim : table.of(remote)) {
+        if (!table.put(Steps.after(claim, new ClaimInput.Assume(), 0)).equals(claim)) {
+          allowed.add(claim.vmid());
+        }
+      }
+      return allowed;
+    });
   }
 
   /** Decides for this cluster's copy, and closes the report that both ran. */
@@ -48,41 +47,38 @@ public record ClaimControl(
   }
 
   private void keep(VmId guest, boolean restored) throws IOException {
-    edit(
-        table -> {
-          StoredClaim claim = require(table, guest);
-          if (claim.state().role() != Role.OWNER && !cluster.exists(guest)) {
-            throw onlyReplica(guest);
-          }
-          if (!restored) {
-            requireNoReplicaInUse(claim);
-          }
-          requireNoIncompleteCopy(claim);
-          return table.put(Steps.after(claim, new ClaimInput.KeepHere(), clock.millis()));
-        });
+    edit(table -> {
+      StoredClaim claim = require(table, guest);
+      if (claim.state().role() != Role.OWNER && !cluster.exists(guest)) {
+        throw onlyReplica(guest);
+      }
+      if (!restored) {
+        requireNoReplicaInUse(claim);
+      }
+      requireNoIncompleteCopy(claim);
+      return table.put(Steps.after(claim, new ClaimInput.KeepHere(), clock.millis()));
+    });
   }
 
   /** Decides for the other cluster's copy, and closes the report that both ran. */
   public void keepThere(VmId guest) throws IOException {
-    edit(
-        table -> {
-          StoredClaim claim = require(table, guest);
-          StoredOwnership.requireStopped(cluster, claim);
-          return table.put(Steps.after(claim, new ClaimInput.KeepThere(), clock.millis()));
-        });
+    edit(table -> {
+      StoredClaim claim = require(table, guest);
+      StoredOwnership.requireStopped(cluster, claim);
+      return table.put(Steps.after(claim, new ClaimInput.KeepThere(), clock.millis()));
+    });
   }
 
   /** Makes it an ordinary guest, unless it is a replica or a copy that a migration has left. */
   public void forget(VmId guest) throws IOException {
-    edit(
-        table -> {
-          if (table.unreadable().remove(guest) == null) {
-            StoredClaim claim = require(table, guest);
-            requireNoReplicaInUse(claim);
-            end(table, claim);
-          }
-          return true;
-        });
+    edit(table -> {
+      if (table.unreadable().remove(guest) == null) {
+        StoredClaim claim = require(table, guest);
+        requireNoReplicaInUse(claim);
+        end(table, claim);
+      }
+      return true;
+    });
   }
 
   /**
@@ -90,17 +86,16 @@ public record ClaimControl(
    * its replicas stay, because a failover needs them.
    */
   public List<VmId> abandon(RemoteName remote) throws IOException {
-    return edit(
-        table -> {
-          List<VmId> ended = new ArrayList<>();
-          for (StoredClaim claim : table.of(remote)) {
-            if (!isReplica(claim)) {
-              end(table, claim);
-              ended.add(claim.vmid());
-            }
-          }
-          return ended;
-        });
+    return edit(table -> {
+      List<VmId> ended = new ArrayList<>();
+      for (StoredClaim claim : table.of(remote)) {
+        if (!isReplica(claim)) {
+          end(table, claim);
+          ended.add(claim.vmid());
+        }
+      }
+      return ended;
+    });
   }
 
   /** A migration's copy that has no permanent lock would start by HA or {@code onboot}. */
@@ -168,14 +163,13 @@ public record ClaimControl(
     Message unreadable = table.unreadable().get(guest);
     return table
         .of(guest)
-        .orElseThrow(
-            () ->
-                unreadable != null
-                    ? new Refused(unreadable)
-                    : Refused.missing(
-                        Message.of(
-                            "ownership.no-claim",
-                            "the claim of guest {vmid} does not exist, so it is not shared with another cluster: see 'quorate remote guests'",
-                            guest)));
+        .orElseThrow(() ->
+            unreadable != null
+                ? new Refused(unreadable)
+                : Refused.missing(
+                    Message.of(
+                        "ownership.no-claim",
+                        "the claim of guest {vmid} does not exist, so it is not shared with another cluster: see 'quorate remote guests'",
+                        guest)));
   }
 }

@@ -60,30 +60,28 @@ public final class ClaimExchange {
   public ClaimAnswer answer(RemoteName from, String text) throws IOException {
     Map<GuestIdentity, Statement> theirs = ClaimText.statements(text);
     boot.requireWitness();
-    return store.edit(
-        table -> {
-          long now = clock.millis();
-          Map<GuestIdentity, Statement> ours = new LinkedHashMap<>();
-          List<String> absent = new ArrayList<>();
-          theirs.forEach(
-              (identity, statement) -> {
-                Optional<StoredClaim> live = table.of(identity);
-                Optional<StoredClaim> known = live.or(() -> table.ended(identity));
-                if (known.isEmpty() && table.unreadable().isEmpty()) {
-                  absent.add(identity.value());
-                } else if (known.isPresent() && known.get().remote().equals(from)) {
-                  StoredClaim before = live.isPresent() ? challenged(known.get()) : known.get();
-                  StoredClaim next = heard(before, statement, now);
-                  if (live.isPresent()) {
-                    table.put(next);
-                  } else if (!next.equals(before)) {
-                    table.remember(next);
-                  }
-                  ours.put(identity, statement(next, live.isEmpty(), now));
-                }
-              });
-          return new ClaimAnswer(ClaimText.statements(ours), absent);
-        });
+    return store.edit(table -> {
+      long now = clock.millis();
+      Map<GuestIdentity, Statement> ours = new LinkedHashMap<>();
+      List<String> absent = new ArrayList<>();
+      theirs.forEach((identity, statement) -> {
+        Optional<StoredClaim> live = table.of(identity);
+        Optional<StoredClaim> known = live.or(() -> table.ended(identity));
+        if (known.isEmpty() && table.unreadable().isEmpty()) {
+          absent.add(identity.value());
+        } else if (known.isPresent() && known.get().remote().equals(from)) {
+          StoredClaim before = live.isPresent() ? challenged(known.get()) : known.get();
+          StoredClaim next = heard(before, statement, now);
+          if (live.isPresent()) {
+            table.put(next);
+          } else if (!next.equals(before)) {
+            table.remember(next);
+          }
+          ours.put(identity, statement(next, live.isEmpty(), now));
+        }
+      });
+      return new ClaimAnswer(ClaimText.statements(ours), absent);
+    });
   }
 
   /**
@@ -95,12 +93,11 @@ public final class ClaimExchange {
       throws IOException, InterruptedException {
     boot.requireWitness();
     List<StoredClaim> claims =
-        store.edit(
-            table ->
-                table.of(remote).stream()
-                    .filter(selected)
-                    .map(claim -> table.put(challenged(claim)))
-                    .toList());
+        store.edit(table ->
+            table.of(remote).stream()
+                .filter(selected)
+                .map(claim -> table.put(challenged(claim)))
+                .toList());
     for (int round = 0; round < ROUNDS; round++) {
       List<StoredClaim> again = new ArrayList<>();
       for (List<StoredClaim> part :
@@ -120,23 +117,22 @@ public final class ClaimExchange {
         remotes.api(remote).call("POST", PATH, Map.of(CLAIMS, ClaimText.statements(sent)), LIMIT);
     Map<GuestIdentity, Statement> theirs = ClaimText.statements(answer.path(CLAIMS).asString(""));
     List<String> absent = answer.path("absent").valueStream().map(id -> id.asString("")).toList();
-    return store.edit(
-        table -> {
-          List<StoredClaim> changed = new ArrayList<>();
-          for (StoredClaim claim : table.of(remote)) {
-            Statement ours = sent.get(claim.identity());
-            Statement statement = theirs.get(claim.identity());
-            if (ours != null && statement != null) {
-              StoredClaim next = table.put(heard(claim, statement, clock.millis()));
-              if (!next.equals(claim)) {
-                changed.add(next);
-              }
-            } else if (ours != null && absent.contains(claim.identity().value())) {
-              table.put(Steps.after(claim, new ClaimInput.Absent(ours.challenge()), 0));
-            }
+    return store.edit(table -> {
+      List<StoredClaim> changed = new ArrayList<>();
+      for (StoredClaim claim : table.of(remote)) {
+        Statement ours = sent.get(claim.identity());
+        Statement statement = theirs.get(claim.identity());
+        if (ours != null && statement != null) {
+          StoredClaim next = table.put(heard(claim, statement, clock.millis()));
+          if (!next.equals(claim)) {
+            changed.add(next);
           }
-          return changed;
-        });
+        } else if (ours != null && absent.contains(claim.identity().value())) {
+          table.put(Steps.after(claim, new ClaimInput.Absent(ours.challenge()), 0));
+        }
+      }
+      return changed;
+    });
   }
 
   /** A claim whose confirmation is lost has been restored, which counts as a boot. */

@@ -39,11 +39,10 @@ public final class ClaimGate implements StartGate {
       return store
           .read(guest)
           .filter(claim -> !granted || !claim.state().mayStart())
-          .map(
-              claim ->
-                  new Closed(
-                      claim.state().isPassive(),
-                      ClaimMessages.obstacle(claim).orElseGet(() -> checking(guest))));
+          .map(claim ->
+              new Closed(
+                  claim.state().isPassive(),
+                  ClaimMessages.obstacle(claim).orElseGet(() -> checking(guest))));
     } catch (Refused unreadable) {
       return Optional.of(new Closed(false, unreadable.message()));
     }

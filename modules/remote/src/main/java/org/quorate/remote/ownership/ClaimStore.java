@@ -63,12 +63,11 @@ public final class ClaimStore {
    */
   public void vacate(VmId vmid) throws IOException {
     if (tree.exists(ClaimFiles.of(vmid)) && !hasReplica(vmid)) {
-      edit(
-          table -> {
-            table.unreadable().remove(vmid);
-            table.of(vmid).ifPresent(table::end);
-            return true;
-          });
+      edit(table -> {
+        table.unreadable().remove(vmid);
+        table.of(vmid).ifPresent(table::end);
+        return true;
+      });
     }
   }
 
@@ -171,16 +170,15 @@ public final class ClaimStore {
     try {
       return tree.read(ClaimFiles.of(vmid))
           .map(ClaimText::claim)
-          .map(
-              claim ->
-                  new StoredClaim(
-                      claim.identity(),
-                      claim.remote(),
-                      vmid,
-                      claim.state(),
-                      claim.ending(),
-                      claim.migration(),
-                      claim.incomplete()));
+          .map(claim ->
+              new StoredClaim(
+                  claim.identity(),
+                  claim.remote(),
+                  vmid,
+                  claim.state(),
+                  claim.ending(),
+                  claim.migration(),
+                  claim.incomplete()));
     } catch (InvalidInput damaged) {
       throw new Refused(
           Message.of(

@@ -99,21 +99,20 @@ final class ClaimText {
 
   static String statements(Map<GuestIdentity, Statement> statements) {
     StringBuilder text = new StringBuilder();
-    statements.forEach(
-        (identity, statement) -> {
-          Fields fields =
-              Fields.NONE
-                  .with(IDENTITY, identity)
-                  .with(ROLE, statement.role())
-                  .with(GENERATION, statement.generation())
-                  .with(CHALLENGE, statement.challenge())
-                  .with(ACKNOWLEDGED, statement.acknowledged())
-                  .withFlag("ended", statement.ended());
-          if (statement.ownedForMs().isPresent()) {
-            fields = fields.with("age", statement.ownedForMs().getAsLong());
-          }
-          text.append(with(fields, statement.conflicts()).line());
-        });
+    statements.forEach((identity, statement) -> {
+      Fields fields =
+          Fields.NONE
+              .with(IDENTITY, identity)
+              .with(ROLE, statement.role())
+              .with(GENERATION, statement.generation())
+              .with(CHALLENGE, statement.challenge())
+              .with(ACKNOWLEDGED, statement.acknowledged())
+              .withFlag("ended", statement.ended());
+      if (statement.ownedForMs().isPresent()) {
+        fields = fields.with("age", statement.ownedForMs().getAsLong());
+      }
+      text.append(with(fields, statement.conflicts()).line());
+    });
     return text.toString();
   }
 

@@ -83,11 +83,10 @@ public final class ClusterBoot {
     if (!allAnswered && now - askedSinceMs.getAsLong() < ANSWER_LIMIT.toMillis()) {
       return false;
     }
-    return store.edit(
-        table -> {
-          table.live().replaceAll((_, claim) -> booted(claim));
-          return true;
-        });
+    return store.edit(table -> {
+      table.live().replaceAll((_, claim) -> booted(claim));
+      return true;
+    });
   }
 
   static StoredClaim booted(StoredClaim claim) {

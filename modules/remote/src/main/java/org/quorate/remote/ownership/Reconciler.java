@@ -180,17 +180,14 @@ public final class Reconciler {
     if (!starts.isEmpty()) {
       parts
           .store()
-          .edit(
-              table -> {
-                starts.forEach(
-                    (vmid, atMs) ->
-                        table
-                            .of(vmid)
-                            .ifPresent(
-                                claim ->
-                                    table.put(Steps.after(claim, new ClaimInput.Ran(atMs), 0))));
-                return true;
-              });
+          .edit(table -> {
+            starts.forEach((vmid, atMs) ->
+                table
+                    .of(vmid)
+                    .ifPresent(
+                        claim -> table.put(Steps.after(claim, new ClaimInput.Ran(atMs), 0))));
+            return true;
+          });
       parts.gate().recorded(starts);
     }
   }

@@ -90,25 +90,24 @@ public final class StoredOwnership implements GuestOwnership {
 
   @Override
   public Claim own(VmId guest, GuestIdentity identity, RemoteName remote) throws IOException {
-    return change(
-        table -> {
-          table
-              .of(guest)
-              .filter(claim -> claim.migration() && !migration)
-              .ifPresent(claim -> endAbortedMigration(table, claim));
-          Optional<StoredClaim> present = table.of(guest);
-          if (present.isEmpty()) {
-            GuestIdentity usable = usable(table, identity);
-            // The other cluster may remember the generation at which an earlier claim ended.
-            long generation = table.ended(usable).map(old -> old.state().generation()).orElse(1L);
-            return first(table, usable, remote, guest, ClaimState.first(Role.OWNER, generation));
-          }
-          requireRemote(present.get(), remote);
-          if (present.get().state().role() != Role.OWNER) {
-            throw new Refused(ClaimMessages.role(present.get()));
-          }
-          return present.get().withEnding(false);
-        });
+    return change(table -> {
+      table
+          .of(guest)
+          .filter(claim -> claim.migration() && !migration)
+          .ifPresent(claim -> endAbortedMigration(table, claim));
+      Optional<StoredClaim> present = table.of(guest);
+      if (present.isEmpty()) {
+        GuestIdentity usable = usable(table, identity);
+        // The other cluster may remember the generation at which an earlier claim ended.
+        long generation = table.ended(usable).map(old -> old.state().generation()).orElse(1L);
+        return first(table, usable, remote, guest, ClaimState.first(Role.OWNER, generation));
+      }
+      requireRemote(present.get(), remote);
+      if (present.get().state().role() != Role.OWNER) {
+        throw new Refused(ClaimMessages.role(present.get()));
+      }
+      return present.get().withEnding(false);
+    });
   }
 
   /**
@@ -151,23 +150,21 @@ public final class StoredOwnership implements GuestOwnership {
   public Claim expect(GuestIdentity guest, VmId here, RemoteName from, long generation)
       throws IOException {
     ClaimInput input = new ClaimInput.Expect(Generations.checked(generation));
-    return change(
-        table -> {
-          Optional<StoredClaim> present = table.of(guest);
-          if (present.isPresent()) {
-            requireRemote(present.get(), from);
-            return Steps.after(present.get(), input, clock.millis()).withEnding(false);
-          }
-          long known =
-              table
-                  .ended(guest)
-                  .filter(old -> old.remote().equals(from))
-                  .map(old -> old.state().generation())
-                  .orElse(0L);
-          StoredClaim claim =
-              first(table, guest, from, here, ClaimState.first(Role.STANDBY, known));
-          return Steps.after(claim, input, clock.millis());
-        });
+    return change(table -> {
+      Optional<StoredClaim> present = table.of(guest);
+      if (present.isPresent()) {
+        requireRemote(present.get(), from);
+        return Steps.after(present.get(), input, clock.millis()).withEnding(false);
+      }
+      long known =
+          table
+              .ended(guest)
+              .filter(old -> old.remote().equals(from))
+              .map(old -> old.state().generation())
+              .orElse(0L);
+      StoredClaim claim = first(table, guest, from, here, ClaimState.first(Role.STANDBY, known));
+      return Steps.after(claim, input, clock.millis());
+    });
   }
 
   @Override
@@ -178,12 +175,11 @@ public final class StoredOwnership implements GuestOwnership {
   @Override
   public Claim accept(GuestIdentity guest, RemoteName from, long generation) throws IOException {
     ClaimInput input = new ClaimInput.Accept(Generations.checked(generation));
-    return change(
-        table -> {
-          StoredClaim claim = require(table, guest);
-          requireRemote(claim, from);
-          return Steps.after(claim, input, clock.millis());
-        });
+    return change(table -> {
+      StoredClaim claim = require(table, guest);
+      requireRemote(claim, from);
+      return Steps.after(claim, input, clock.millis());
+    });
   }
 
   @Override
@@ -217,14 +213,13 @@ public final class StoredOwnership implements GuestOwnership {
         throw new IOException("the exchange of claims was interrupted", stopped);
       }
     }
-    return change(
-        table -> {
-          StoredClaim claim = require(table, guest);
-          if (claim.state().role() == Role.SUPERSEDED) {
-            requireStopped(cluster, claim);
-          }
-          return Steps.after(claim, new ClaimInput.StandBy(), clock.millis());
-        });
+    return change(table -> {
+      StoredClaim claim = require(table, guest);
+      if (claim.state().role() == Role.SUPERSEDED) {
+        requireStopped(cluster, claim);
+      }
+      return Steps.after(claim, new ClaimInput.StandBy(), clock.millis());
+    });
   }
 
   @Override
@@ -233,14 +228,13 @@ public final class StoredOwnership implements GuestOwnership {
       return;
     }
     boot.requireWitness();
-    store.edit(
-        table -> {
-          Optional<StoredClaim> claim = table.of(guest);
-          if (claim.isPresent()) {
-            endWhenHarmless(table, claim.get(), cluster);
-          }
-          return true;
-        });
+    store.edit(table -> {
+      Optional<StoredClaim> claim = table.of(guest);
+      if (claim.isPresent()) {
+        endWhenHarmless(table, claim.get(), cluster);
+      }
+      return true;
+    });
   }
 
   /** A claim stays while it alone keeps a guest from starting. */

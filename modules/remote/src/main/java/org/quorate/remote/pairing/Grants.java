@@ -34,21 +34,19 @@ public record Grants(
     }
     targets(mappings.storages())
         .filter(storage -> !storages.isEmpty() && !storages.contains(storage))
-        .forEach(
-            storage ->
-                missing.add(
-                    Message.of(
-                        "remote.lacks-storage",
-                        "the token may not use storage '{storage}', only {allowed}",
-                        storage,
-                        storages)));
+        .forEach(storage ->
+            missing.add(
+                Message.of(
+                    "remote.lacks-storage",
+                    "the token may not use storage '{storage}', only {allowed}",
+                    storage,
+                    storages)));
     targets(mappings.bridges())
         .filter(bridge -> !anyBridge && !bridges.contains(bridge))
-        .forEach(
-            bridge ->
-                missing.add(
-                    Message.of(
-                        "remote.lacks-bridge", "the token may not use bridge '{bridge}'", bridge)));
+        .forEach(bridge ->
+            missing.add(
+                Message.of(
+                    "remote.lacks-bridge", "the token may not use bridge '{bridge}'", bridge)));
     return missing;
   }
 

@@ -100,12 +100,11 @@ public record Pairing(RemoteName name, Section section) {
 
   Endpoint endpoint(Secret token) {
     String addresses = section.get(RemoteOptions.ADDRESSES).orElse("");
-    return checked(
-        () ->
-            new Endpoint(
-                PeerAddress.parseAll(addresses, PeerAddress.DEFAULT_PORT),
-                Pin.of(section.properties()),
-                token));
+    return checked(() ->
+        new Endpoint(
+            PeerAddress.parseAll(addresses, PeerAddress.DEFAULT_PORT),
+            Pin.of(section.properties()),
+            token));
   }
 
   private <T> T checked(Supplier<T> reader) {

@@ -36,16 +36,14 @@ public record RemoteStatus(
             .filter(result -> now.getEpochSecond() - result.checked() <= MAX_AGE.toSeconds())
             .toList();
     return Pairing.in(SectionConfig.parse(tree.read(Pairing.FILE).orElse(""))).stream()
-        .map(
-            pairing ->
-                new RemoteStatus(
-                    pairing.name().value(),
-                    pairing.sends(),
-                    pairing.account().isPresent(),
-                    results.stream()
-                        .filter(
-                            one -> pairing.sends() && one.remote().equals(pairing.name().value()))
-                        .toList()))
+        .map(pairing ->
+            new RemoteStatus(
+                pairing.name().value(),
+                pairing.sends(),
+                pairing.account().isPresent(),
+                results.stream()
+                    .filter(one -> pairing.sends() && one.remote().equals(pairing.name().value()))
+                    .toList()))
         .toList();
   }
 }

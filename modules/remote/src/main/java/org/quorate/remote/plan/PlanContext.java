@@ -120,10 +120,8 @@ public record PlanContext(
         open.keySet()
             .retainAll(
                 guestsOf(plan).stream()
-                    .filter(
-                        member ->
-                            member.isHere()
-                                || member.claim().role() == GuestOwnership.Role.RELEASED)
+                    .filter(member ->
+                        member.isHere() || member.claim().role() == GuestOwnership.Role.RELEASED)
                     .map(Member::identity)
                     .toList());
         return open.isEmpty() ? Optional.empty() : Optional.of(run.with(open));

@@ -241,12 +241,11 @@ public final class PlanEditor {
   public List<Message> using(RemoteName remote) throws IOException {
     return context.definitions().read().sections().stream()
         .filter(section -> section.get("remote").equals(Optional.of(remote.value())))
-        .map(
-            section ->
-                Message.of(
-                    "recovery.uses-remote",
-                    "recovery plan '{plan}' (quorate recovery remove {plan})",
-                    section.id()))
+        .map(section ->
+            Message.of(
+                "recovery.uses-remote",
+                "recovery plan '{plan}' (quorate recovery remove {plan})",
+                section.id()))
         .toList();
   }
 

@@ -182,11 +182,10 @@ public final class PlanExchange {
       throw PlanEditor.exists(name);
     }
     if (context.plans().all().stream()
-            .filter(
-                other ->
-                    other.remote().equals(from.name())
-                        && !other.definedHere()
-                        && !other.name().equals(name))
+            .filter(other ->
+                other.remote().equals(from.name())
+                    && !other.definedHere()
+                    && !other.name().equals(name))
             .count()
         >= PLANS_PER_REMOTE_MAX) {
       throw new Refused(
@@ -274,17 +273,16 @@ public final class PlanExchange {
         result.guests().stream()
             .filter(guest -> guest.identity().equals(member.identity()))
             .findFirst()
-            .ifPresent(
-                guest ->
-                    guests.add(
-                        new GuestResult(
-                            member.identity(),
-                            member.vmid(),
-                            member.guest().name(),
-                            guest.state(),
-                            guest.elapsedMs(),
-                            guest.pointAge(),
-                            guest.error().map(PlanExchange::untrusted))));
+            .ifPresent(guest ->
+                guests.add(
+                    new GuestResult(
+                        member.identity(),
+                        member.vmid(),
+                        member.guest().name(),
+                        guest.state(),
+                        guest.elapsedMs(),
+                        guest.pointAge(),
+                        guest.error().map(PlanExchange::untrusted))));
       }
       boolean here = known.stream().anyMatch(own -> own.here() && own.id().equals(result.id()));
       long age = Math.clamp(theirs.now() - result.started(), 0, now);

@@ -42,12 +42,11 @@ final class PlanResolver {
     List<GuestOwnership.Claim> claims =
         context.ownership().claims().stream()
             .filter(claim -> claim.remote().equals(definition.remote()))
-            .filter(
-                claim ->
-                    named.contains(claim.vmid())
-                        || (definition.pool().isPresent()
-                            && claim.role() != GuestOwnership.Role.OWNER
-                            && before.flatMap(plan -> plan.guest(claim.identity())).isPresent()))
+            .filter(claim ->
+                named.contains(claim.vmid())
+                    || (definition.pool().isPresent()
+                        && claim.role() != GuestOwnership.Role.OWNER
+                        && before.flatMap(plan -> plan.guest(claim.identity())).isPresent()))
             .sorted(Comparator.comparing(GuestOwnership.Claim::vmid))
             .toList();
     List<VmId> positions = claims.stream().map(GuestOwnership.Claim::vmid).toList();
@@ -56,9 +55,8 @@ final class PlanResolver {
     Map<GuestIdentity, RemoteReplicas.Replica> replicas = context.replicasFrom(definition.remote());
     boolean allHere =
         claims.stream()
-            .allMatch(
-                claim ->
-                    claim.role() == GuestOwnership.Role.OWNER && here.containsKey(claim.vmid()));
+            .allMatch(claim ->
+                claim.role() == GuestOwnership.Role.OWNER && here.containsKey(claim.vmid()));
     List<PlannedGuest> guests = new ArrayList<>();
     for (GuestOwnership.Claim claim : claims) {
       VmId vmid = claim.vmid();

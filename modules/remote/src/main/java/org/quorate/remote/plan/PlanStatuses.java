@@ -147,10 +147,8 @@ public final class PlanStatuses {
         running.stream().map(RunningPlans.Running::kind).findFirst(),
         context
             .interrupted(plan)
-            .map(
-                run ->
-                    new PlanStatus.InterruptedRun(
-                        run.kind(), run.node().value(), run.completedBy())),
+            .map(run ->
+                new PlanStatus.InterruptedRun(run.kind(), run.node().value(), run.completedBy())),
         nextTest(plan, results, 0)
             .filter(due -> due.plus(grace).isBefore(now))
             .map(Instant::getEpochSecond),
@@ -160,10 +158,9 @@ public final class PlanStatuses {
             .findFirst(),
         tests.stream().flatMap(test -> test.copies().stream()).toList(),
         tests.stream()
-            .anyMatch(
-                test ->
-                    test.keptUntil() <= now.getEpochSecond()
-                        && running.stream().noneMatch(run -> run.id().equals(test.id()))),
+            .anyMatch(test ->
+                test.keptUntil() <= now.getEpochSecond()
+                    && running.stream().noneMatch(run -> run.id().equals(test.id()))),
         results);
   }
 
@@ -181,10 +178,9 @@ public final class PlanStatuses {
             .reduce(Math.max(plan.since(), attempted), Math::max);
     return plan.plan()
         .testSchedule()
-        .flatMap(
-            schedule ->
-                CalendarEvent.parse(schedule)
-                    .after(Instant.ofEpochSecond(last), ZoneId.systemDefault()));
+        .flatMap(schedule ->
+            CalendarEvent.parse(schedule)
+                .after(Instant.ofEpochSecond(last), ZoneId.systemDefault()));
   }
 
   private boolean runsNetworkChecks(StoredPlan plan) throws IOException {
@@ -230,11 +226,10 @@ public final class PlanStatuses {
             .collect(Collectors.toSet());
     Set<GuestIdentity> received = context.replicasFrom(plan.remote()).keySet();
     return members.stream()
-        .filter(
-            member ->
-                member.isHere()
-                    ? !synced.contains(member.vmid())
-                    : !received.contains(member.identity()))
+        .filter(member ->
+            member.isHere()
+                ? !synced.contains(member.vmid())
+                : !received.contains(member.identity()))
         .map(PlanContext.Member::vmid);
   }
 

@@ -130,10 +130,9 @@ public final class RunningPlans {
   private List<Running> displaced(List<Running> runs, Running next) {
     List<Running> conflicts =
         runs.stream()
-            .filter(
-                run ->
-                    run.plan().equals(next.plan())
-                        || !Collections.disjoint(run.guests(), next.guests()))
+            .filter(run ->
+                run.plan().equals(next.plan())
+                    || !Collections.disjoint(run.guests(), next.guests()))
             .toList();
     for (Running run : conflicts) {
       if (members.get().contains(run.node()) && (run.kind() != RunKind.TEST || !next.takesOver())) {

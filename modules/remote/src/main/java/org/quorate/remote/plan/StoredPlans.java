@@ -51,13 +51,12 @@ public final class StoredPlans {
   public StoredPlan get(PlanName name, Peer peer) throws IOException {
     return find(name)
         .filter(plan -> plan.remote().equals(peer.name()))
-        .orElseThrow(
-            () ->
-                Refused.missing(
-                    Message.of(
-                        "recovery.missing-there",
-                        "recovery plan '{plan}' does not exist there. If that cluster was rebuilt, create a new plan in the cluster that runs the guests, and use 'switchover'",
-                        name)));
+        .orElseThrow(() ->
+            Refused.missing(
+                Message.of(
+                    "recovery.missing-there",
+                    "recovery plan '{plan}' does not exist there. If that cluster was rebuilt, create a new plan in the cluster that runs the guests, and use 'switchover'",
+                    name)));
   }
 
   public void edit(PlanName name, UnaryOperator<Optional<StoredPlan>> change) throws IOException {

@@ -125,13 +125,12 @@ final class ArchiveReader implements Closeable {
     requireZeroPadding(list.get());
     SequencedMap<String, String> listed =
         Digests.parse(text(list.get()))
-            .orElseThrow(
-                () ->
-                    damaged(
-                        Message.of(
-                            "archive.digests-invalid",
-                            "{entry} is not a list of digests",
-                            quoted(list.get()))));
+            .orElseThrow(() ->
+                damaged(
+                    Message.of(
+                        "archive.digests-invalid",
+                        "{entry} is not a list of digests",
+                        quoted(list.get()))));
     List<String> found = entries.stream().map(Entry::name).toList();
     if (!found.equals(List.copyOf(listed.keySet()))) {
       throw damaged(

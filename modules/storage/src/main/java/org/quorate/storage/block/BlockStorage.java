@@ -143,10 +143,9 @@ public final class BlockStorage implements ImageStorage {
     }
     Path device = path(volume);
     String prefix = "snap_" + name(volume).replaceFirst("\\.qcow2$", "_");
-    return new BackingChain(
-            (file, backing) ->
-                backing.resolveSibling("").equals(device.resolveSibling(""))
-                    && String.valueOf(backing.getFileName()).startsWith(prefix))
+    return new BackingChain((file, backing) ->
+        backing.resolveSibling("").equals(device.resolveSibling(""))
+            && String.valueOf(backing.getFileName()).startsWith(prefix))
         .of(device, DiskFormat.QCOW2);
   }
 
@@ -179,12 +178,11 @@ public final class BlockStorage implements ImageStorage {
   public List<Volume> list() throws IOException {
     List<Volume> volumes = new ArrayList<>();
     pool.volumes()
-        .forEach(
-            (name, cut) -> {
-              if (NAME.matcher(name).matches()) {
-                volumes.add(volume(id(name, cut.origin()), cut));
-              }
-            });
+        .forEach((name, cut) -> {
+          if (NAME.matcher(name).matches()) {
+            volumes.add(volume(id(name, cut.origin()), cut));
+          }
+        });
     return volumes;
   }
 
@@ -258,53 +256,49 @@ public final class BlockStorage implements ImageStorage {
   public Volume give(VolumeId disk, VmId to, NameClaim claim)
       throws IOException, InterruptedException {
     refuseQcow2(disk, VolumeAction.REASSIGN);
-    return exclusion.alone(
-        () -> {
-          String name = next(to, DirectoryLayout.format(disk), claim);
-          Pool.Cut cut = pool.volume(name(disk)).orElseThrow(() -> absent(disk));
-          pool.give(name(disk), to, name);
-          return volume(id(name, cut.origin()), cut);
-        });
+    return exclusion.alone(() -> {
+      String name = next(to, DirectoryLayout.format(disk), claim);
+      Pool.Cut cut = pool.volume(name(disk)).orElseThrow(() -> absent(disk));
+      pool.give(name(disk), to, name);
+      return volume(id(name, cut.origin()), cut);
+    });
   }
 
   @Override
   public Volume link(VolumeId base, VmId vmid, NameClaim claim)
       throws IOException, InterruptedException {
     refuseQcow2(base, VolumeAction.LINK);
-    return exclusion.alone(
-        () -> {
-          String name = next(vmid, DirectoryLayout.format(base), claim);
-          pool.clone(vmid, name(base), name);
-          VolumeId made = id(name, name(base));
-          return find(made).orElseThrow(() -> absent(made));
-        });
+    return exclusion.alone(() -> {
+      String name = next(vmid, DirectoryLayout.format(base), claim);
+      pool.clone(vmid, name(base), name);
+      VolumeId made = id(name, name(base));
+      return find(made).orElseThrow(() -> absent(made));
+    });
   }
 
   @Override
   public Volume create(VmId vmid, String name, DiskFormat format, DiskSize size)
       throws IOException, InterruptedException {
     requireRaw(format);
-    return exclusion.alone(
-        () -> {
-          Set<String> taken = pool.takenNames();
-          if (taken.contains(name) || taken.contains(name + ".qcow2")) {
-            throw new FileAlreadyExistsException(definition.id() + ":" + name);
-          }
-          return made(vmid, name, size);
-        });
+    return exclusion.alone(() -> {
+      Set<String> taken = pool.takenNames();
+      if (taken.contains(name) || taken.contains(name + ".qcow2")) {
+        throw new FileAlreadyExistsException(definition.id() + ":" + name);
+      }
+      return made(vmid, name, size);
+    });
   }
 
   @Override
   public Volume seed(VmId vmid, DiskFormat format, DiskSize size)
       throws IOException, InterruptedException {
     String name = "vm-" + vmid + "-cloudinit";
-    return exclusion.alone(
-        () -> {
-          Optional<Pool.Cut> there = pool.volume(name);
-          return there.isEmpty()
-              ? made(vmid, name, size)
-              : new Volume(new VolumeId(definition.id(), name), DiskFormat.RAW, there.get().size());
-        });
+    return exclusion.alone(() -> {
+      Optional<Pool.Cut> there = pool.volume(name);
+      return there.isEmpty()
+          ? made(vmid, name, size)
+          : new Volume(new VolumeId(definition.id(), name), DiskFormat.RAW, there.get().size());
+    });
   }
 
   /** Devices are allocated in whole extents, so the volume may be larger than requested. */

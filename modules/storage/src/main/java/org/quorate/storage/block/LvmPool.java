@@ -109,11 +109,10 @@ final class LvmPool implements Pool {
   private LogicalVolume existing(String name, SortedMap<String, LogicalVolume> all)
       throws IOException {
     return own(name, all)
-        .orElseThrow(
-            () ->
-                new IOException(
-                    "logical volume '%s' does not exist in storage '%s'"
-                        .formatted(group.qualified(name), users.own().id())));
+        .orElseThrow(() ->
+            new IOException(
+                "logical volume '%s' does not exist in storage '%s'"
+                    .formatted(group.qualified(name), users.own().id())));
   }
 
   /** The snapshot volumes of a disk. They need no tag of their own. */
@@ -277,24 +276,23 @@ final class LvmPool implements Pool {
    * would inherit them. They go first: repeating an interrupted call completes it.
    */
   private LogicalVolume rename(String from, String to) throws IOException {
-    return group.locked(
-        () -> {
-          SortedMap<String, LogicalVolume> all = group.volumes();
-          LogicalVolume volume = existing(from, all);
-          if (all.containsKey(to)) {
-            throw new IOException(
-                "cannot rename '%s': logical volume '%s' already exists"
-                    .formatted(group.qualified(from), to));
-          }
-          activation.removeStale(volume);
-          activation.clearName(to);
-          for (LogicalVolume snapshot : snapshotsOf(from, all)) {
-            String own = snapshot.name().substring(SnapshotName.of(from, "").length());
-            group.rename(snapshot.name(), SnapshotName.of(to, own));
-          }
-          group.rename(from, to);
-          return volume;
-        });
+    return group.locked(() -> {
+      SortedMap<String, LogicalVolume> all = group.volumes();
+      LogicalVolume volume = existing(from, all);
+      if (all.containsKey(to)) {
+        throw new IOException(
+            "cannot rename '%s': logical volume '%s' already exists"
+                .formatted(group.qualified(from), to));
+      }
+      activation.removeStale(volume);
+      activation.clearName(to);
+      for (LogicalVolume snapshot : snapshotsOf(from, all)) {
+        String own = snapshot.name().substring(SnapshotName.of(from, "").length());
+        group.rename(snapshot.name(), SnapshotName.of(to, own));
+      }
+      group.rename(from, to);
+      return volume;
+    });
   }
 
   @Override

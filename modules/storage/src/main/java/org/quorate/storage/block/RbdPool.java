@@ -69,16 +69,15 @@ final class RbdPool implements Pool {
   private static Optional<String> name(StorageDefinition definition, String key) {
     Optional<String> name = definition.option(key);
     name.filter(text -> !NAME.matcher(text).matches())
-        .ifPresent(
-            text -> {
-              throw new InvalidInput(
-                  Message.of(
-                      "storage.invalid-name",
-                      "storage '{storage}': '{value}' is not a valid {key}: use letters, digits and '._+-'",
-                      definition.id(),
-                      Quoted.of(text),
-                      key));
-            });
+        .ifPresent(text -> {
+          throw new InvalidInput(
+              Message.of(
+                  "storage.invalid-name",
+                  "storage '{storage}': '{value}' is not a valid {key}: use letters, digits and '._+-'",
+                  definition.id(),
+                  Quoted.of(text),
+                  key));
+        });
     return name;
   }
 

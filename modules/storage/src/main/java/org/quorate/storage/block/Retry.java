@@ -14,21 +14,20 @@ import org.quorate.model.io.ErrorText;
 record Retry(String busy, Duration limit, Duration pause) {
   /** Not ended by an interrupt, because stopped tasks clean up this way. */
   void run(Uninterruptible.Action command) throws IOException {
-    Uninterruptible.run(
-        () -> {
-          long start = System.nanoTime();
-          while (true) {
-            try {
-              command.run();
-              return;
-            } catch (IOException failed) {
-              if (!ErrorText.describe(failed).contains(busy)
-                  || System.nanoTime() - start > limit.toNanos()) {
-                throw failed;
-              }
-            }
-            Thread.sleep(pause);
+    Uninterruptible.run(() -> {
+      long start = System.nanoTime();
+      while (true) {
+        try {
+          command.run();
+          return;
+        } catch (IOException failed) {
+          if (!ErrorText.describe(failed).contains(busy)
+              || System.nanoTime() - start > limit.toNanos()) {
+            throw failed;
           }
-        });
+        }
+        Thread.sleep(pause);
+      }
+    });
   }
 }

@@ -53,16 +53,15 @@ record Zvols(ProgramRunner programs) {
   /** Until the old link is gone, the next volume of that name would lead to the wrong device. */
   void awaitRemoval(String name) throws IOException {
     Path device = device(name);
-    Uninterruptible.run(
-        () -> {
-          long start = System.nanoTime();
-          while (Files.exists(device, LinkOption.NOFOLLOW_LINKS)) {
-            if (System.nanoTime() - start > UDEV_LIMIT.toNanos()) {
-              throw new IOException(
-                  "udev did not remove the outdated link '" + device + "'. Check that udev runs");
-            }
-            Thread.sleep(PAUSE);
-          }
-        });
+    Uninterruptible.run(() -> {
+      long start = System.nanoTime();
+      while (Files.exists(device, LinkOption.NOFOLLOW_LINKS)) {
+        if (System.nanoTime() - start > UDEV_LIMIT.toNanos()) {
+          throw new IOException(
+              "udev did not remove the outdated link '" + device + "'. Check that udev runs");
+        }
+        Thread.sleep(PAUSE);
+      }
+    });
   }
 }

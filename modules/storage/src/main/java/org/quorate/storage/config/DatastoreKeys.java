@@ -55,13 +55,12 @@ public record DatastoreKeys(Storages storages, StorageFile file) {
             .datastores()
             .keys()
             .key(definition(id))
-            .orElseThrow(
-                () ->
-                    new InvalidInput(
-                        Message.of(
-                            "datastore.key.none",
-                            "storage '{storage}' has no encryption key: create one with 'pvesm key create {storage}'",
-                            id)));
+            .orElseThrow(() ->
+                new InvalidInput(
+                    Message.of(
+                        "datastore.key.none",
+                        "storage '{storage}' has no encryption key: create one with 'pvesm key create {storage}'",
+                        id)));
     if (record) {
       file.keyExported(key);
     }
@@ -104,13 +103,12 @@ public record DatastoreKeys(Storages storages, StorageFile file) {
                 config
                     .section(storage.id().value())
                     .filter(section -> section.properties().equals(storage.options()))
-                    .orElseThrow(
-                        () ->
-                            new Refused(
-                                Message.of(
-                                    "datastore.key.concurrent",
-                                    "storage '{storage}' was changed meanwhile: repeat the command",
-                                    storage.id())))
+                    .orElseThrow(() ->
+                        new Refused(
+                            Message.of(
+                                "datastore.key.concurrent",
+                                "storage '{storage}' was changed meanwhile: repeat the command",
+                                storage.id())))
                     .with(KeyRing.OPTION, key.fingerprint())));
   }
 

@@ -227,11 +227,10 @@ public final class StorageEditor {
           Section section =
               config
                   .section(storage.id().value())
-                  .orElseGet(
-                      () ->
-                          Section.of(type.name(), storage.id().value())
-                              .with("path", storage.path())
-                              .with("content", storage.contentList()));
+                  .orElseGet(() ->
+                      Section.of(type.name(), storage.id().value())
+                          .with("path", storage.path())
+                          .with("content", storage.contentList()));
           for (String key : delete) {
             if (type.needed().contains(key) || StorageType.isFixed(key)) {
               throw Refused.parameter(

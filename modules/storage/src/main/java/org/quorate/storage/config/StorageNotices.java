@@ -39,13 +39,12 @@ public final class StorageNotices {
       notices.addAll(options(type).notices(StorageConfig.PATH, section));
       type.needed().stream()
           .filter(key -> section.get(key).isEmpty())
-          .forEach(
-              key ->
-                  problems.add(
-                      Message.of(
-                          "option-notice.storage-incomplete",
-                          "cannot be used: it has no '{key}'",
-                          key)));
+          .forEach(key ->
+              problems.add(
+                  Message.of(
+                      "option-notice.storage-incomplete",
+                      "cannot be used: it has no '{key}'",
+                      key)));
       if (section.get("content").isEmpty() && type.content().size() > 1) {
         problems.add(
             Message.of(

@@ -39,11 +39,10 @@ final class BackingFiles {
       Path oldest = chain.isEmpty() ? disk : chain.getLast();
       return chains
           .next(oldest, chain.isEmpty() ? header : QcowFile.read(oldest))
-          .flatMap(
-              file ->
-                  DirectoryLayout.imageName(
-                      String.valueOf(images.relativize(file).getParent()),
-                      String.valueOf(file.getFileName())))
+          .flatMap(file ->
+              DirectoryLayout.imageName(
+                  String.valueOf(images.relativize(file).getParent()),
+                  String.valueOf(file.getFileName())))
           .filter(name -> name.contains("/base-"));
     } catch (IOException | InvalidInput unusable) {
       return Optional.empty(); // reported when the disk is used

@@ -158,10 +158,9 @@ public final class DirectoryFiles implements StoredFiles {
       Path directory = root.resolve(layout.directory(content));
       for (String name : DirectoryStorage.names(directory)) {
         problem(content, directory, name)
-            .ifPresent(
-                why ->
-                    notices.add(
-                        new FileNotice(directory + "/" + name.replaceAll("\\p{Cc}", "?"), 0, why)));
+            .ifPresent(why ->
+                notices.add(
+                    new FileNotice(directory + "/" + name.replaceAll("\\p{Cc}", "?"), 0, why)));
       }
     }
     return notices;
@@ -334,10 +333,9 @@ public final class DirectoryFiles implements StoredFiles {
 
   private Content content(VolumeId id) {
     return DirectoryLayout.content(id)
-        .orElseThrow(
-            () ->
-                new InvalidInput(
-                    Message.of("volume.not-a-file", "'{volume}' is not a file on a storage", id)));
+        .orElseThrow(() ->
+            new InvalidInput(
+                Message.of("volume.not-a-file", "'{volume}' is not a file on a storage", id)));
   }
 
   @Override

@@ -130,13 +130,10 @@ public final class DirectoryStorage implements ImageStorage {
     }
     VolumeSnapshots snapshots =
         snapshots(volume)
-            .orElseThrow(
-                () ->
-                    new InvalidInput(
-                        Message.of(
-                            "volume.no-snapshots",
-                            "'{volume}' does not support snapshots",
-                            volume)));
+            .orElseThrow(() ->
+                new InvalidInput(
+                    Message.of(
+                        "volume.no-snapshots", "'{volume}' does not support snapshots", volume)));
     return new MountSource.ImageFile(
         Path.of(snapshots.open(snapshot.get()).orElseThrow().address()));
   }

@@ -65,20 +65,18 @@ public record BackingChain(BiPredicate<Path, Path> allowed) {
     requireOwnData(file, header);
     return header
         .backing()
-        .map(
-            name ->
-                Optional.of(name)
-                    .filter(FILE.asMatchPredicate())
-                    .map(valid -> file.resolveSibling(valid).normalize())
-                    .filter(backing -> allowed.test(file, backing))
-                    .orElseThrow(
-                        () ->
-                            new InvalidInput(
-                                Message.of(
-                                    "image.forbidden-base",
-                                    "'{file}' has the backing file '{name}', which is not a permitted base image on its storage: convert it to a standalone image with 'qemu-img convert'",
-                                    file,
-                                    Quoted.of(name)))));
+        .map(name ->
+            Optional.of(name)
+                .filter(FILE.asMatchPredicate())
+                .map(valid -> file.resolveSibling(valid).normalize())
+                .filter(backing -> allowed.test(file, backing))
+                .orElseThrow(() ->
+                    new InvalidInput(
+                        Message.of(
+                            "image.forbidden-base",
+                            "'{file}' has the backing file '{name}', which is not a permitted base image on its storage: convert it to a standalone image with 'qemu-img convert'",
+                            file,
+                            Quoted.of(name)))));
   }
 
   /**

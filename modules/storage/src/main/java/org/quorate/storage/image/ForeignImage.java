@@ -113,14 +113,13 @@ public final class ForeignImage {
     String what = "'" + content.label() + "'";
     if (QcowHeader.isMarked(head)) {
       QcowHeader.parse(head)
-          .orElseThrow(
-              () ->
-                  new InvalidInput(
-                      Message.of(
-                          "image.too-large",
-                          "{image} declares a virtual size above the limit of {max} TiB: check it with 'qemu-img info' on the source system",
-                          what,
-                          DiskSize.MAX_BYTES >> 40)))
+          .orElseThrow(() ->
+              new InvalidInput(
+                  Message.of(
+                      "image.too-large",
+                      "{image} declares a virtual size above the limit of {max} TiB: check it with 'qemu-img info' on the source system",
+                      what,
+                      DiskSize.MAX_BYTES >> 40)))
           .requireAlone(what);
       return Optional.of(QCOW2);
     }

@@ -67,13 +67,12 @@ final class NetworkDisk {
               nfs.group(2)));
     }
     return IscsiUrl.options(address)
-        .orElseThrow(
-            () ->
-                new InvalidInput(
-                    Message.of(
-                        "image.invalid-address",
-                        "'{address}' is not a disk address that QEMU can open",
-                        Quoted.of(address))));
+        .orElseThrow(() ->
+            new InvalidInput(
+                Message.of(
+                    "image.invalid-address",
+                    "'{address}' is not a disk address that QEMU can open",
+                    Quoted.of(address))));
   }
 
   static boolean isShownAs(String address, String file) {
@@ -84,9 +83,8 @@ final class NetworkDisk {
       JsonNode node = JsonMapper.shared().readTree(file.substring(OPTIONS.length()));
       JsonNode lowest = node.has("file") ? node.path("file") : node;
       return layer(address).entrySet().stream()
-          .filter(
-              option ->
-                  !option.getKey().equals("initiator-name")) // not part of the disk's identity
+          .filter(option ->
+              !option.getKey().equals("initiator-name")) // not part of the disk's identity
           .allMatch(option -> lowest.path(option.getKey()).asString("").equals(option.getValue()));
     } catch (JacksonException cut) {
       return false; // QEMU truncates very long names

@@ -200,14 +200,13 @@ public final class OvaArchive {
    */
   public FileRange member(String name) {
     return Optional.ofNullable(members.get(volumeName(name)))
-        .orElseThrow(
-            () ->
-                new InvalidInput(
-                    Message.of(
-                        "ova.member-missing",
-                        "OVA '{file}' contains no file '{name}': the API call 'import-metadata' lists its disks",
-                        file.label(),
-                        Quoted.of(name))));
+        .orElseThrow(() ->
+            new InvalidInput(
+                Message.of(
+                    "ova.member-missing",
+                    "OVA '{file}' contains no file '{name}': the API call 'import-metadata' lists its disks",
+                    file.label(),
+                    Quoted.of(name))));
   }
 
   /** The OVF descriptor, which the standard puts first. */

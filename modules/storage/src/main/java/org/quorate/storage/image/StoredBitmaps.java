@@ -27,12 +27,11 @@ public record StoredBitmaps(String file) {
     if (image.format() == DiskFormat.QCOW2) {
       try {
         new StoredBitmaps(image.topFileName())
-            .remove(
-                bitmap ->
-                    bitmap
-                        .path("flags")
-                        .valueStream()
-                        .anyMatch(flag -> flag.asString("").equals("in-use")));
+            .remove(bitmap ->
+                bitmap
+                    .path("flags")
+                    .valueStream()
+                    .anyMatch(flag -> flag.asString("").equals("in-use")));
       } catch (IOException failed) {
         throw notEnlarged(id, failed);
       }

@@ -69,14 +69,13 @@ public final class IscsiStorage implements ImageStorage {
   private static LunName name(VolumeId volume) {
     return LunName.parse(volume.name())
         .filter(LunName::isAddressable)
-        .orElseThrow(
-            () ->
-                new InvalidInput(
-                    Message.of(
-                        "storage.iscsi.invalid-volume",
-                        "'{volume}' is not a valid volume name for an iSCSI storage: use {storage}:lunN, see 'pvesm list {storage}'",
-                        volume,
-                        volume.storage())));
+        .orElseThrow(() ->
+            new InvalidInput(
+                Message.of(
+                    "storage.iscsi.invalid-volume",
+                    "'{volume}' is not a valid volume name for an iSCSI storage: use {storage}:lunN, see 'pvesm list {storage}'",
+                    volume,
+                    volume.storage())));
   }
 
   @Override
@@ -128,9 +127,8 @@ public final class IscsiStorage implements ImageStorage {
     initiator.rediscover();
     initiator
         .luns()
-        .forEach(
-            (number, lun) ->
-                volumes.add(new Volume(id(number, lun.id()), DiskFormat.RAW, lun.size())));
+        .forEach((number, lun) ->
+            volumes.add(new Volume(id(number, lun.id()), DiskFormat.RAW, lun.size())));
     return volumes;
   }
 
@@ -221,13 +219,12 @@ public final class IscsiStorage implements ImageStorage {
     Map<String, String> identities = new TreeMap<>();
     initiator
         .luns()
-        .forEach(
-            (number, lun) -> {
-              if (!lun.id().isEmpty()) {
-                identities.put(storage + ":lun" + number, lun.id());
-                identities.put(storage + ":0.0." + number, lun.id());
-              }
-            });
+        .forEach((number, lun) -> {
+          if (!lun.id().isEmpty()) {
+            identities.put(storage + ":lun" + number, lun.id());
+            identities.put(storage + ":0.0." + number, lun.id());
+          }
+        });
     return identities;
   }
 }

@@ -56,23 +56,21 @@ public record KeyRing(Path etcPve) {
     }
     Secret text =
         text(storage)
-            .orElseThrow(
-                () ->
-                    new InvalidInput(
-                        Message.of(
-                            "datastore.key.missing",
-                            "the encryption key of storage '{storage}' is missing: import it with 'pvesm key import {storage} FILE'",
-                            storage.id())));
+            .orElseThrow(() ->
+                new InvalidInput(
+                    Message.of(
+                        "datastore.key.missing",
+                        "the encryption key of storage '{storage}' is missing: import it with 'pvesm key import {storage} FILE'",
+                        storage.id())));
     return Optional.of(
         valid(text)
             .filter(key -> fingerprint(storage).equals(Optional.of(key.fingerprint())))
-            .orElseThrow(
-                () ->
-                    new InvalidInput(
-                        Message.of(
-                            "datastore.key.damaged",
-                            "the key file of storage '{storage}' is damaged or has another key: import the key with 'pvesm key import {storage} FILE'",
-                            storage.id()))));
+            .orElseThrow(() ->
+                new InvalidInput(
+                    Message.of(
+                        "datastore.key.damaged",
+                        "the key file of storage '{storage}' is damaged or has another key: import the key with 'pvesm key import {storage} FILE'",
+                        storage.id()))));
   }
 
   /** Empty if the text is no key. */

@@ -168,36 +168,34 @@ public final class NfsStorage implements ImageStorage {
 
   @Override
   public List<Volume> list() throws IOException {
-    return there(
-        export -> {
-          List<Volume> volumes = new ArrayList<>();
-          for (String guest : export.names(images())) {
-            for (String file : export.names(images() + "/" + guest)) {
-              Optional<String> name = DirectoryLayout.imageName(guest, file);
-              if (name.isPresent()) {
-                find(export, new VolumeId(id, name.get())).ifPresent(volumes::add);
-              }
-            }
+    return there(export -> {
+      List<Volume> volumes = new ArrayList<>();
+      for (String guest : export.names(images())) {
+        for (String file : export.names(images() + "/" + guest)) {
+          Optional<String> name = DirectoryLayout.imageName(guest, file);
+          if (name.isPresent()) {
+            find(export, new VolumeId(id, name.get())).ifPresent(volumes::add);
           }
-          return volumes;
-        });
+        }
+      }
+      return volumes;
+    });
   }
 
   /** Other nodes may have created clones. Their bases are not read here, so every clone counts. */
   @Override
   public List<Volume> clones(VolumeId base) throws IOException {
     List<Volume> all = list();
-    return there(
-        export -> {
-          List<Volume> linked = new ArrayList<>();
-          for (Volume volume : all) {
-            if (volume.format() == DiskFormat.QCOW2
-                && header(export, volume.id()).filter(QcowHeader::backed).isPresent()) {
-              linked.add(volume);
-            }
-          }
-          return linked;
-        });
+    return there(export -> {
+      List<Volume> linked = new ArrayList<>();
+      for (Volume volume : all) {
+        if (volume.format() == DiskFormat.QCOW2
+            && header(export, volume.id()).filter(QcowHeader::backed).isPresent()) {
+          linked.add(volume);
+        }
+      }
+      return linked;
+    });
   }
 
   private VolumeId named(VmId vmid, String name, DiskFormat format) {
@@ -236,15 +234,14 @@ public final class NfsStorage implements ImageStorage {
       throws IOException {
     VolumeId volume = named(vmid, name, format);
     return filled(
-        there(
-            export -> {
-              if (export.names(images() + "/" + vmid).stream()
-                  .anyMatch(file -> file.startsWith(name + "."))) {
-                throw new FileAlreadyExistsException(volume.toString());
-              }
-              export.create(layout.path(volume));
-              return volume;
-            }),
+        there(export -> {
+          if (export.names(images() + "/" + vmid).stream()
+              .anyMatch(file -> file.startsWith(name + "."))) {
+            throw new FileAlreadyExistsException(volume.toString());
+          }
+          export.create(layout.path(volume));
+          return volume;
+        }),
         size);
   }
 
@@ -295,11 +292,10 @@ public final class NfsStorage implements ImageStorage {
       throw new InvalidInput(
           Message.of("volume.not-a-guest-disk", "volume '{volume}' is not a guest's disk", volume));
     }
-    there(
-        export -> {
-          export.remove(layout.path(volume));
-          return volume;
-        });
+    there(export -> {
+      export.remove(layout.path(volume));
+      return volume;
+    });
   }
 
   /** A new file is sparse, or an empty qcow2 image. */
@@ -321,28 +317,26 @@ public final class NfsStorage implements ImageStorage {
   @Override
   public Volume renamed(VolumeId from, VolumeId to) throws IOException {
     return existing(
-        there(
-            export -> {
-              if (!from.equals(to) && find(export, from).isPresent()) {
-                if (find(export, to).isPresent()) {
-                  throw new FileAlreadyExistsException(to.toString());
-                }
-                export.rename(layout.path(from), layout.path(to));
-              }
-              return to;
-            }));
+        there(export -> {
+          if (!from.equals(to) && find(export, from).isPresent()) {
+            if (find(export, to).isPresent()) {
+              throw new FileAlreadyExistsException(to.toString());
+            }
+            export.rename(layout.path(from), layout.path(to));
+          }
+          return to;
+        }));
   }
 
   @Override
   public Volume give(VolumeId disk, VmId to, NameClaim claim) throws IOException {
     DiskFormat format = existing(disk).format();
     return existing(
-        there(
-            export -> {
-              VolumeId given = takeNext(export, to, format, claim);
-              export.rename(layout.path(disk), layout.path(given));
-              return given;
-            }));
+        there(export -> {
+          VolumeId given = takeNext(export, to, format, claim);
+          export.rename(layout.path(disk), layout.path(given));
+          return given;
+        }));
   }
 
   @Override

@@ -114,9 +114,8 @@ final class DataPaths {
   private boolean succeededAfter(StorageDefinition storage, Result result) {
     return Stream.<Object>concat(
             Stream.of(storage), listed.getOrDefault(storage.id(), List.of()).stream())
-        .anyMatch(
-            probed ->
-                slowNanos.getOrDefault(probed, result.beganNanos()) - result.beganNanos() > 0);
+        .anyMatch(probed ->
+            slowNanos.getOrDefault(probed, result.beganNanos()) - result.beganNanos() > 0);
   }
 
   private void refresh(StorageDefinition storage) {
@@ -178,14 +177,13 @@ final class DataPaths {
       found.add(
           read.getValue()
               .get()
-              .orElseGet(
-                  () ->
-                      silent(
-                          read.getKey(),
-                          Message.of(
-                              "storage.device-silent",
-                              "'{device}' is not responding",
-                              read.getKey()))));
+              .orElseGet(() ->
+                  silent(
+                      read.getKey(),
+                      Message.of(
+                          "storage.device-silent",
+                          "'{device}' is not responding",
+                          read.getKey()))));
     }
     return Reachability.ofDevices(found);
   }

@@ -47,11 +47,10 @@ record DatastoreDirectories(Storages storages, Mounts mounts, NodeName node) {
   /** The storages whose directory contains the datastore, outermost first. */
   List<StorageDefinition> parents(StorageDefinition storage) throws IOException {
     return storages.config().storages().stream()
-        .filter(
-            one ->
-                one.isDirectory()
-                    && !one.has(StorageTrait.DEDUPLICATED)
-                    && root(storage).startsWith(root(one)))
+        .filter(one ->
+            one.isDirectory()
+                && !one.has(StorageTrait.DEDUPLICATED)
+                && root(storage).startsWith(root(one)))
         .sorted(Comparator.comparing(DatastoreDirectories::root))
         .toList();
   }

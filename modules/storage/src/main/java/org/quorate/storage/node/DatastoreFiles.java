@@ -252,13 +252,12 @@ final class DatastoreFiles implements StoredFiles {
 
   static BackupId name(VolumeId id) {
     return id.backupId()
-        .orElseThrow(
-            () ->
-                new InvalidInput(
-                    Message.of(
-                        "datastore.invalid-volume",
-                        "'{volume}' is not a valid volume name for a datastore: use backup/vm/ID/TIME, as 'pvesm list {storage}' shows it",
-                        id,
-                        id.storage())));
+        .orElseThrow(() ->
+            new InvalidInput(
+                Message.of(
+                    "datastore.invalid-volume",
+                    "'{volume}' is not a valid volume name for a datastore: use backup/vm/ID/TIME, as 'pvesm list {storage}' shows it",
+                    id,
+                    id.storage())));
   }
 }

@@ -64,11 +64,10 @@ final class StorageSearch {
           await(one.getValue()).orElse(new Listing(List.of(), Optional.of("it does not respond")));
       listing
           .failure()
-          .ifPresent(
-              why ->
-                  skipped.accept(
-                      "storage '%s' was not searched for volumes of guest %s: %s"
-                          .formatted(one.getKey(), vmid, why)));
+          .ifPresent(why ->
+              skipped.accept(
+                  "storage '%s' was not searched for volumes of guest %s: %s"
+                      .formatted(one.getKey(), vmid, why)));
       listing.volumes().stream()
           .map(Volume::id)
           .filter(id -> id.owner().equals(Optional.of(vmid)))

@@ -206,10 +206,8 @@ public final class Storages {
     VmId owner =
         volume
             .owner()
-            .orElseThrow(
-                () ->
-                    new InvalidInput(
-                        Message.of("volume.no-owner", "'{volume}' has no owner", volume)));
+            .orElseThrow(() ->
+                new InvalidInput(Message.of("volume.no-owner", "'{volume}' has no owner", volume)));
     String name = volume.name().replaceFirst(".*/", "").replaceFirst("\\.(raw|subvol)$", "");
     return storage(volume.storage()).create(owner, name, DirectoryLayout.format(volume), size);
   }
@@ -1038,10 +1036,9 @@ public final class Storages {
         config.storage(id).orElseThrow(() -> new InvalidInput(config.absence(id)));
     definition
         .refusal(node)
-        .ifPresent(
-            why -> {
-              throw new InvalidInput(why);
-            });
+        .ifPresent(why -> {
+          throw new InvalidInput(why);
+        });
     return definition;
   }
 

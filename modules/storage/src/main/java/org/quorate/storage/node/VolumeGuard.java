@@ -103,12 +103,11 @@ record VolumeGuard(Storages storages) {
             ? storages
                 .usage()
                 .first(volume, exempt)
-                .map(
-                    user ->
-                        Message.of(
-                            "volume.referenced",
-                            "it is in use as {user}; remove it from that VM first",
-                            user.message()))
+                .map(user ->
+                    Message.of(
+                        "volume.referenced",
+                        "it is in use as {user}; remove it from that VM first",
+                        user.message()))
             : Optional.of(Storages.noImages(definition.id()));
     return why.isPresent() && storages.mayExist(volume) ? why : Optional.empty();
   }
@@ -136,9 +135,8 @@ record VolumeGuard(Storages storages) {
 
   void requireNoNeed(VolumeId volume) throws IOException {
     need(volume)
-        .ifPresent(
-            why -> {
-              throw new InvalidInput(why);
-            });
+        .ifPresent(why -> {
+          throw new InvalidInput(why);
+        });
   }
 }

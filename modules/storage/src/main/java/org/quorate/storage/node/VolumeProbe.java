@@ -107,11 +107,10 @@ public final class VolumeProbe {
   public Map<VolumeId, Result> probeAfresh(Map<VolumeId, Access> volumes, Duration limit)
       throws IOException, InterruptedException {
     StorageConfig config = storages.config();
-    volumes.forEach(
-        (volume, access) ->
-            config
-                .storage(volume.storage())
-                .ifPresent(storage -> queries.forget(new Key(storage, volume, access))));
+    volumes.forEach((volume, access) ->
+        config
+            .storage(volume.storage())
+            .ifPresent(storage -> queries.forget(new Key(storage, volume, access))));
     return probe(volumes, limit);
   }
 

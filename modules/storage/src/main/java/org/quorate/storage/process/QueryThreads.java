@@ -11,10 +11,9 @@ public final class QueryThreads {
   private QueryThreads() {}
 
   public static void start(String name, Runnable query) {
-    THREADS.execute(
-        () -> {
-          Thread.currentThread().setName(name);
-          query.run();
-        });
+    THREADS.execute(() -> {
+      Thread.currentThread().setName(name);
+      query.run();
+    });
   }
 }

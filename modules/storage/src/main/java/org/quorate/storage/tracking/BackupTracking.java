@@ -170,9 +170,8 @@ public final class BackupTracking {
 
   /** Call before the commit. A disk that was read in full outlives this backup's own resets. */
   public synchronized void addTo(BackupWriter writer) {
-    stored.forEach(
-        (disk, lineage) ->
-            lineage.orElse(new DiskLineage(record.epoch(disk), 0, seconds())).addTo(writer, disk));
+    stored.forEach((disk, lineage) ->
+        lineage.orElse(new DiskLineage(record.epoch(disk), 0, seconds())).addTo(writer, disk));
     if (!mismatches.isEmpty()) {
       writer.attribute(MISMATCH, String.join(",", mismatches));
     }

@@ -29,13 +29,12 @@ public final class CephServers {
     servers.forEach(monitor -> hosts.add(monitor.host()));
     hosts.addAll(networks(config, "public_network"));
     hosts.addAll(networks(config, "cluster_network"));
-    hosts.forEach(
-        host ->
-            servers.addAll(
-                List.of(
-                    ServerPorts.tcp(host, MONITOR_V2),
-                    ServerPorts.tcp(host, MONITOR_V1),
-                    daemons(config, host))));
+    hosts.forEach(host ->
+        servers.addAll(
+            List.of(
+                ServerPorts.tcp(host, MONITOR_V2),
+                ServerPorts.tcp(host, MONITOR_V1),
+                daemons(config, host))));
     return servers;
   }
 
@@ -58,10 +57,9 @@ public final class CephServers {
     return MONITOR
         .matcher(list)
         .results()
-        .flatMap(
-            match ->
-                Stream.of(MONITOR_V2, MONITOR_V1)
-                    .map(port -> ServerPorts.parseTcp(match.group(1), port)))
+        .flatMap(match ->
+            Stream.of(MONITOR_V2, MONITOR_V1)
+                .map(port -> ServerPorts.parseTcp(match.group(1), port)))
         .toList();
   }
 

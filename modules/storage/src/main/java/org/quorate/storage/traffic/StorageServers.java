@@ -69,11 +69,10 @@ public record StorageServers(Tree tree, Path root) {
     }
     String server = storage.needed("server");
     return Stream.of(ServerPorts.Transport.values())
-        .flatMap(
-            transport ->
-                Stream.of(
-                    new ServerPorts(server, transport, RPCBIND, RPCBIND),
-                    new ServerPorts(server, transport, 32768, 60999)))
+        .flatMap(transport ->
+            Stream.of(
+                new ServerPorts(server, transport, RPCBIND, RPCBIND),
+                new ServerPorts(server, transport, 32768, 60999)))
         .toList();
   }
 
@@ -105,10 +104,9 @@ public record StorageServers(Tree tree, Path root) {
               .sorted()
               .map(record -> record.getFileName().toString().split(",", -1))
               .filter(fields -> fields.length > 1)
-              .forEach(
-                  fields ->
-                      portals.add(
-                          ServerPorts.tcp(fields[0], ServerPorts.port(fields[1]).orElse(ISCSI))));
+              .forEach(fields ->
+                  portals.add(
+                      ServerPorts.tcp(fields[0], ServerPorts.port(fields[1]).orElse(ISCSI))));
         }
       }
     }

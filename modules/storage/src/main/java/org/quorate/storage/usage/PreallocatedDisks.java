@@ -31,12 +31,11 @@ public record PreallocatedDisks(Tree tree, FileLock lock) {
 
   /** Records a disk that the user has just allocated. */
   public void add(VmId vmid, VolumeId disk, UserId user) {
-    edit(
-        lines -> {
-          List<String> all = new ArrayList<>(lines);
-          all.add(line(vmid, disk, user));
-          return all.subList(Math.max(0, all.size() - MAX_LINES), all.size());
-        });
+    edit(lines -> {
+      List<String> all = new ArrayList<>(lines);
+      all.add(line(vmid, disk, user));
+      return all.subList(Math.max(0, all.size() - MAX_LINES), all.size());
+    });
   }
 
   /** As {@link #add}, for an administrator, who can allocate without quorum. */

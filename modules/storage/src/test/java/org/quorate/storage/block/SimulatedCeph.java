@@ -152,11 +152,10 @@ public final class SimulatedCeph implements TestedDevices {
     image(from);
     Map<String, Image> before = new LinkedHashMap<>(images);
     images.clear();
-    before.forEach(
-        (name, image) ->
-            images.put(
-                follow(name, from, to),
-                new Image(image.bytes, follow(image.parent, from, to), image.content, image.kept)));
+    before.forEach((name, image) ->
+        images.put(
+            follow(name, from, to),
+            new Image(image.bytes, follow(image.parent, from, to), image.content, image.kept)));
     return "";
   }
 
@@ -181,15 +180,14 @@ public final class SimulatedCeph implements TestedDevices {
   private String snapshots(String image) throws IOException {
     image(image);
     List<String> rows = new ArrayList<>();
-    images.forEach(
-        (name, snapshot) -> {
-          if (name.startsWith(image + "@")) {
-            String own = name.substring(image.length() + 1);
-            rows.add(
-                "{\"name\":\"%s\",\"size\":%d,\"protected\":\"%s\"}"
-                    .formatted(own, snapshot.bytes, snapshot.kept));
-          }
-        });
+    images.forEach((name, snapshot) -> {
+      if (name.startsWith(image + "@")) {
+        String own = name.substring(image.length() + 1);
+        rows.add(
+            "{\"name\":\"%s\",\"size\":%d,\"protected\":\"%s\"}"
+                .formatted(own, snapshot.bytes, snapshot.kept));
+      }
+    });
     return "[" + String.join(",", rows) + "]";
   }
 

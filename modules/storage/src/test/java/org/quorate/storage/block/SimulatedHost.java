@@ -144,37 +144,34 @@ public final class SimulatedHost implements TestedDevices {
       return zeroing ? "  zero\n" : "  \n";
     }
     StringBuilder rows = new StringBuilder();
-    metadata.forEach(
-        (name, more) -> {
-          if (what.contains("/") && !what.equals(name)) {
-            return;
-          }
-          Device device = Objects.requireNonNull(devices.get(name));
-          String origin = devices.containsKey(device.origin) ? device.origin : GROUP;
-          Map<String, String> row = new HashMap<>();
-          row.put("lv_name", name.substring(GROUP.length()));
-          row.put("lv_size", Long.toString(device.bytes));
-          row.put("pool_lv", device.pool);
-          row.put("origin", origin.substring(GROUP.length()));
-          row.put("lv_uuid", more.uuid);
-          row.put("vg_uuid", "group");
-          row.put("autoactivation", more.autoactivation ? "enabled" : "");
-          row.put("lv_active", more.active ? "active" : "");
-          row.put("lv_tags", String.join(",", more.tags));
-          rows.append(
-              Stream.of(fields.split(",", -1)).map(row::get).collect(joining(":", "  ", "\n")));
-        });
+    metadata.forEach((name, more) -> {
+      if (what.contains("/") && !what.equals(name)) {
+        return;
+      }
+      Device device = Objects.requireNonNull(devices.get(name));
+      String origin = devices.containsKey(device.origin) ? device.origin : GROUP;
+      Map<String, String> row = new HashMap<>();
+      row.put("lv_name", name.substring(GROUP.length()));
+      row.put("lv_size", Long.toString(device.bytes));
+      row.put("pool_lv", device.pool);
+      row.put("origin", origin.substring(GROUP.length()));
+      row.put("lv_uuid", more.uuid);
+      row.put("vg_uuid", "group");
+      row.put("autoactivation", more.autoactivation ? "enabled" : "");
+      row.put("lv_active", more.active ? "active" : "");
+      row.put("lv_tags", String.join(",", more.tags));
+      rows.append(Stream.of(fields.split(",", -1)).map(row::get).collect(joining(":", "  ", "\n")));
+    });
     return rows.toString();
   }
 
   private String mappings() {
     return metadata.entrySet().stream()
         .filter(one -> one.getValue().active)
-        .map(
-            one ->
-                one.getKey().replace("-", "--").replace('/', '-')
-                    + ":0:LVM-group"
-                    + one.getValue().uuid)
+        .map(one ->
+            one.getKey().replace("-", "--").replace('/', '-')
+                + ":0:LVM-group"
+                + one.getValue().uuid)
         .collect(joining("\n"));
   }
 
@@ -201,16 +198,15 @@ public final class SimulatedHost implements TestedDevices {
     for (String name : names) {
       device(name);
       Metadata more = Objects.requireNonNull(metadata.get(name));
-      options.forEach(
-          (option, value) -> {
-            switch (option) {
-              case "--addtag" -> more.tags.add(value);
-              case "--deltag" -> more.tags.remove(value);
-              case "--setautoactivation" -> more.autoactivation = value.equals("y");
-              case "--activate" -> more.active = value.equals("y");
-              default -> {}
-            }
-          });
+      options.forEach((option, value) -> {
+        switch (option) {
+          case "--addtag" -> more.tags.add(value);
+          case "--deltag" -> more.tags.remove(value);
+          case "--setautoactivation" -> more.autoactivation = value.equals("y");
+          case "--activate" -> more.active = value.equals("y");
+          default -> {}
+        }
+      });
     }
     return "";
   }
@@ -253,9 +249,8 @@ public final class SimulatedHost implements TestedDevices {
     }
     Map<String, Device> before = new LinkedHashMap<>(devices);
     devices.clear();
-    before.forEach(
-        (name, device) ->
-            devices.put(follow(name, from, to), device.from(follow(device.origin, from, to))));
+    before.forEach((name, device) ->
+        devices.put(follow(name, from, to), device.from(follow(device.origin, from, to))));
     return "";
   }
 
@@ -296,13 +291,12 @@ public final class SimulatedHost implements TestedDevices {
 
   private String datasets() {
     StringBuilder rows = new StringBuilder();
-    devices.forEach(
-        (name, device) -> {
-          if (name.startsWith(DATASET) && !name.contains("@")) {
-            rows.append(name).append('\t').append(device.bytes).append('\t');
-            rows.append(device.origin.isEmpty() ? "-" : device.origin).append('\n');
-          }
-        });
+    devices.forEach((name, device) -> {
+      if (name.startsWith(DATASET) && !name.contains("@")) {
+        rows.append(name).append('\t').append(device.bytes).append('\t');
+        rows.append(device.origin.isEmpty() ? "-" : device.origin).append('\n');
+      }
+    });
     return rows.toString();
   }
 

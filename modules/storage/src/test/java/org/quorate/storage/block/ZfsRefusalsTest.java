@@ -39,13 +39,13 @@ class ZfsRefusalsTest {
               + loop
               + "\n"
               + """
-    hostid=/sys/module/spl/parameters/spl_hostid
-    trap "echo $(<$hostid) >$hostid" EXIT
-    echo 4711 >$hostid
-    zpool create -m none -o cachefile=none foreign $loop
-    zpool sync foreign; cp disk active
-    zpool export foreign; cp disk exported
-    """);
+              hostid=/sys/module/spl/parameters/spl_hostid
+              trap "echo $(<$hostid) >$hostid" EXIT
+              echo 4711 >$hostid
+              zpool create -m none -o cachefile=none foreign $loop
+              zpool sync foreign; cp disk active
+              zpool export foreign; cp disk exported
+              """);
       String write = "dd bs=1M conv=fsync of=" + loop + " if=";
       sh(dir, write + "active");
       assertThatThrownBy(ZfsRefusalsTest::query)

@@ -60,11 +60,10 @@ class IdentityFileTest {
     try (ExecutorService callers = Executors.newCachedThreadPool()) {
       for (Path path : paths) {
         answers.add(
-            callers.submit(
-                () -> {
-                  together.await();
-                  return IdentityFile.in(path);
-                }));
+            callers.submit(() -> {
+              together.await();
+              return IdentityFile.in(path);
+            }));
       }
     }
     for (Future<Optional<String>> answer : answers) {

@@ -143,26 +143,24 @@ class DownloadTest {
   }
 
   private int scripted(String response, Then then) throws IOException {
-    return serving(
-        client -> {
-          answer(client, response);
-          then.with(client);
-        });
+    return serving(client -> {
+      answer(client, response);
+      then.with(client);
+    });
   }
 
   private int serving(Then then) throws IOException {
     ServerSocket listening = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
     listening.setSoTimeout(30_000);
     Thread.ofVirtual()
-        .start(
-            () -> {
-              try (listening;
-                  Socket client = listening.accept()) {
-                then.with(client);
-              } catch (Exception left) {
-                // The client's side of it is what the test asserts.
-              }
-            });
+        .start(() -> {
+          try (listening;
+              Socket client = listening.accept()) {
+            then.with(client);
+          } catch (Exception left) {
+            // The client's side of it is what the test asserts.
+          }
+        });
     return listening.getLocalPort();
   }
 
@@ -307,10 +305,9 @@ class DownloadTest {
   void aRefusedTunnelIsNotTakenForTheServersResponse() throws IOException {
     int port =
         scripted("HTTP/1.1 302 Found\r\nLocation: /b\r\nContent-Length: 9\r\n\r\n", this::stall);
-    assertThatThrownBy(
-            () ->
-                download("http_proxy: http://127.0.0.1:" + port)
-                    .open("GET", URI.create("https://mirror.invalid/a")))
+    assertThatThrownBy(() ->
+            download("http_proxy: http://127.0.0.1:" + port)
+                .open("GET", URI.create("https://mirror.invalid/a")))
         .hasMessageContainingAll("http_proxy", "status 302 for CONNECT");
   }
 

@@ -72,12 +72,11 @@ class IscsiStorageTest {
     VolumeId disk = VolumeId.parse("san:lun1");
     assertThat(san.list())
         .singleElement()
-        .satisfies(
-            volume -> {
-              assertThat(volume.id()).isEqualTo(disk);
-              assertThat(volume.size()).isEqualTo(DiskSize.parse("64M"));
-              assertThat(volume.format()).isEqualTo(DiskFormat.RAW);
-            });
+        .satisfies(volume -> {
+          assertThat(volume.id()).isEqualTo(disk);
+          assertThat(volume.size()).isEqualTo(DiskSize.parse("64M"));
+          assertThat(volume.format()).isEqualTo(DiskFormat.RAW);
+        });
     assertThat(san.address(disk)).isEqualTo(URL + "1");
     san.activate(disk);
     assertThat(san.space()).isEqualTo(new Storage.Space(64 << 20, 64 << 20, 0));

@@ -86,16 +86,15 @@ class ClusterLockTest {
   void theLockIsRenewedWhileTheWorkRuns() throws Exception {
     FileTime old = FileTime.fromMillis(1000);
     lock(Duration.ofMillis(10), LONG)
-        .alone(
-            () -> {
-              for (String name : held()) {
-                Path directory = Files.setLastModifiedTime(locks.resolve(name), old);
-                await()
-                    .atMost(Patience.LIMIT)
-                    .until(() -> !Files.getLastModifiedTime(directory).equals(old));
-              }
-              return true;
-            });
+        .alone(() -> {
+          for (String name : held()) {
+            Path directory = Files.setLastModifiedTime(locks.resolve(name), old);
+            await()
+                .atMost(Patience.LIMIT)
+                .until(() -> !Files.getLastModifiedTime(directory).equals(old));
+          }
+          return true;
+        });
     assertThat(held()).isEmpty();
   }
 
@@ -103,18 +102,16 @@ class ClusterLockTest {
   void aNestedStepRunsOnlyWhileTheLockCanBeRenewed() throws Exception {
     ClusterLock lock = lock(LONG, LONG);
     List<String> ran = new ArrayList<>();
-    assertThatThrownBy(
-            () ->
-                lock.alone(
-                    () -> {
-                      try {
-                        lock.alone(() -> ran.add("first"));
-                        Files.delete(locks.resolve("a"));
-                        return lock.alone(() -> ran.add("second"));
-                      } catch (InterruptedException unexpected) {
-                        throw new AssertionError(unexpected);
-                      }
-                    }))
+    assertThatThrownBy(() ->
+            lock.alone(() -> {
+              try {
+                lock.alone(() -> ran.add("first"));
+                Files.delete(locks.resolve("a"));
+                return lock.alone(() -> ran.add("second"));
+              } catch (InterruptedException unexpected) {
+                throw new AssertionError(unexpected);
+              }
+            }))
         .hasMessageContaining("cannot renew storage lock");
     assertThat(ran).containsExactly("first");
   }

@@ -197,10 +197,9 @@ class StorageStatusTest {
                 "/etc/pve/ceph.conf: Transport endpoint is not connected",
                 "cannot open /dev/sda: errno 24",
                 "a test write failed: permission denied"))
-        .allMatch(
-            error ->
-                Reachability.ofError(Message.verbatim(error))
-                    .equals(Reachability.unknown(Message.verbatim(error))));
+        .allMatch(error ->
+            Reachability.ofError(Message.verbatim(error))
+                .equals(Reachability.unknown(Message.verbatim(error))));
   }
 
   @Test
@@ -209,10 +208,9 @@ class StorageStatusTest {
         catchThrowable(() -> Program.run(List.of("sleep", "60"), Duration.ofMillis(1)))
             .getMessage();
     assertThat(List.of(killed, "a test write failed: Input/output error"))
-        .allMatch(
-            error ->
-                Reachability.ofError(Message.verbatim(error))
-                    .equals(Reachability.unreachable(Message.verbatim(error))));
+        .allMatch(error ->
+            Reachability.ofError(Message.verbatim(error))
+                .equals(Reachability.unreachable(Message.verbatim(error))));
   }
 
   private StorageDefinition shared() throws IOException {

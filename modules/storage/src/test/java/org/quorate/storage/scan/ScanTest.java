@@ -18,15 +18,14 @@ class ScanTest {
   private final Map<String, String> answers = new HashMap<>();
   private final List<String> called = new ArrayList<>();
   private final Scan scan =
-      new Scan(
-          argv -> {
-            called.add(String.join(" ", argv));
-            String answer = answers.get(argv.getFirst());
-            if (answer == null) {
-              return ProgramRunner.REAL.run(List.of("/nonexistent/" + argv.getFirst()));
-            }
-            return answer;
-          });
+      new Scan(argv -> {
+        called.add(String.join(" ", argv));
+        String answer = answers.get(argv.getFirst());
+        if (answer == null) {
+          return ProgramRunner.REAL.run(List.of("/nonexistent/" + argv.getFirst()));
+        }
+        return answer;
+      });
 
   @Test
   void iscsiTargetsAreToldByTheHostOrByLibiscsi() throws Exception {

@@ -278,12 +278,11 @@ public final class ReferenceTable {
   /** The {@link #sharedFiles} whose entries can depend on an object of these kinds. */
   public static List<String> filesNeeding(Set<Kind> kinds) {
     return FILES.stream()
-        .filter(
-            file ->
-                file.entries().stream()
-                    .flatMap(entry -> entry.rules().stream())
-                    .anyMatch(
-                        rule -> rule.use() == EntryRules.Use.NEEDS && kinds.contains(rule.kind())))
+        .filter(file ->
+            file.entries().stream()
+                .flatMap(entry -> entry.rules().stream())
+                .anyMatch(
+                    rule -> rule.use() == EntryRules.Use.NEEDS && kinds.contains(rule.kind())))
         .map(ConfigFile::path)
         .toList();
   }
@@ -350,14 +349,13 @@ public final class ReferenceTable {
     read(path, text).references().stream()
         .filter(place -> place.line() > 0 && place.target().equals(Kind.NODE.named(from.value())))
         .sorted(Comparator.comparingInt(ConfigReference::column).reversed())
-        .forEach(
-            place -> {
-              String line = lines[place.line() - 1];
-              lines[place.line() - 1] =
-                  line.substring(0, place.column())
-                      + to.value()
-                      + line.substring(place.column() + from.value().length());
-            });
+        .forEach(place -> {
+          String line = lines[place.line() - 1];
+          lines[place.line() - 1] =
+              line.substring(0, place.column())
+                  + to.value()
+                  + line.substring(place.column() + from.value().length());
+        });
     return String.join("\n", lines);
   }
 }

@@ -34,16 +34,14 @@ public interface ArrivalCheck {
     public Optional<Message> refusal(boolean starts, boolean allowUnfiltered) {
       return obstacle
           .filter(_ -> starts)
-          .or(
-              () ->
-                  unfiltered
-                      .filter(_ -> !allowUnfiltered)
-                      .map(
-                          why ->
-                              Message.of(
-                                  "arrival.unfiltered-refused",
-                                  "{reason}. Enable it there, or add --allow-unfiltered",
-                                  why)));
+          .or(() ->
+              unfiltered
+                  .filter(_ -> !allowUnfiltered)
+                  .map(why ->
+                      Message.of(
+                          "arrival.unfiltered-refused",
+                          "{reason}. Enable it there, or add --allow-unfiltered",
+                          why)));
     }
   }
 

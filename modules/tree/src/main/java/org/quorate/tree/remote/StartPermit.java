@@ -67,10 +67,9 @@ public record StartPermit(Tree tree, Path run, LongSupplier uptimeMs) {
         && tree.read(ClaimFiles.CONFIRMATIONS)
             .orElse("")
             .lines()
-            .anyMatch(
-                line ->
-                    line.startsWith(owned.group() + "status=confirmed")
-                        || line.startsWith(owned.group() + "status=assumed"));
+            .anyMatch(line ->
+                line.startsWith(owned.group() + "status=confirmed")
+                    || line.startsWith(owned.group() + "status=assumed"));
   }
 
   /**

@@ -38,15 +38,11 @@ public final class TestCopies {
       return Set.of();
     }
     return tree.guests().all().stream()
-        .filter(
-            guest ->
-                tags(guest.config())
-                    .anyMatch(
-                        tag ->
-                            tag.matches(PREFIX + "[0-9a-f]{12}")
-                                && tests
-                                    .get()
-                                    .contains('"' + tag.substring(PREFIX.length()) + '"')))
+        .filter(guest ->
+            tags(guest.config())
+                .anyMatch(tag ->
+                    tag.matches(PREFIX + "[0-9a-f]{12}")
+                        && tests.get().contains('"' + tag.substring(PREFIX.length()) + '"')))
         .map(StoredGuest::id)
         .collect(Collectors.toSet());
   }

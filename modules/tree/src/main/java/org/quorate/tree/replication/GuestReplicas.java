@@ -97,12 +97,11 @@ public record GuestReplicas(
   public Optional<Message> imageWarning() {
     return disks.images().stream()
         .findFirst()
-        .map(
-            key ->
-                Message.of(
-                    "replica.local-cd",
-                    "{key} has a CD image on local storage, which is not replicated, and a failover fails on a node without that file: eject it",
-                    key));
+        .map(key ->
+            Message.of(
+                "replica.local-cd",
+                "{key} has a CD image on local storage, which is not replicated, and a failover fails on a node without that file: eject it",
+                key));
   }
 
   /** The part of {@link #migrationObstacle()} that is about snapshots, for any guest. */

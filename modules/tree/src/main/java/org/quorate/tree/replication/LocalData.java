@@ -135,25 +135,23 @@ public record LocalData(
     return gaps(guest).stream()
         .filter(gap -> gap.point().equals(point.id()) && gap.volume().equals(volume))
         .findFirst()
-        .map(
-            gap ->
-                gap.state() == State.UNAVAILABLE
-                    ? ReplicaState.Reason.UNAVAILABLE
-                    : ReplicaState.Reason.LOST);
+        .map(gap ->
+            gap.state() == State.UNAVAILABLE
+                ? ReplicaState.Reason.UNAVAILABLE
+                : ReplicaState.Reason.LOST);
   }
 
   /** Another host takes the node's name: no replica counts until that host has verified it. */
   public LocalData ended(NodeName node, Map<VmId, ReplicaCatalog> catalogs) {
     List<Gap> all = new ArrayList<>();
-    catalogs.forEach(
-        (guest, catalog) -> {
-          for (RecoveryPoint point : catalog.replica(node).stream().toList()) {
-            point
-                .disks()
-                .keySet()
-                .forEach(volume -> all.add(new Gap(guest, volume, point.id(), State.MISSING)));
-          }
-        });
+    catalogs.forEach((guest, catalog) -> {
+      for (RecoveryPoint point : catalog.replica(node).stream().toList()) {
+        point
+            .disks()
+            .keySet()
+            .forEach(volume -> all.add(new Gap(guest, volume, point.id(), State.MISSING)));
+      }
+    });
     return new LocalData(ENDED, reinstalledSeconds, new TreeMap<>(), disks, all);
   }
 

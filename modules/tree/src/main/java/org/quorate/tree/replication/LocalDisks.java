@@ -96,15 +96,14 @@ public record LocalDisks(
       disks.add(new Disk("vmstate", main.get("vmstate"), 0, Use.MEMORY));
     }
     List<String> snapshots = new ArrayList<>();
-    sections.forEach(
-        (name, values) -> {
-          boolean snapshot = !name.isEmpty() && !name.equals(PENDING);
-          if (snapshot
-              && !LOST.equals(values.get("snapstate"))
-              && !in(values, Use.DRIVE, shared).isEmpty()) {
-            snapshots.add(name);
-          }
-        });
+    sections.forEach((name, values) -> {
+      boolean snapshot = !name.isEmpty() && !name.equals(PENDING);
+      if (snapshot
+          && !LOST.equals(values.get("snapstate"))
+          && !in(values, Use.DRIVE, shared).isEmpty()) {
+        snapshots.add(name);
+      }
+    });
     Matcher ctime = CREATED.matcher(main.getOrDefault("meta", ""));
     long created = ctime.find() ? Long.parseLong(ctime.group(1)) : 0;
     String origin = created + " " + main.getOrDefault("vmgenid", "");
@@ -153,36 +152,31 @@ public record LocalDisks(
   private static Map<String, Map<String, String>> sections(String config) {
     Map<String, Map<String, String>> sections = new LinkedHashMap<>();
     GuestFileLine.in(config)
-        .filter(
-            line ->
-                line.kind() == GuestFileLine.Kind.SETTING
-                    && line.part() != GuestFileLine.Part.SPECIAL)
-        .forEach(
-            line -> {
-              String name = line.part() == GuestFileLine.Part.PENDING ? PENDING : line.section();
-              Map<String, String> values =
-                  sections.computeIfAbsent(name, _ -> new LinkedHashMap<>());
-              line.option().ifPresent(option -> values.putIfAbsent(option.key(), option.value()));
-            });
+        .filter(line ->
+            line.kind() == GuestFileLine.Kind.SETTING && line.part() != GuestFileLine.Part.SPECIAL)
+        .forEach(line -> {
+          String name = line.part() == GuestFileLine.Part.PENDING ? PENDING : line.section();
+          Map<String, String> values = sections.computeIfAbsent(name, _ -> new LinkedHashMap<>());
+          line.option().ifPresent(option -> values.putIfAbsent(option.key(), option.value()));
+        });
     return sections;
   }
 
   private static List<Disk> in(Map<String, String> values, Use drives, Predicate<String> shared) {
     List<Disk> disks = new ArrayList<>();
-    values.forEach(
-        (key, value) -> {
-          if (DriveKeys.DRIVE.matcher(key).matches()) {
-            disk(key, value, drives, shared).ifPresent(disks::add);
-          } else if (DriveKeys.UNVALIDATED_MOUNT_POINT.matcher(key).matches()) {
-            disk(key, value, drives, shared)
-                .filter(_ -> !DiskOption.parse(value).isNew())
-                .ifPresent(disks::add);
-          } else if (key.matches("unused[0-9]+")) {
-            disk(key, value, Use.UNUSED, shared).ifPresent(disks::add);
-          } else if (key.equals("vmstate")) {
-            disk(key, value, Use.MEMORY, shared).ifPresent(disks::add);
-          }
-        });
+    values.forEach((key, value) -> {
+      if (DriveKeys.DRIVE.matcher(key).matches()) {
+        disk(key, value, drives, shared).ifPresent(disks::add);
+      } else if (DriveKeys.UNVALIDATED_MOUNT_POINT.matcher(key).matches()) {
+        disk(key, value, drives, shared)
+            .filter(_ -> !DiskOption.parse(value).isNew())
+            .ifPresent(disks::add);
+      } else if (key.matches("unused[0-9]+")) {
+        disk(key, value, Use.UNUSED, shared).ifPresent(disks::add);
+      } else if (key.equals("vmstate")) {
+        disk(key, value, Use.MEMORY, shared).ifPresent(disks::add);
+      }
+    });
     return disks;
   }
 

@@ -217,13 +217,12 @@ public record ReplicaCatalog(
 
   private SortedMap<String, RecoveryPoint.Disk> copies(Map<String, Long> bytes) {
     SortedMap<String, RecoveryPoint.Disk> sent = new TreeMap<>();
-    disks.forEach(
-        (volume, identity) -> {
-          Long size = bytes.get(volume);
-          if (size != null) {
-            sent.put(volume, new RecoveryPoint.Disk(identity, size));
-          }
-        });
+    disks.forEach((volume, identity) -> {
+      Long size = bytes.get(volume);
+      if (size != null) {
+        sent.put(volume, new RecoveryPoint.Disk(identity, size));
+      }
+    });
     return sent;
   }
 

@@ -87,10 +87,9 @@ public final class ReplicaCatalogText {
         && text.lines().anyMatch(GUEST.asMatchPredicate())
         && text.lines()
             .map(String::strip)
-            .allMatch(
-                line ->
-                    Stream.of(GUEST, AT_REST, DISK).anyMatch(kind -> kind.matcher(line).matches())
-                        || point(line).isPresent());
+            .allMatch(line ->
+                Stream.of(GUEST, AT_REST, DISK).anyMatch(kind -> kind.matcher(line).matches())
+                    || point(line).isPresent());
   }
 
   private static Optional<RecoveryPoint> point(String line) {
@@ -107,17 +106,16 @@ public final class ReplicaCatalogText {
       }
     }
     return NodeName.of(point.group(1))
-        .map(
-            node ->
-                new RecoveryPoint(
-                    node,
-                    Integer.parseInt(point.group(2)),
-                    point.group(3),
-                    Long.parseLong(point.group(4)),
-                    Long.parseLong(point.group(5)),
-                    point.group(6).equals("complete"),
-                    point.group(7).equals("diverged"),
-                    disks));
+        .map(node ->
+            new RecoveryPoint(
+                node,
+                Integer.parseInt(point.group(2)),
+                point.group(3),
+                Long.parseLong(point.group(4)),
+                Long.parseLong(point.group(5)),
+                point.group(6).equals("complete"),
+                point.group(7).equals("diverged"),
+                disks));
   }
 
   public static String text(ReplicaCatalog catalog) {

@@ -172,9 +172,8 @@ public final class ReplicaLookup {
     return lost.stream()
         .filter(
             disk -> disks.required().stream().anyMatch(one -> one.volume().equals(disk.volume())))
-        .filter(
-            disk ->
-                disk.identity().equals(identities.getOrDefault(disk.volume(), LocalData.UNKNOWN)))
+        .filter(disk ->
+            disk.identity().equals(identities.getOrDefault(disk.volume(), LocalData.UNKNOWN)))
         .toList();
   }
 
@@ -202,10 +201,9 @@ public final class ReplicaLookup {
     for (RecoveryPoint point : catalog.points()) {
       if (point.complete()
           && jobs.stream()
-              .anyMatch(
-                  job ->
-                      job.number() == point.job()
-                          && (job.target().equals(point.node()) || job.target().equals(owner)))) {
+              .anyMatch(job ->
+                  job.number() == point.job()
+                      && (job.target().equals(point.node()) || job.target().equals(owner)))) {
         replicas.put(point.node(), state(vmid, catalog, point, disks));
       }
     }

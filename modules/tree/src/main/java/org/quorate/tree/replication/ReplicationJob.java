@@ -79,13 +79,12 @@ public record ReplicationJob(
         section
             .get("target")
             .map(NodeName::new)
-            .orElseThrow(
-                () ->
-                    new InvalidInput(
-                        Message.of(
-                            "replication.no-target",
-                            "replication job '{id}' has no target",
-                            section.id()))),
+            .orElseThrow(() ->
+                new InvalidInput(
+                    Message.of(
+                        "replication.no-target",
+                        "replication job '{id}' has no target",
+                        section.id()))),
         section.get("source").map(NodeName::new),
         CalendarEvent.parse(section.get("schedule").orElse(DEFAULT_SCHEDULE)),
         section.get("rate").map(ReplicationJob::bytes).orElse(0L),

@@ -40,22 +40,20 @@ public record Apt(CommandRunner host) {
           "quorate|linux-image-[0-9].*|corosync(-qdevice)?|libknet1.*|qemu-(system-x86|utils)|ceph(-common|-mon|-osd)?|fence-agents(-common)?|ifupdown2|lvm2|ovmf|swtpm|systemd|zfsutils-linux");
 
   public static Apt ofThisHost() {
-    return new Apt(
-        argv -> {
-          Program.Result result =
-              Program.of(argv).environment("DEBIAN_FRONTEND", "noninteractive").run(LIMIT);
-          if (result.exitCode() != 0) {
-            String errors =
-                reason(result).replaceAll("://[^/\\s]*@", "://").replaceAll("\\s+", " ");
-            throw new ExplainedIOException(
-                Message.of(
-                    "apt.program-failed",
-                    "{program} failed: {output}",
-                    argv.getFirst(),
-                    errors.substring(Math.max(0, errors.length() - 500))));
-          }
-          return result.output();
-        });
+    return new Apt(argv -> {
+      Program.Result result =
+          Program.of(argv).environment("DEBIAN_FRONTEND", "noninteractive").run(LIMIT);
+      if (result.exitCode() != 0) {
+        String errors = reason(result).replaceAll("://[^/\\s]*@", "://").replaceAll("\\s+", " ");
+        throw new ExplainedIOException(
+            Message.of(
+                "apt.program-failed",
+                "{program} failed: {output}",
+                argv.getFirst(),
+                errors.substring(Math.max(0, errors.length() - 500))));
+      }
+      return result.output();
+    });
   }
 
   /** The apt of Debian 12 names unmet dependencies only on its standard output. */
@@ -159,9 +157,8 @@ public record Apt(CommandRunner host) {
   public List<AptPackage> updates() throws IOException, InterruptedException {
     List<PackageChange> changes =
         simulate("").stream()
-            .filter(
-                change ->
-                    !change.version().isEmpty() && !change.version().equals(change.oldVersion()))
+            .filter(change ->
+                !change.version().isEmpty() && !change.version().equals(change.oldVersion()))
             .toList();
     Map<String, Map<String, String>> records = new HashMap<>();
     if (!changes.isEmpty()) {
@@ -174,9 +171,8 @@ public record Apt(CommandRunner host) {
           .forEach(fields -> records.put(fields.get("Package"), fields));
     }
     return changes.stream()
-        .map(
-            change ->
-                row(change, records.getOrDefault(change.name().split(":", 2)[0], Map.of()), false))
+        .map(change ->
+            row(change, records.getOrDefault(change.name().split(":", 2)[0], Map.of()), false))
         .toList();
   }
 

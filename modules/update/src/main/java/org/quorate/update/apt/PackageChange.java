@@ -29,32 +29,30 @@ public record PackageChange(String name, String oldVersion, String version, Stri
     List<PackageChange> changes = new ArrayList<>();
     simulation
         .lines()
-        .forEach(
-            line -> {
-              Matcher install = INSTALL.matcher(line);
-              Matcher remove = REMOVE.matcher(line);
-              Matcher configure = CONFIGURE.matcher(line);
-              if (install.matches()) {
-                changes.add(
-                    new PackageChange(
-                        install.group(1),
-                        Objects.requireNonNullElse(install.group(2), ""),
-                        install.group(3),
-                        install.group(4).strip()));
-              } else if (remove.matches()) {
-                changes.add(new PackageChange(remove.group(1), remove.group(2), "", ""));
-              } else if (configure.matches()
-                  && changes.stream()
-                      .noneMatch(change -> change.name().equals(configure.group(1)))) {
-                // An earlier installation was interrupted.
-                changes.add(
-                    new PackageChange(
-                        configure.group(1),
-                        configure.group(2),
-                        configure.group(2),
-                        configure.group(3).strip()));
-              }
-            });
+        .forEach(line -> {
+          Matcher install = INSTALL.matcher(line);
+          Matcher remove = REMOVE.matcher(line);
+          Matcher configure = CONFIGURE.matcher(line);
+          if (install.matches()) {
+            changes.add(
+                new PackageChange(
+                    install.group(1),
+                    Objects.requireNonNullElse(install.group(2), ""),
+                    install.group(3),
+                    install.group(4).strip()));
+          } else if (remove.matches()) {
+            changes.add(new PackageChange(remove.group(1), remove.group(2), "", ""));
+          } else if (configure.matches()
+              && changes.stream().noneMatch(change -> change.name().equals(configure.group(1)))) {
+            // An earlier installation was interrupted.
+            changes.add(
+                new PackageChange(
+                    configure.group(1),
+                    configure.group(2),
+                    configure.group(2),
+                    configure.group(3).strip()));
+          }
+        });
     return changes;
   }
 

@@ -66,19 +66,18 @@ public record Repositories(Path directory) {
   public AptRepositories data() throws IOException {
     SortedMap<Path, String> files = files();
     List<AptFile> rows = new ArrayList<>();
-    files.forEach(
-        (path, text) ->
-            rows.add(
-                new AptFile(
-                    path.toString(),
-                    isDeb822(path) ? "sources" : "list",
-                    isDeb822(path)
-                        ? Stanzas.parse(text).stream().map(Repositories::stanza).toList()
-                        : text.lines()
-                            .map(ONE_LINE::matcher)
-                            .filter(Matcher::matches)
-                            .map(Repositories::line)
-                            .toList())));
+    files.forEach((path, text) ->
+        rows.add(
+            new AptFile(
+                path.toString(),
+                isDeb822(path) ? "sources" : "list",
+                isDeb822(path)
+                    ? Stanzas.parse(text).stream().map(Repositories::stanza).toList()
+                    : text.lines()
+                        .map(ONE_LINE::matcher)
+                        .filter(Matcher::matches)
+                        .map(Repositories::line)
+                        .toList())));
     return new AptRepositories(
         TextDigest.of(files.toString()), rows, List.of(), List.of(), List.of());
   }
@@ -126,14 +125,13 @@ public record Repositories(Path directory) {
         files.keySet().stream()
             .filter(known -> known.toString().equals(file))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    Refused.parameter(
-                        "path",
-                        Message.of(
-                            "apt.unknown-file",
-                            "'{file}' is not a repository file of this node",
-                            Quoted.of(file))));
+            .orElseThrow(() ->
+                Refused.parameter(
+                    "path",
+                    Message.of(
+                        "apt.unknown-file",
+                        "'{file}' is not a repository file of this node",
+                        Quoted.of(file))));
     List<String> parts =
         new ArrayList<>(
             List.of(
@@ -142,20 +140,17 @@ public record Repositories(Path directory) {
                     .split(isDeb822(path) ? "(?<=\\n[ \\t\\r]{0,80}\\n)" : "(?<=\\n)")));
     int at =
         IntStream.range(0, parts.size())
-            .filter(
-                i ->
-                    isDeb822(path)
-                        ? !Stanzas.parse(parts.get(i)).isEmpty()
-                        : ONE_LINE.matcher(parts.get(i).stripTrailing()).matches())
+            .filter(i ->
+                isDeb822(path)
+                    ? !Stanzas.parse(parts.get(i)).isEmpty()
+                    : ONE_LINE.matcher(parts.get(i).stripTrailing()).matches())
             .skip(index)
             .findFirst()
-            .orElseThrow(
-                () ->
-                    Refused.parameter(
-                        "index",
-                        Message.of(
-                            "apt.unknown-repository",
-                            "the file has no repository with this index")));
+            .orElseThrow(() ->
+                Refused.parameter(
+                    "index",
+                    Message.of(
+                        "apt.unknown-repository", "the file has no repository with this index")));
     String part = parts.get(at);
     parts.set(
         at,

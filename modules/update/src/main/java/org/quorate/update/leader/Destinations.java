@@ -146,15 +146,14 @@ final class Destinations {
     }
     Map<Integer, UpdateFacts.Destination> destinations = Placement.of(candidates, free);
     List<Asked> unplaced = new ArrayList<>();
-    destinations.forEach(
-        (vmid, to) -> {
-          if (!to.obstacle().isEmpty()) {
-            Asked asked = answers.remove(vmid); // the next round asks again
-            if (asked != null && !held.containsKey(Integer.toString(vmid))) {
-              unplaced.add(asked);
-            }
-          }
-        });
+    destinations.forEach((vmid, to) -> {
+      if (!to.obstacle().isEmpty()) {
+        Asked asked = answers.remove(vmid); // the next round asks again
+        if (asked != null && !held.containsKey(Integer.toString(vmid))) {
+          unplaced.add(asked);
+        }
+      }
+    });
     requireCertain(unplaced);
     return destinations;
   }

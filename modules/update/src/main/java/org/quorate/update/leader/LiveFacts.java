@@ -59,17 +59,16 @@ final class LiveFacts implements UpdateFacts {
   @Override
   public List<GuestFacts> guests() {
     return context.cluster().resources().guests().stream()
-        .map(
-            row -> {
-              int vmid = row.vmid().value();
-              return new GuestFacts(
-                  row.type(),
-                  vmid,
-                  row.node().value(),
-                  row.isRunning(),
-                  Destinations.isBusy(row) || actions.isRunning(vmid),
-                  !row.haState().isEmpty());
-            })
+        .map(row -> {
+          int vmid = row.vmid().value();
+          return new GuestFacts(
+              row.type(),
+              vmid,
+              row.node().value(),
+              row.isRunning(),
+              Destinations.isBusy(row) || actions.isRunning(vmid),
+              !row.haState().isEmpty());
+        })
         .toList();
   }
 
@@ -80,12 +79,11 @@ final class LiveFacts implements UpdateFacts {
 
   @Override
   public List<Message> obstacles(String node) {
-    return orProblem(
-        () -> {
-          List<Message> obstacles = readiness.obstacles(new NodeName(node));
-          found = obstacles.isEmpty() ? destinations.of(node) : Map.of();
-          return obstacles;
-        });
+    return orProblem(() -> {
+      List<Message> obstacles = readiness.obstacles(new NodeName(node));
+      found = obstacles.isEmpty() ? destinations.of(node) : Map.of();
+      return obstacles;
+    });
   }
 
   @Override

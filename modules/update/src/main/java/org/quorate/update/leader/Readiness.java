@@ -49,21 +49,19 @@ record Readiness(UpdateContext context, Set<String> ignoredChecks) {
     HealthReport report = context.health().current();
     List<Message> problems = new ArrayList<>();
     List<String> unknown = new ArrayList<>();
-    REQUIRED.forEach(
-        (name, blocks) ->
-            report
-                .check(name)
-                .filter(_ -> !ignoredChecks.contains(name))
-                .map(HealthReport.Entry::outcome)
-                .ifPresent(
-                    outcome -> {
-                      outcome.findings().stream()
-                          .filter(blocks)
-                          .forEach(finding -> problems.add(finding.title()));
-                      if (outcome.failed() || !outcome.unchecked().isEmpty()) {
-                        unknown.add(name);
-                      }
-                    }));
+    REQUIRED.forEach((name, blocks) ->
+        report
+            .check(name)
+            .filter(_ -> !ignoredChecks.contains(name))
+            .map(HealthReport.Entry::outcome)
+            .ifPresent(outcome -> {
+              outcome.findings().stream()
+                  .filter(blocks)
+                  .forEach(finding -> problems.add(finding.title()));
+              if (outcome.failed() || !outcome.unchecked().isEmpty()) {
+                unknown.add(name);
+              }
+            }));
     return problems.isEmpty() && !unknown.isEmpty()
         ? List.of(
             Message.of(
@@ -89,14 +87,10 @@ record Readiness(UpdateContext context, Set<String> ignoredChecks) {
     if (!ignoredChecks.contains("ceph")) {
       new DaemonSafetyCheck(context.ceph())
           .withoutNode(node)
-          .ifPresent(
-              why ->
-                  obstacles.add(
-                      Message.of(
-                          "update.needed-for-ceph",
-                          "Ceph needs node {node}: {reason}",
-                          node,
-                          why)));
+          .ifPresent(why ->
+              obstacles.add(
+                  Message.of(
+                      "update.needed-for-ceph", "Ceph needs node {node}: {reason}", node, why)));
     }
     PublishedStatus published = new PublishedStatus(cluster.view());
     for (NodeName any : cluster.members()) {

@@ -126,30 +126,28 @@ public record UpdateControl(UpdateContext context, RunFile file, Consumer<String
       } catch (IOException unknown) {
         obstacles.add(failure(node, unknown));
       }
-      destinations.forEach(
-          (vmid, to) -> {
-            boolean moves = to.obstacle().isEmpty();
-            GuestType type = types.getOrDefault(vmid, GuestType.VM);
-            UpdatePlanAction migration =
-                type == GuestType.VM ? UpdatePlanAction.MIGRATE : UpdatePlanAction.RESTART_MIGRATE;
-            UpdatePlanAction otherwise =
-                options.stopGuests() ? UpdatePlanAction.STOP : UpdatePlanAction.REFUSE;
-            guests.add(
-                new UpdatePlanGuest(
-                    vmid, type.apiName(), moves ? migration : otherwise, to.obstacle()));
-            if (!moves && !options.stopGuests()) {
-              obstacles.add(unmovable(type.label() + " " + vmid, node, to.obstacle()));
-            }
-          });
+      destinations.forEach((vmid, to) -> {
+        boolean moves = to.obstacle().isEmpty();
+        GuestType type = types.getOrDefault(vmid, GuestType.VM);
+        UpdatePlanAction migration =
+            type == GuestType.VM ? UpdatePlanAction.MIGRATE : UpdatePlanAction.RESTART_MIGRATE;
+        UpdatePlanAction otherwise =
+            options.stopGuests() ? UpdatePlanAction.STOP : UpdatePlanAction.REFUSE;
+        guests.add(
+            new UpdatePlanGuest(
+                vmid, type.apiName(), moves ? migration : otherwise, to.obstacle()));
+        if (!moves && !options.stopGuests()) {
+          obstacles.add(unmovable(type.label() + " " + vmid, node, to.obstacle()));
+        }
+      });
     }
     return new UpdatePlanNode(
         node,
         reboot,
         guests,
         changes.stream()
-            .map(
-                change ->
-                    new UpdatePlanPackage(change.name(), change.oldVersion(), change.version()))
+            .map(change ->
+                new UpdatePlanPackage(change.name(), change.oldVersion(), change.version()))
             .toList());
   }
 
@@ -183,15 +181,12 @@ public record UpdateControl(UpdateContext context, RunFile file, Consumer<String
     Instant now = context.cluster().clock().instant();
     ZoneId zone = ZoneId.systemDefault();
     Instant start =
-        at.map(
-                text ->
-                    CalendarEvent.parse(text)
-                        .after(now, zone)
-                        .orElseThrow(
-                            () ->
-                                Refused.parameter(
-                                    "at",
-                                    Message.of("update.time-passed", "this time has passed"))))
+        at.map(text ->
+                CalendarEvent.parse(text)
+                    .after(now, zone)
+                    .orElseThrow(() ->
+                        Refused.parameter(
+                            "at", Message.of("update.time-passed", "this time has passed"))))
             .orElse(now);
     Set<Message> obstacles = new LinkedHashSet<>();
     var plan = nodes(options, chosen, obstacles);
@@ -204,17 +199,16 @@ public record UpdateControl(UpdateContext context, RunFile file, Consumer<String
               Message.joined("; ", obstacles)));
     }
     UpdateRun run =
-        file.edit(
-            previous -> {
-              requireNoRun(previous);
-              return UpdateRun.begin(
-                  Long.toString(now.toEpochMilli()),
-                  options,
-                  context.node().value(),
-                  order(chosen),
-                  start.toEpochMilli(),
-                  previous);
-            });
+        file.edit(previous -> {
+          requireNoRun(previous);
+          return UpdateRun.begin(
+              Long.toString(now.toEpochMilli()),
+              options,
+              context.node().value(),
+              order(chosen),
+              start.toEpochMilli(),
+              previous);
+        });
     clusterLog.accept(
         "%s %s by %s"
             .formatted(
@@ -226,12 +220,11 @@ public record UpdateControl(UpdateContext context, RunFile file, Consumer<String
     return data(run, true)
         .withNotes(
             obstacles.stream()
-                .map(
-                    obstacle ->
-                        Message.of(
-                            "update.note.obstacle",
-                            "the run could not begin now: {obstacle}",
-                            obstacle))
+                .map(obstacle ->
+                    Message.of(
+                        "update.note.obstacle",
+                        "the run could not begin now: {obstacle}",
+                        obstacle))
                 .toList());
   }
 
@@ -242,14 +235,13 @@ public record UpdateControl(UpdateContext context, RunFile file, Consumer<String
   private static void requireNoRun(Optional<UpdateRun> stored) {
     stored
         .filter(run -> !run.state().hasEnded())
-        .ifPresent(
-            run -> {
-              throw new Refused(
-                  Message.of(
-                      "update.in-progress",
-                      "a {kind} is in progress: see 'quorate update status', or end it with 'quorate update abort'",
-                      run.options().noun()));
-            });
+        .ifPresent(run -> {
+          throw new Refused(
+              Message.of(
+                  "update.in-progress",
+                  "a {kind} is in progress: see 'quorate update status', or end it with 'quorate update abort'",
+                  run.options().noun()));
+        });
   }
 
   /**
@@ -275,9 +267,8 @@ public record UpdateControl(UpdateContext context, RunFile file, Consumer<String
 
   private UpdateProgress change(String verb, UserId user, UnaryOperator<UpdateRun> change) {
     UpdateRun run =
-        file.edit(
-            stored ->
-                change.apply(stored.orElseThrow(() -> new Refused(UpdateProgress.NONE.summary()))));
+        file.edit(stored ->
+            change.apply(stored.orElseThrow(() -> new Refused(UpdateProgress.NONE.summary()))));
     clusterLog.accept("%s %s by %s".formatted(run.options().noun(), verb, user));
     return data(run, true);
   }

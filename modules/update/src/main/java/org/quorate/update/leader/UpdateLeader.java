@@ -97,11 +97,10 @@ public final class UpdateLeader {
     if (!step(next).equals(step(run))) {
       next.current()
           .filter(_ -> !next.state().hasEnded())
-          .ifPresent(
-              node ->
-                  clusterLog.accept(
-                      "%s: node %s: %s"
-                          .formatted(run.options().noun(), node.node(), node.step().word())));
+          .ifPresent(node ->
+              clusterLog.accept(
+                  "%s: node %s: %s"
+                      .formatted(run.options().noun(), node.node(), node.step().word())));
     }
     for (UpdateCommand command : result.commands()) {
       execute(command, facts);

@@ -67,13 +67,12 @@ final class UpdateStatus {
       case RUNNING -> Message.of("update.summary.running", "{kind} is running", kind);
       case PAUSED ->
           run.current()
-              .map(
-                  node ->
-                      Message.of(
-                          "update.summary.pausing",
-                          "{kind} is paused after node {node}",
-                          kind,
-                          node.node()))
+              .map(node ->
+                  Message.of(
+                      "update.summary.pausing",
+                      "{kind} is paused after node {node}",
+                      kind,
+                      node.node()))
               .orElse(Message.of("update.summary.paused", "{kind} is paused", kind));
       case ABORTING -> Message.of("update.summary.aborting", "{kind} is being aborted", kind);
       case FAILED -> Message.of("update.summary.failed", "{kind} failed", kind);
@@ -94,13 +93,10 @@ final class UpdateStatus {
     if (run.state() == UpdateRun.State.FAILED) {
       run.suspended().changed().stream()
           .filter(run.suspended().maintenance()::contains)
-          .forEach(
-              node ->
-                  notes.add(
-                      Message.of(
-                          "update.note.maintenance",
-                          "node {node} stays in maintenance mode",
-                          node)));
+          .forEach(node ->
+              notes.add(
+                  Message.of(
+                      "update.note.maintenance", "node {node} stays in maintenance mode", node)));
       notes.add(
           Message.of(
               "update.note.resume",
@@ -113,14 +109,13 @@ final class UpdateStatus {
     List<List<String>> table =
         new ArrayList<>(List.of(List.of("Node", "Step", "Packages", "Reboot")));
     run.nodes()
-        .forEach(
-            node ->
-                table.add(
-                    List.of(
-                        node.node(),
-                        node.step().word(),
-                        Integer.toString(node.packages()),
-                        node.reboot() ? "yes" : "no")));
+        .forEach(node ->
+            table.add(
+                List.of(
+                    node.node(),
+                    node.step().word(),
+                    Integer.toString(node.packages()),
+                    node.reboot() ? "yes" : "no")));
     Severity severity =
         run.state() == UpdateRun.State.FAILED
             ? Severity.ERROR

@@ -68,10 +68,8 @@ class AptTest {
     assertThat(sources).hasContent(stanzas.replace("# second\n", "# second\nEnabled: no\n"));
     repositories.enable(sources.toString(), 1, true, Optional.empty());
     assertThat(sources).hasContent(stanzas);
-    assertThatThrownBy(
-            () ->
-                repositories.enable(
-                    directory.resolve("other").toString(), 0, true, Optional.empty()))
+    assertThatThrownBy(() ->
+            repositories.enable(directory.resolve("other").toString(), 0, true, Optional.empty()))
         .isInstanceOf(Refused.class);
   }
 }

@@ -84,11 +84,10 @@ class AptVerdictTest {
         installer.stage("run", build("sample", 1, "", String.valueOf(succeeds)));
     installer.begin("attempt");
     await()
-        .until(
-            () -> {
-              journal.recoverNow(PackageInstaller.KIND);
-              return installer.staged().finished().equals("attempt");
-            });
+        .until(() -> {
+          journal.recoverNow(PackageInstaller.KIND);
+          return installer.staged().finished().equals("attempt");
+        });
     assertThat(installer.staged().error().text()).matches(succeeds ? "" : "apt-get failed: see .*");
     assertThat(apt.missing(changes)).hasSize(succeeds ? 0 : 1);
   }

@@ -465,12 +465,11 @@ class UpdateLeaderTest implements NodeCalls {
   @Test
   void aPausedVmCanLeaveButNotAFrozenContainer() {
     assertThat(Stream.of("qemu", "lxc"))
-        .map(
-            type ->
-                Destinations.isBusy(
-                    JsonData.read(
-                        Map.of("type", type, "status", "running", "qmpstatus", "paused"),
-                        ReportedGuest.class)))
+        .map(type ->
+            Destinations.isBusy(
+                JsonData.read(
+                    Map.of("type", type, "status", "running", "qmpstatus", "paused"),
+                    ReportedGuest.class)))
         .containsExactly(false, true);
   }
 }

@@ -97,24 +97,22 @@ public record FailoverCheck(Run run, NodeName node) {
   private ValidationResult failOver(TestVm vm) throws IOException, InterruptedException {
     double forecast =
         await(MANAGED, () -> forecast(vm))
-            .orElseThrow(
-                () ->
-                    new ExplainedIOException(
-                        Message.of(
-                            "validation.no-forecast",
-                            "HA does not expect to recover the test VM, so the node was left running")));
+            .orElseThrow(() ->
+                new ExplainedIOException(
+                    Message.of(
+                        "validation.no-forecast",
+                        "HA does not expect to recover the test VM, so the node was left running")));
     int before = vm.records(node, true).last();
     var drilled = run.calls().post("/cluster/ha/quorate/fencing/" + node + "/drill", Map.of());
     Duration limit = MARGIN.plusSeconds(Math.round(forecast));
     NodeName target =
         await(limit, () -> recovered(vm))
-            .orElseThrow(
-                () ->
-                    new ExplainedIOException(
-                        Message.of(
-                            "validation.not-recovered",
-                            "the test VM has not written again within {seconds} s",
-                            limit.toSeconds())));
+            .orElseThrow(() ->
+                new ExplainedIOException(
+                    Message.of(
+                        "validation.not-recovered",
+                        "the test VM has not written again within {seconds} s",
+                        limit.toSeconds())));
     vm.unmanage();
     vm.stop(target);
     TestRecords records = vm.records(target, false);
@@ -147,17 +145,15 @@ public record FailoverCheck(Run run, NodeName node) {
     boolean managed =
         status
             .valueStream()
-            .anyMatch(
-                row ->
-                    row.path("sid").asString("").equals(vm.sid())
-                        && row.path("state").asString("").equals("started"));
+            .anyMatch(row ->
+                row.path("sid").asString("").equals(vm.sid())
+                    && row.path("state").asString("").equals("started"));
     boolean guarded =
         status
             .valueStream()
-            .anyMatch(
-                row ->
-                    row.path("id").asString("").equals("lrm:" + node)
-                        && row.path("status").asString("").contains("(active"));
+            .anyMatch(row ->
+                row.path("id").asString("").equals("lrm:" + node)
+                    && row.path("status").asString("").contains("(active"));
     return run.calls()
         .get("/cluster/ha/quorate/forecast", Map.of("lose", node.value()))
         .path(0)
@@ -174,10 +170,8 @@ public record FailoverCheck(Run run, NodeName node) {
       return target;
     }
     TestRecords records = vm.records(target.get(), true);
-    return target.filter(
-        _ ->
-            records.foreign()
-                || (records.boots() > 1 && records.sinceBoot() >= RECORDS_AFTERWARDS));
+    return target.filter(_ ->
+        records.foreign() || (records.boots() > 1 && records.sinceBoot() >= RECORDS_AFTERWARDS));
   }
 
   private static <T> Optional<T> await(Duration limit, Poll<T> poll) throws InterruptedException {

@@ -66,13 +66,11 @@ record PathVerdicts(
     }
     List<ValidationResult> results = new ArrayList<>();
     Set<NodeName> blamed = new HashSet<>();
-    faulty.forEach(
-        (fault, pairs) -> {
-          List<NodeName> culprits = culprits(pairs);
-          blamed.addAll(culprits);
-          results.add(
-              check.failed(subject, culprits, detail(fault, pairs, culprits), remedy(fault)));
-        });
+    faulty.forEach((fault, pairs) -> {
+      List<NodeName> culprits = culprits(pairs);
+      blamed.addAll(culprits);
+      results.add(check.failed(subject, culprits, detail(fault, pairs, culprits), remedy(fault)));
+    });
     List<NodeName> others = Run.without(paths.keySet(), blamed);
     if (!others.isEmpty() && !intact.isEmpty()) {
       results.add(check.passed(subject, others, figures(intact)));
@@ -125,10 +123,9 @@ record PathVerdicts(
   private List<NodeName> culprits(List<Pair> pairs) {
     List<NodeName> most =
         paths.keySet().stream()
-            .filter(
-                node ->
-                    2 * pairs.stream().flatMap(Pair::ends).filter(node::equals).count()
-                        > paths.size() - 1)
+            .filter(node ->
+                2 * pairs.stream().flatMap(Pair::ends).filter(node::equals).count()
+                    > paths.size() - 1)
             .toList();
     return pairs.stream().allMatch(pair -> pair.ends().anyMatch(most::contains))
         ? most
@@ -194,13 +191,12 @@ record PathVerdicts(
     return Message.joined(
         "; ",
         nodes.entrySet().stream()
-            .map(
-                one ->
-                    Message.of(
-                        "validation.mtu-on",
-                        "{mtu} on {nodes}",
-                        one.getKey(),
-                        List.copyOf(one.getValue())))
+            .map(one ->
+                Message.of(
+                    "validation.mtu-on",
+                    "{mtu} on {nodes}",
+                    one.getKey(),
+                    List.copyOf(one.getValue())))
             .toList());
   }
 

@@ -71,12 +71,11 @@ public record SharedStorageChecks(
     StorageComparison comparison = StorageComparison.of(storage.id().value(), seen);
     return nodesWith(storage).size() > 1
         && (nodesWith(storage).stream()
-                .anyMatch(
-                    node ->
-                        !seen.containsKey(node)
-                            || !seen.get(node)
-                                .fingerprints()
-                                .containsKey(NodeObservation.storageKey(storage.id().value())))
+                .anyMatch(node ->
+                    !seen.containsKey(node)
+                        || !seen.get(node)
+                            .fingerprints()
+                            .containsKey(NodeObservation.storageKey(storage.id().value())))
             || (comparison.values().size() > 1 && comparison.deviants().isEmpty()));
   }
 
@@ -105,11 +104,9 @@ public record SharedStorageChecks(
                 .map(NodeObservation.Identity::value);
     List<NodeName> same =
         rest.stream()
-            .filter(
-                node ->
-                    identity.apply(node).isPresent()
-                        && rest.stream().map(identity).filter(identity.apply(node)::equals).count()
-                            > 1)
+            .filter(node ->
+                identity.apply(node).isPresent()
+                    && rest.stream().map(identity).filter(identity.apply(node)::equals).count() > 1)
             .toList();
     run.report(
         ValidationCheck.SAME_STORAGE.passed(
@@ -219,27 +216,26 @@ public record SharedStorageChecks(
             .collect(
                 Collectors.partitioningBy(
                     node -> micros.getOrDefault(node, 0L) > FLUSH_MICROS_MAX));
-    slow.forEach(
-        (tooSlow, nodes) -> {
-          long longest =
-              nodes.stream().mapToLong(node -> micros.getOrDefault(node, 0L)).max().orElse(0);
-          Message time =
-              Message.of(
-                  "validation.flush",
-                  "the median of the flushed writes is up to {time} ms on {nodes}",
-                  PathVerdicts.milliseconds(longest),
-                  nodes);
-          run.report(
-              tooSlow
-                  ? ValidationCheck.FLUSH.failed(
-                      id,
-                      nodes,
-                      time,
-                      Message.of(
-                          "validation.remedy.flush",
-                          "Check the load and the write cache of the storage, and the network to it: a flush should take far less than a second."))
-                  : ValidationCheck.FLUSH.passed(id, nodes, time));
-        });
+    slow.forEach((tooSlow, nodes) -> {
+      long longest =
+          nodes.stream().mapToLong(node -> micros.getOrDefault(node, 0L)).max().orElse(0);
+      Message time =
+          Message.of(
+              "validation.flush",
+              "the median of the flushed writes is up to {time} ms on {nodes}",
+              PathVerdicts.milliseconds(longest),
+              nodes);
+      run.report(
+          tooSlow
+              ? ValidationCheck.FLUSH.failed(
+                  id,
+                  nodes,
+                  time,
+                  Message.of(
+                      "validation.remedy.flush",
+                      "Check the load and the write cache of the storage, and the network to it: a flush should take far less than a second."))
+              : ValidationCheck.FLUSH.passed(id, nodes, time));
+    });
   }
 
   /**

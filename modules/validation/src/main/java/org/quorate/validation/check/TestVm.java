@@ -175,11 +175,10 @@ public final class TestVm {
   void task(boolean removes, NodeName node, String path, Map<String, String> parameters)
       throws IOException, InterruptedException {
     FutureTask<Boolean> task =
-        new FutureTask<>(
-            () -> {
-              calls.task(removes, node, path, parameters);
-              return true;
-            });
+        new FutureTask<>(() -> {
+          calls.task(removes, node, path, parameters);
+          return true;
+        });
     Thread follower = Thread.ofVirtual().start(task);
     try {
       var unused = task.get(TASK_LIMIT.toSeconds(), TimeUnit.SECONDS);

@@ -134,9 +134,8 @@ public final class VmChecks {
   /** A shared storage from which the VM has started on that node and on another. */
   public Optional<StorageId> sharedWith(NodeName node) {
     return working.keySet().stream()
-        .filter(
-            storage ->
-                storage.shared() && nodes(storage).contains(node) && nodes(storage).size() > 1)
+        .filter(storage ->
+            storage.shared() && nodes(storage).contains(node) && nodes(storage).size() > 1)
         .max(Comparator.comparingInt(storage -> nodes(storage).size()))
         .map(StorageDefinition::id);
   }
@@ -256,18 +255,14 @@ public final class VmChecks {
    */
   public Optional<Place> backupPlace() {
     return widest().map(this::nodes).orElse(List.of()).stream()
-        .flatMap(
-            node ->
-                run.offers(node).stream()
-                    .filter(
-                        offer ->
-                            offer.obstacle().isEmpty()
-                                && offer.storage().content().contains("backup"))
-                    .map(offer -> Map.entry(node, offer.storage())))
+        .flatMap(node ->
+            run.offers(node).stream()
+                .filter(offer ->
+                    offer.obstacle().isEmpty() && offer.storage().content().contains("backup"))
+                .map(offer -> Map.entry(node, offer.storage())))
         .min(
-            Comparator.comparing(
-                    (Map.Entry<NodeName, StorageDefinition> one) ->
-                        one.getValue().has(StorageTrait.DEDUPLICATED))
+            Comparator.comparing((Map.Entry<NodeName, StorageDefinition> one) ->
+                    one.getValue().has(StorageTrait.DEDUPLICATED))
                 .thenComparing(one -> !one.getValue().shared()))
         .map(one -> new Place(one.getKey(), one.getValue().id()));
   }
@@ -316,11 +311,10 @@ public final class VmChecks {
       String archive =
           vm.backups(node, target).stream()
               .findFirst()
-              .orElseThrow(
-                  () ->
-                      new ExplainedIOException(
-                          Message.of(
-                              "validation.backup-absent", "the storage does not list the backup")));
+              .orElseThrow(() ->
+                  new ExplainedIOException(
+                      Message.of(
+                          "validation.backup-absent", "the storage does not list the backup")));
       vm.task(
           false,
           node,

@@ -69,10 +69,9 @@ record TestDisks(Storages storages, Path scratch) {
         io(
             volume,
             IntStream.range(0, WRITES)
-                .mapToObj(
-                    part ->
-                        "write -C -f -P %d %d %d"
-                            .formatted(region + 1, region * REGION_BYTES + part * bytes, bytes))
+                .mapToObj(part ->
+                    "write -C -f -P %d %d %d"
+                        .formatted(region + 1, region * REGION_BYTES + part * bytes, bytes))
                 .toList());
     List<Long> micros =
         RATE.matcher(output)
@@ -90,10 +89,9 @@ record TestDisks(Storages storages, Path scratch) {
   List<Integer> written(VolumeId volume, int regions) throws IOException, InterruptedException {
     byte[] disk = content(volume, false);
     return IntStream.range(0, Math.min(regions, disk.length / REGION_BYTES))
-        .filter(
-            region ->
-                IntStream.range(0, REGION_BYTES)
-                    .allMatch(at -> disk[region * REGION_BYTES + at] == (byte) (region + 1)))
+        .filter(region ->
+            IntStream.range(0, REGION_BYTES)
+                .allMatch(at -> disk[region * REGION_BYTES + at] == (byte) (region + 1)))
         .boxed()
         .toList();
   }

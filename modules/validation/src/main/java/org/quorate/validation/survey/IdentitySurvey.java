@@ -85,11 +85,10 @@ final class IdentitySurvey {
             : storages.hasFiles(storage) ? FILES_VALID : OTHERS_VALID;
     return nanos.getAsLong() - last.beganNanos() >= valid.toNanos()
         || last.identities().entrySet().stream()
-            .anyMatch(
-                one ->
-                    !one.getValue()
-                        .despite()
-                        .equals(foreign(one.getKey(), one.getValue().value(), others)));
+            .anyMatch(one ->
+                !one.getValue()
+                    .despite()
+                    .equals(foreign(one.getKey(), one.getValue().value(), others)));
   }
 
   private Reading query(StorageDefinition storage, Map<NodeName, NodeObservation> others) {
@@ -98,11 +97,10 @@ final class IdentitySurvey {
     try {
       new SharedIdentities(storages)
           .of(storage)
-          .forEach(
-              (id, value) -> {
-                String digest = TextDigest.of(value).substring(0, 16);
-                identities.put(id, new Identity(digest, foreign(id, digest, others), false));
-              });
+          .forEach((id, value) -> {
+            String digest = TextDigest.of(value).substring(0, 16);
+            identities.put(id, new Identity(digest, foreign(id, digest, others), false));
+          });
     } catch (IOException | UncheckedIOException | InvalidInput | Refused unknown) {
       // The check of its reachability reports that.
     }

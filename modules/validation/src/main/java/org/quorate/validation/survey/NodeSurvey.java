@@ -51,10 +51,8 @@ public final class NodeSurvey {
           guest.config().get("lock").isPresent()
               ? List.of()
               : LocalDisks.of(guest.file().text(), _ -> false).disks().stream()
-                  .filter(
-                      disk ->
-                          disk.use() == LocalDisks.Use.DRIVE
-                              || disk.use() == LocalDisks.Use.EXCLUDED)
+                  .filter(disk ->
+                      disk.use() == LocalDisks.Use.DRIVE || disk.use() == LocalDisks.Use.EXCLUDED)
                   .flatMap(disk -> parse(disk.volume()))
                   .toList();
 
@@ -101,12 +99,11 @@ public final class NodeSurvey {
     NodeObservation before = all.remove(self);
     List<StorageDefinition> shared =
         storages.config().storages().stream()
-            .filter(
-                storage ->
-                    storage.shared()
-                        && storage.isSupported()
-                        && storage.refusal(self).isEmpty()
-                        && users(storage, nodes).size() > 1)
+            .filter(storage ->
+                storage.shared()
+                    && storage.isSupported()
+                    && storage.refusal(self).isEmpty()
+                    && users(storage, nodes).size() > 1)
             .toList();
     List<Needed> needed = needed(shared);
     Map<String, Identity> own = new TreeMap<>(identities.read(shared, Map.copyOf(all)));
@@ -221,10 +218,8 @@ public final class NodeSurvey {
         volumes.missing(sought.stream().map(Needed::volume).collect(Collectors.toSet()));
     sought.stream()
         .filter(one -> missing.contains(one.volume()))
-        .forEach(
-            one ->
-                lacks.add(
-                    new Lack(one.guest().service(), one.volume().toString(), Optional.empty())));
+        .forEach(one ->
+            lacks.add(new Lack(one.guest().service(), one.volume().toString(), Optional.empty())));
     Set<ServiceId> named = new HashSet<>();
     return lacks.stream()
         .filter(lack -> named.add(lack.guest()))

@@ -65,13 +65,11 @@ public final class AgentOperations {
   public Map<String, Object> execStatus(int pid) throws IOException, InterruptedException {
     Map<String, Object> status = new LinkedHashMap<>();
     if (agent.execute("guest-exec-status", Map.of("pid", pid)) instanceof Map<?, ?> fields) {
-      fields.forEach(
-          (key, value) -> {
-            String name = String.valueOf(key);
-            status.put(
-                name,
-                value instanceof String data && name.endsWith("-data") ? decode(data) : value);
-          });
+      fields.forEach((key, value) -> {
+        String name = String.valueOf(key);
+        status.put(
+            name, value instanceof String data && name.endsWith("-data") ? decode(data) : value);
+      });
     }
     return status;
   }

@@ -167,9 +167,8 @@ public final class Clones extends GuestClones<VmConfig> {
     StorageId target = request.storage().orElse(volume.storage());
     if (drive.isSeed()) { // regenerated at each start
       return job.allocated()
-          .create(
-              claim ->
-                  storages.seed(target, request.vmid(), DiskFormat.RAW, Drive.SEED_SIZE, claim));
+          .create(claim ->
+              storages.seed(target, request.vmid(), DiskFormat.RAW, Drive.SEED_SIZE, claim));
     }
     if (request.links(volume) && drive.bus().isVisibleToGuest() && storages.links(target)) {
       Volume linked = job.allocated().create(claim -> storages.link(volume, request.vmid(), claim));

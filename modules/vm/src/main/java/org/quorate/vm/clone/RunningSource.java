@@ -111,14 +111,13 @@ public record RunningSource(
     new VolumeChains(storages).require(VolumeChains.Operation.CLONE_RUNNING, id);
     return storages
         .find(id)
-        .orElseThrow(
-            () ->
-                new Refused(
-                    Message.of(
-                        "drive.volume-absent",
-                        "{key}: volume '{volume}' does not exist on this node",
-                        drive.key(),
-                        id)));
+        .orElseThrow(() ->
+            new Refused(
+                Message.of(
+                    "drive.volume-absent",
+                    "{key}: volume '{volume}' does not exist on this node",
+                    drive.key(),
+                    id)));
   }
 
   /** Copies the EFI variables and the TPM state, which are no drives and so have no view. */

@@ -125,13 +125,12 @@ public final class CloudInit {
     return files.getOrDefault(part, List.of()).stream()
         .flatMap(file -> Optional.ofNullable(seed.files().get(file)).stream())
         .findFirst()
-        .orElseThrow(
-            () ->
-                new InvalidInput(
-                    Message.of(
-                        "cloudinit.unknown-part",
-                        "'{part}' is not a cloud-init configuration type: use user, network or meta",
-                        part)));
+        .orElseThrow(() ->
+            new InvalidInput(
+                Message.of(
+                    "cloudinit.unknown-part",
+                    "'{part}' is not a cloud-init configuration type: use user, network or meta",
+                    part)));
   }
 
   /**

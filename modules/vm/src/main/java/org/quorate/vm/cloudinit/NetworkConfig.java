@@ -48,22 +48,20 @@ final class NetworkConfig {
     List<Map<String, Object>> subnets = new ArrayList<>();
     config
         .ip4()
-        .ifPresent(
-            ip ->
-                subnets.add(
-                    ip.equals("dhcp")
-                        ? Map.of("type", "dhcp4")
-                        : fixed("static", ip, config.gateway4().orElse(""))));
+        .ifPresent(ip ->
+            subnets.add(
+                ip.equals("dhcp")
+                    ? Map.of("type", "dhcp4")
+                    : fixed("static", ip, config.gateway4().orElse(""))));
     config
         .ip6()
-        .ifPresent(
-            ip ->
-                subnets.add(
-                    switch (ip) {
-                      case "dhcp" -> Map.of("type", "dhcp6");
-                      case "auto" -> Map.of("type", "ipv6_slaac");
-                      default -> fixed("static6", ip, config.gateway6().orElse(""));
-                    }));
+        .ifPresent(ip ->
+            subnets.add(
+                switch (ip) {
+                  case "dhcp" -> Map.of("type", "dhcp6");
+                  case "auto" -> Map.of("type", "ipv6_slaac");
+                  default -> fixed("static6", ip, config.gateway6().orElse(""));
+                }));
     return subnets;
   }
 

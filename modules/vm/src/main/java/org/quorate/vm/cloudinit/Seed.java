@@ -185,11 +185,9 @@ public record Seed(String label, SortedMap<String, String> files) {
       IpConfig config = addresses.getOrDefault(net.index(), IpConfig.DHCP);
       boolean none = config.ip4().isEmpty() && config.ip6().isEmpty();
       net.mac()
-          .ifPresent(
-              mac ->
-                  cards.add(
-                      new NetworkConfig.Nic(
-                          "eth" + net.index(), mac, none ? IpConfig.DHCP : config)));
+          .ifPresent(mac ->
+              cards.add(
+                  new NetworkConfig.Nic("eth" + net.index(), mac, none ? IpConfig.DHCP : config)));
     }
     return cards;
   }

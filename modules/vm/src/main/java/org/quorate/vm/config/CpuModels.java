@@ -49,13 +49,12 @@ public record CpuModels(SectionConfig file) {
     Section type =
         file.section(name)
             .filter(section -> section.type().equals("cpu-model"))
-            .orElseThrow(
-                () ->
-                    new InvalidInput(
-                        Message.of(
-                            "option.cpu.undefined",
-                            "cpu: type '{name}' is not defined in /etc/pve/virtual-guest/cpu-models.conf",
-                            Quoted.of(name))));
+            .orElseThrow(() ->
+                new InvalidInput(
+                    Message.of(
+                        "option.cpu.undefined",
+                        "cpu: type '{name}' is not defined in /etc/pve/virtual-guest/cpu-models.conf",
+                        Quoted.of(name))));
     Map<String, String> parts = new LinkedHashMap<>();
     for (String trait : TRAITS) {
       type.get(trait).ifPresent(value -> parts.put(trait, value));

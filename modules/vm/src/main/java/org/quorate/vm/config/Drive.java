@@ -121,15 +121,14 @@ public record Drive(Bus bus, int index, PropertyString properties) {
     properties
         .get("queues")
         .filter(queues -> !queues.matches("[1-9][0-9]{0,2}"))
-        .ifPresent(
-            queues -> {
-              throw new InvalidInput(
-                  Message.of(
-                      "drive.queues",
-                      "{key}: queues '{queues}' is outside the range 1 to 999",
-                      (bus.word() + index),
-                      Quoted.of(queues)));
-            });
+        .ifPresent(queues -> {
+          throw new InvalidInput(
+              Message.of(
+                  "drive.queues",
+                  "{key}: queues '{queues}' is outside the range 1 to 999",
+                  (bus.word() + index),
+                  Quoted.of(queues)));
+        });
     properties
         .get("format")
         .filter(format -> !format.equals(UNFINISHED))

@@ -44,12 +44,11 @@ public enum Hotplug {
     return Arrays.stream(values())
         .filter(kind -> kind.name().toLowerCase(Locale.ROOT).equals(word))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new InvalidInput(
-                    Message.of(
-                        "option.hotplug",
-                        "hotplug: '{value}' is not a valid value: use disk, network, usb, cpu, memory, cloudinit, or 0",
-                        Quoted.of(word))));
+        .orElseThrow(() ->
+            new InvalidInput(
+                Message.of(
+                    "option.hotplug",
+                    "hotplug: '{value}' is not a valid value: use disk, network, usb, cpu, memory, cloudinit, or 0",
+                    Quoted.of(word))));
   }
 }

@@ -54,12 +54,11 @@ public record IpConfig(
   /** The entries of a configuration, by NIC index. */
   public static SortedMap<Integer, IpConfig> in(SortedMap<String, String> values) {
     SortedMap<Integer, IpConfig> found = new TreeMap<>();
-    values.forEach(
-        (key, value) -> {
-          if (key.matches("ipconfig[0-9]{1,2}")) {
-            found.put(Integer.parseInt(key.substring("ipconfig".length())), parse(key, value));
-          }
-        });
+    values.forEach((key, value) -> {
+      if (key.matches("ipconfig[0-9]{1,2}")) {
+        found.put(Integer.parseInt(key.substring("ipconfig".length())), parse(key, value));
+      }
+    });
     return found;
   }
 

@@ -43,11 +43,8 @@ public record NodeMappings(
   public static boolean areNeeded(Map<String, String> values) {
     return values.getOrDefault("cpu", "").contains("custom-")
         || values.keySet().stream()
-            .anyMatch(
-                key ->
-                    key.startsWith("hostpci")
-                        || key.startsWith("usb")
-                        || key.startsWith("virtiofs"));
+            .anyMatch(key ->
+                key.startsWith("hostpci") || key.startsWith("usb") || key.startsWith("virtiofs"));
   }
 
   /**
@@ -100,14 +97,13 @@ public record NodeMappings(
       SortedMap<String, String> values, Devices devices, Consumer<InvalidInput> missing) {
     SortedMap<String, String> resolved = new TreeMap<>();
     List<String> taken = new ArrayList<>();
-    values.forEach(
-        (key, value) -> {
-          try {
-            resolved.put(key, resolved(key, value, devices, taken));
-          } catch (InvalidInput unknown) {
-            missing.accept(unknown);
-          }
-        });
+    values.forEach((key, value) -> {
+      try {
+        resolved.put(key, resolved(key, value, devices, taken));
+      } catch (InvalidInput unknown) {
+        missing.accept(unknown);
+      }
+    });
     return resolved;
   }
 
@@ -202,15 +198,14 @@ public record NodeMappings(
     List<PropertyString> found =
         file.find(name)
             .map(entry -> entry.on(node))
-            .orElseThrow(
-                () ->
-                    new InvalidInput(
-                        Message.of(
-                            "option.mapping.undefined",
-                            "{key}: mapping '{name}' is not defined in /etc/pve/{file}",
-                            key,
-                            Quoted.of(name),
-                            MappingFile.paths(type).getLast())));
+            .orElseThrow(() ->
+                new InvalidInput(
+                    Message.of(
+                        "option.mapping.undefined",
+                        "{key}: mapping '{name}' is not defined in /etc/pve/{file}",
+                        key,
+                        Quoted.of(name),
+                        MappingFile.paths(type).getLast())));
     if (found.isEmpty()) {
       throw new InvalidInput(
           Message.of(

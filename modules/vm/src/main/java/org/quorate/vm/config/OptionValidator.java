@@ -25,11 +25,9 @@ public final class OptionValidator {
   public static String normal(String key, String value) {
     VmOption option =
         VmOption.of(key)
-            .orElseThrow(
-                () ->
-                    new InvalidInput(
-                        Message.of(
-                            "option.not-of-vm", "'{key}' is not a VM option", Quoted.of(key))));
+            .orElseThrow(() ->
+                new InvalidInput(
+                    Message.of("option.not-of-vm", "'{key}' is not a VM option", Quoted.of(key))));
     String plain = option.kind().normal(key, value);
     return switch (option.kind()) {
       case OptionKind.Text _ -> {

@@ -64,14 +64,13 @@ public record UnfinishedRestore(
     SortedMap<String, VolumeId> overlays = new TreeMap<>();
     List<VolumeId> obsolete = new ArrayList<>();
     text.asMap()
-        .forEach(
-            (key, volume) -> {
-              if (DriveKeys.DRIVE.matcher(key).matches()) {
-                overlays.put(key, VolumeId.parse(volume));
-              } else if (key.startsWith(FREE)) {
-                obsolete.add(VolumeId.parse(volume));
-              }
-            });
+        .forEach((key, volume) -> {
+          if (DriveKeys.DRIVE.matcher(key).matches()) {
+            overlays.put(key, VolumeId.parse(volume));
+          } else if (key.startsWith(FREE)) {
+            obsolete.add(VolumeId.parse(volume));
+          }
+        });
     VolumeId backup = VolumeId.parse(field(text, BACKUP, ".+"));
     if (backup.backupId().isEmpty()) {
       throw damaged(BACKUP);

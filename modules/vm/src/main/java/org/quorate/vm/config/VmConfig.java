@@ -47,13 +47,12 @@ public final class VmConfig implements EditableConfig<VmConfig> {
   public Optional<StorageId> stateStorage() {
     return get("vmstatestorage")
         .map(StorageId::new)
-        .or(
-            () ->
-                Drive.in(values()).stream()
-                    .filter(drive -> !drive.cdrom())
-                    .flatMap(drive -> drive.volume().stream())
-                    .map(VolumeId::storage)
-                    .findFirst());
+        .or(() ->
+            Drive.in(values()).stream()
+                .filter(drive -> !drive.cdrom())
+                .flatMap(drive -> drive.volume().stream())
+                .map(VolumeId::storage)
+                .findFirst());
   }
 
   /** Whether the guest and its disks must not be removed. */

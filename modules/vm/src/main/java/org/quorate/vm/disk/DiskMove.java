@@ -128,13 +128,12 @@ public final class DiskMove {
       blocks.whilePaused(() -> mirror(own, first, "full", bytesPerSecond));
       blocks.await(job, CopyProgress.percent(drive.key(), progress));
       if (!first.equals(fresh)) {
-        blocks.whilePaused(
-            () -> {
-              blocks.finishMirror(job);
-              zeros.finish(fresh);
-              mirror(own, fresh, "none", 0);
-              zeros.remove();
-            });
+        blocks.whilePaused(() -> {
+          blocks.finishMirror(job);
+          zeros.finish(fresh);
+          mirror(own, fresh, "none", 0);
+          zeros.remove();
+        });
         blocks.await(job, done -> {});
       }
       progress.line(drive.key() + ": the mirror is in sync");
@@ -261,14 +260,13 @@ public final class DiskMove {
     try (DurableWrites writes = DurableWrites.toExisting(address)) {
       error.set(flushError(writes, node)); // most of it while the guest still runs
       if (error.get().isEmpty()) {
-        blocks.whilePaused(
-            () -> {
-              error.set(flushError(writes, node));
-              if (error.get().isEmpty()) {
-                Files.deleteIfExists(flushing);
-                error.set(blocks.complete(job));
-              }
-            });
+        blocks.whilePaused(() -> {
+          error.set(flushError(writes, node));
+          if (error.get().isEmpty()) {
+            Files.deleteIfExists(flushing);
+            error.set(blocks.complete(job));
+          }
+        });
       }
     }
     return error.get();
@@ -287,12 +285,11 @@ public final class DiskMove {
   /** Cancels the mirror. */
   private void giveUp() throws IOException {
     if (processes.find(vmid).isPresent()) {
-      Uninterruptible.run(
-          () -> {
-            blocks.whilePaused(() -> blocks.cancel(job));
-            new ZeroFilter(blocks, job).remove();
-            blocks.remove(fresh);
-          });
+      Uninterruptible.run(() -> {
+        blocks.whilePaused(() -> blocks.cancel(job));
+        new ZeroFilter(blocks, job).remove();
+        blocks.remove(fresh);
+      });
     }
   }
 

@@ -243,30 +243,27 @@ public final class Disks extends DiskOperations<VmConfig> {
   static String value(VmId vmid, VmConfig config, String key) {
     return config
         .get(key)
-        .orElseThrow(
-            () ->
-                new InvalidInput(
-                    Message.of(
-                        "drive.missing", "VM {vmid} has no disk '{key}'", vmid, Quoted.of(key))));
+        .orElseThrow(() ->
+            new InvalidInput(
+                Message.of(
+                    "drive.missing", "VM {vmid} has no disk '{key}'", vmid, Quoted.of(key))));
   }
 
   private static Drive drive(VmId vmid, VmConfig config, String key) {
     return Drive.of(key, value(vmid, config, key))
         .filter(drive -> !drive.cdrom())
-        .orElseThrow(
-            () ->
-                new InvalidInput(
-                    Message.of("drive.not-disk", "'{key}' is not a disk", Quoted.of(key))));
+        .orElseThrow(() ->
+            new InvalidInput(
+                Message.of("drive.not-disk", "'{key}' is not a disk", Quoted.of(key))));
   }
 
   private static VolumeId volumeOf(Drive drive) {
     return drive
         .volume()
-        .orElseThrow(
-            () ->
-                new InvalidInput(
-                    Message.of(
-                        "drive.host-device", "{key} is a host device, not a volume", drive.key())));
+        .orElseThrow(() ->
+            new InvalidInput(
+                Message.of(
+                    "drive.host-device", "{key} is a host device, not a volume", drive.key())));
   }
 
   /**

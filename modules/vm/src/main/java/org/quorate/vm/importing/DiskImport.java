@@ -119,23 +119,21 @@ public final class DiskImport {
       throws IOException, InterruptedException {
     VmId owner =
         to.owner()
-            .orElseThrow(
-                () ->
-                    new InvalidInput(
-                        Message.of(
-                            "disk-import.invalid-name",
-                            "'{name}' is not a valid disk name: use vm-ID-NAME, with the ID of a guest",
-                            to)));
+            .orElseThrow(() ->
+                new InvalidInput(
+                    Message.of(
+                        "disk-import.invalid-name",
+                        "'{name}' is not a valid disk name: use vm-ID-NAME, with the ID of a guest",
+                        to)));
     Volume source =
         storages
             .find(from)
-            .orElseThrow(
-                () ->
-                    new Refused(
-                        Message.of(
-                            "disk-import.not-on-node",
-                            "volume '{volume}' does not exist on this node",
-                            from)));
+            .orElseThrow(() ->
+                new Refused(
+                    Message.of(
+                        "disk-import.not-on-node",
+                        "volume '{volume}' does not exist on this node",
+                        from)));
     String name = to.name().replaceFirst(".*/", "");
     DiskFormat format =
         name.matches(".*\\.(raw|qcow2)")

@@ -222,14 +222,13 @@ public final class ImportSources {
     storages.requireNoBaseOfStorage(id);
     return storages
         .find(id)
-        .orElseThrow(
-            () ->
-                new InvalidInput(
-                    Message.of(
-                        "disk-import.source-missing",
-                        "{key}: volume '{volume}' does not exist",
-                        drive.key(),
-                        id)));
+        .orElseThrow(() ->
+            new InvalidInput(
+                Message.of(
+                    "disk-import.source-missing",
+                    "{key}: volume '{volume}' does not exist",
+                    drive.key(),
+                    id)));
   }
 
   /** The guests that could change a disk. Linked clones only read their base. */

@@ -523,13 +523,12 @@ public final class GuestStart {
 
   /** A start that failed leaves no QEMU behind. */
   public void undo(VmId vmid) throws IOException {
-    Uninterruptible.run(
-        () -> {
-          if (processes.kill(vmid).isEmpty()) {
-            journal.remove(VmOperationKinds.START, vmid.toString());
-            cleanup.afterExit(vmid);
-          }
-        });
+    Uninterruptible.run(() -> {
+      if (processes.kill(vmid).isEmpty()) {
+        journal.remove(VmOperationKinds.START, vmid.toString());
+        cleanup.afterExit(vmid);
+      }
+    });
   }
 
   private static String reason(Program.Result result) {

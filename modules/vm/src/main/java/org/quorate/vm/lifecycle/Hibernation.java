@@ -322,13 +322,12 @@ public final class Hibernation {
     Volume saved =
         storages
             .find(memory)
-            .orElseThrow(
-                () ->
-                    new Refused(
-                        Message.of(
-                            "hibernation.state-missing",
-                            "VM state volume '{volume}' does not exist",
-                            memory)));
+            .orElseThrow(() ->
+                new Refused(
+                    Message.of(
+                        "hibernation.state-missing",
+                        "VM state volume '{volume}' does not exist",
+                        memory)));
     Volume copy = allocate(vmid, "suspend", memory.storage(), saved.size(), allocated);
     DiskCopy copies = diskCopy;
     try (DiskCopy.Source source = copies.open(saved, Optional.empty())) {
@@ -339,24 +338,23 @@ public final class Hibernation {
 
   /** Ends the saving of memory, and resumes the guest unless it is paused on request. */
   public void restoreRunState(VmId vmid) throws IOException {
-    Uninterruptible.run(
-        () -> {
-          try (QmpClient qmp = processes.qmp(vmid)) {
-            MemoryStream qemu = new MemoryStream(qmp);
-            qemu.cancel(); // a stream that completes would pause the guest again
-            for (int look = 0;
-                look < LOOKS && qemu.transfer().sending() == StreamState.ACTIVE;
-                look++) {
-              Thread.sleep(POLL);
-            }
-            if (!Files.exists(processes.pauseMark(vmid))) {
-              qemu.run();
-            } else if (qemu.state().endsWith("migrate")) {
-              qemu.run(); // nothing else reactivates the disks after a complete stream
-              qmp.execute("stop", Program.NO_LIMIT);
-            }
-          }
-        });
+    Uninterruptible.run(() -> {
+      try (QmpClient qmp = processes.qmp(vmid)) {
+        MemoryStream qemu = new MemoryStream(qmp);
+        qemu.cancel(); // a stream that completes would pause the guest again
+        for (int look = 0;
+            look < LOOKS && qemu.transfer().sending() == StreamState.ACTIVE;
+            look++) {
+          Thread.sleep(POLL);
+        }
+        if (!Files.exists(processes.pauseMark(vmid))) {
+          qemu.run();
+        } else if (qemu.state().endsWith("migrate")) {
+          qemu.run(); // nothing else reactivates the disks after a complete stream
+          qmp.execute("stop", Program.NO_LIMIT);
+        }
+      }
+    });
   }
 
   /**
@@ -376,12 +374,11 @@ public final class Hibernation {
   private static StorageId storage(VmConfig config) {
     return config
         .stateStorage()
-        .orElseThrow(
-            () ->
-                new InvalidInput(
-                    Message.of(
-                        "hibernation.no-storage",
-                        "cannot determine a storage for the VM state: specify one with --statestorage")));
+        .orElseThrow(() ->
+            new InvalidInput(
+                Message.of(
+                    "hibernation.no-storage",
+                    "cannot determine a storage for the VM state: specify one with --statestorage")));
   }
 
   private long save(
@@ -396,18 +393,17 @@ public final class Hibernation {
       CompletableFuture<Long> written = new CompletableFuture<>();
       Thread.ofVirtual()
           .name("state-" + vmid)
-          .start(
-              () -> {
-                try (SocketChannel stream = listener.accept()) {
-                  try {
-                    written.complete(SavedState.write(volume, hardware, flags, stream));
-                  } catch (IOException failed) { // known before QEMU sees the stream end
-                    written.completeExceptionally(failed);
-                  }
-                } catch (IOException | RuntimeException failed) {
-                  written.completeExceptionally(failed);
-                }
-              });
+          .start(() -> {
+            try (SocketChannel stream = listener.accept()) {
+              try {
+                written.complete(SavedState.write(volume, hardware, flags, stream));
+              } catch (IOException failed) { // known before QEMU sees the stream end
+                written.completeExceptionally(failed);
+              }
+            } catch (IOException | RuntimeException failed) {
+              written.completeExceptionally(failed);
+            }
+          });
       qmp.execute("migrate", Map.of("uri", "unix:" + socket), LIMIT);
       try {
         await(qmp);
@@ -444,12 +440,11 @@ public final class Hibernation {
     try {
       gone.name(awake, asleep);
       // QEMU now has the only valid copy of the memory: it is too late to cancel.
-      Uninterruptible.run(
-          () -> {
-            try (QmpClient qmp = processes.qmp(vmid)) {
-              qmp.execute("cont", Program.NO_LIMIT); // it reads the disks' metadata
-            }
-          });
+      Uninterruptible.run(() -> {
+        try (QmpClient qmp = processes.qmp(vmid)) {
+          qmp.execute("cont", Program.NO_LIMIT); // it reads the disks' metadata
+        }
+      });
     } catch (QmpException neverRan) {
       gone.withdraw(asleep);
       throw neverRan;

@@ -233,30 +233,28 @@ public final class StartCheck {
     for (Drive drive : Drive.in(values)) {
       drive
           .device()
-          .map(
-              path ->
-                  new HostRequirement(
-                      path,
-                      Message.of(
-                          "start.path-absent",
-                          "{key}: '{path}' does not exist on this node",
-                          drive.key(),
-                          path)))
+          .map(path ->
+              new HostRequirement(
+                  path,
+                  Message.of(
+                      "start.path-absent",
+                      "{key}: '{path}' does not exist on this node",
+                      drive.key(),
+                      path)))
           .ifPresent(needs::add);
     }
-    values.forEach(
-        (key, path) -> {
-          if (key.matches("serial[0-3]") && path.startsWith("/dev/")) {
-            needs.add(
-                new HostRequirement(
-                    path,
-                    Message.of(
-                        "start.path-absent",
-                        "{key}: '{path}' does not exist on this node",
-                        key,
-                        path)));
-          }
-        });
+    values.forEach((key, path) -> {
+      if (key.matches("serial[0-3]") && path.startsWith("/dev/")) {
+        needs.add(
+            new HostRequirement(
+                path,
+                Message.of(
+                    "start.path-absent",
+                    "{key}: '{path}' does not exist on this node",
+                    key,
+                    path)));
+      }
+    });
     return needs;
   }
 
@@ -334,15 +332,14 @@ public final class StartCheck {
   /** Of the paths that a guest needs, shared directories are those that may be network mounts. */
   private static List<StartObstacle> silent(SortedMap<String, String> values) {
     return VirtiofsShare.in(values).stream()
-        .map(
-            folder ->
-                new StartObstacle(
-                    StartObstacle.Kind.DEVICE,
-                    folder.key(),
-                    Message.of(
-                        "start.virtiofs-silent",
-                        "{key}: a virtiofs directory of the VM does not respond",
-                        folder.key())))
+        .map(folder ->
+            new StartObstacle(
+                StartObstacle.Kind.DEVICE,
+                folder.key(),
+                Message.of(
+                    "start.virtiofs-silent",
+                    "{key}: a virtiofs directory of the VM does not respond",
+                    folder.key())))
         .toList();
   }
 

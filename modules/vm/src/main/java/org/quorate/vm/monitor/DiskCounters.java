@@ -62,16 +62,13 @@ final class DiskCounters {
       return;
     }
     List<EventMonitor> asked = new ArrayList<>();
-    guests.forEach(
-        (vmid, process) ->
-            events
-                .of(vmid)
-                .filter(
-                    monitor ->
-                        monitor.ask(
-                            QUERY,
-                            line -> record(vmid, process.pid(), BlockStatsLine.traffic(line), now)))
-                .ifPresentOrElse(asked::add, () -> forget(vmid)));
+    guests.forEach((vmid, process) ->
+        events
+            .of(vmid)
+            .filter(monitor ->
+                monitor.ask(
+                    QUERY, line -> record(vmid, process.pid(), BlockStatsLine.traffic(line), now)))
+            .ifPresentOrElse(asked::add, () -> forget(vmid)));
     while (!asked.isEmpty()) {
       Thread.sleep(WAIT_STEP);
       boolean late = System.nanoTime() - now > WAIT_MAX.toNanos();

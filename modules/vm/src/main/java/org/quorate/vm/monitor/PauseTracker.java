@@ -179,14 +179,13 @@ public final class PauseTracker {
     List<Thread> threads = new ArrayList<>();
     forgetChanged(running.keySet());
     Map<VmId, QemuProcess> skipped = new HashMap<>();
-    running.forEach(
-        (vmid, process) -> {
-          if (executing.containsKey(vmid)) {
-            skipped.put(vmid, process);
-          } else {
-            threads.add(Thread.ofVirtual().start(() -> poll(vmid, process, listener)));
-          }
-        });
+    running.forEach((vmid, process) -> {
+      if (executing.containsKey(vmid)) {
+        skipped.put(vmid, process);
+      } else {
+        threads.add(Thread.ofVirtual().start(() -> poll(vmid, process, listener)));
+      }
+    });
     skipped.forEach(processes::refreshDisks);
     for (Thread thread : threads) {
       thread.join();
@@ -341,18 +340,15 @@ public final class PauseTracker {
     VmConfig config = store.read(vmid).orElse(VmConfig.empty());
     Map<VolumeId, VolumeProbe.Access> volumes = new HashMap<>();
     List<Message> causes = new ArrayList<>();
-    failed.forEach(
-        (key, full) -> {
-          Optional<Drive> drive = config.get(key).flatMap(value -> Drive.of(key, value));
-          causes.add(cause(key, drive, full));
-          drive
-              .filter(one -> !one.discardsWrites())
-              .flatMap(Drive::volume)
-              .ifPresent(
-                  volume ->
-                      volumes.put(
-                          volume, full ? VolumeProbe.Access.GROW : VolumeProbe.Access.READ));
-        });
+    failed.forEach((key, full) -> {
+      Optional<Drive> drive = config.get(key).flatMap(value -> Drive.of(key, value));
+      causes.add(cause(key, drive, full));
+      drive
+          .filter(one -> !one.discardsWrites())
+          .flatMap(Drive::volume)
+          .ifPresent(volume ->
+              volumes.put(volume, full ? VolumeProbe.Access.GROW : VolumeProbe.Access.READ));
+    });
     boolean usable =
         storages.probe().probe(volumes, LIMIT).values().stream()
             .allMatch(result -> result.state() == VolumeProbe.State.USABLE);
@@ -375,28 +371,18 @@ public final class PauseTracker {
   private static Message cause(String key, Optional<Drive> drive, boolean full) {
     Message place =
         drive
-            .flatMap(
-                one ->
-                    one.discardsWrites() && full
-                        ? Optional.of(
-                            Message.verbatim(
-                                "/var/tmp")) // where QEMU keeps the writes of snapshot=1
-                        : one.volume()
-                            .map(
-                                volume ->
-                                    Message.of(
-                                        "guest.pause.storage",
-                                        "storage '{storage}'",
-                                        volume.storage()))
-                            .or(
-                                () ->
-                                    one.device()
-                                        .map(
-                                            device ->
-                                                Message.of(
-                                                    "guest.pause.device",
-                                                    "device '{device}'",
-                                                    device))))
+            .flatMap(one ->
+                one.discardsWrites() && full
+                    ? Optional.of(
+                        Message.verbatim("/var/tmp")) // where QEMU keeps the writes of snapshot=1
+                    : one.volume()
+                        .map(volume ->
+                            Message.of(
+                                "guest.pause.storage", "storage '{storage}'", volume.storage()))
+                        .or(() ->
+                            one.device()
+                                .map(device ->
+                                    Message.of("guest.pause.device", "device '{device}'", device))))
             .orElse(Message.of("guest.pause.any-storage", "the storage"));
     return full
         ? Message.of("guest.pause.full", "{place} is full (disk {key})", place, key)

@@ -101,21 +101,20 @@ final class TpmExport {
     if (Files.notExists(pid(file)) && Files.notExists(file)) {
       return;
     }
-    Uninterruptible.run(
-        () -> {
-          if (tpm.isPresent()) {
-            awaitEnd(tpm.get());
-          }
-          Optional<ProcessHandle> daemon = PidFile.end(pid(file), pid(file).toString());
-          if (daemon.isPresent()) {
-            WriteRecorder.discardOnExit(daemon.get().pid()); // a write must not arrive later
-            awaitEnd(daemon.get());
-          }
-          // A daemon that was killed leaves its mount behind; otherwise this fails harmlessly.
-          var unused = Program.run(List.of("umount", "--lazy", file.toString()), LIMIT);
-          Files.deleteIfExists(file);
-          Files.deleteIfExists(pid(file));
-        });
+    Uninterruptible.run(() -> {
+      if (tpm.isPresent()) {
+        awaitEnd(tpm.get());
+      }
+      Optional<ProcessHandle> daemon = PidFile.end(pid(file), pid(file).toString());
+      if (daemon.isPresent()) {
+        WriteRecorder.discardOnExit(daemon.get().pid()); // a write must not arrive later
+        awaitEnd(daemon.get());
+      }
+      // A daemon that was killed leaves its mount behind; otherwise this fails harmlessly.
+      var unused = Program.run(List.of("umount", "--lazy", file.toString()), LIMIT);
+      Files.deleteIfExists(file);
+      Files.deleteIfExists(pid(file));
+    });
   }
 
   private static void awaitEnd(ProcessHandle process) throws InterruptedException {

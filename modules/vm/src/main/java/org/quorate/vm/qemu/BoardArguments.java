@@ -57,45 +57,43 @@ final class BoardArguments {
     String id = "serial" + port;
     options
         .get(id)
-        .ifPresent(
-            where -> {
-              String backend =
-                  where.equals("socket")
-                      ? "socket,id="
-                          + id
-                          + ",path="
-                          + CommandLine.escaped(files.serial(vmid, port))
-                          + ",server=on,wait=off"
-                      : "serial,id=" + id + ",path=" + CommandLine.escaped(where);
-              line.add("-chardev", backend).device("isa-serial,chardev=" + id);
-            });
+        .ifPresent(where -> {
+          String backend =
+              where.equals("socket")
+                  ? "socket,id="
+                      + id
+                      + ",path="
+                      + CommandLine.escaped(files.serial(vmid, port))
+                      + ",server=on,wait=off"
+                  : "serial,id=" + id + ",path=" + CommandLine.escaped(where);
+          line.add("-chardev", backend).device("isa-serial,chardev=" + id);
+        });
   }
 
   private void parallel(int port) {
     String id = "parallel" + port;
     options
         .get(id)
-        .ifPresent(
-            where -> {
-              if (!where.matches("/dev/(parport|usb/lp)[0-9]{1,3}")) {
-                throw new InvalidInput(
-                    Message.of(
-                        "option.parallel",
-                        "{key}: '{path}' is not a parallel port: use /dev/parport0",
-                        id,
-                        Quoted.of(where)));
-              }
-              needs.add(
-                  new HostRequirement(
-                      where,
-                      Message.of(
-                          "start.path-absent",
-                          "{key}: '{path}' does not exist on this node",
-                          id,
-                          where)));
-              line.add("-chardev", "parallel,id=" + id + ",path=" + where);
-              line.device("isa-parallel,chardev=" + id);
-            });
+        .ifPresent(where -> {
+          if (!where.matches("/dev/(parport|usb/lp)[0-9]{1,3}")) {
+            throw new InvalidInput(
+                Message.of(
+                    "option.parallel",
+                    "{key}: '{path}' is not a parallel port: use /dev/parport0",
+                    id,
+                    Quoted.of(where)));
+          }
+          needs.add(
+              new HostRequirement(
+                  where,
+                  Message.of(
+                      "start.path-absent",
+                      "{key}: '{path}' does not exist on this node",
+                      id,
+                      where)));
+          line.add("-chardev", "parallel,id=" + id + ",path=" + where);
+          line.device("isa-parallel,chardev=" + id);
+        });
   }
 
   private void agent() {
@@ -126,38 +124,36 @@ final class BoardArguments {
     options
         .get("rng0")
         .map(Rng::parse)
-        .ifPresent(
-            rng -> {
-              needs.add(
-                  new HostRequirement(
-                      rng.source(),
-                      Message.of(
-                          "start.rng-absent",
-                          "rng0: '{source}' does not exist on this node",
-                          rng.source())));
-              line.add("-object", "rng-random,id=rng0,filename=" + rng.source());
-              String speed =
-                  rng.maxBytes() == 0
-                      ? ""
-                      : ",max-bytes=" + rng.maxBytes() + ",period=" + rng.periodMs();
-              String id = line.isStandard() ? ",id=rng0-device" : "";
-              line.pci("virtio-rng-pci,rng=rng0" + id + speed, RNG_SLOT);
-            });
+        .ifPresent(rng -> {
+          needs.add(
+              new HostRequirement(
+                  rng.source(),
+                  Message.of(
+                      "start.rng-absent",
+                      "rng0: '{source}' does not exist on this node",
+                      rng.source())));
+          line.add("-object", "rng-random,id=rng0,filename=" + rng.source());
+          String speed =
+              rng.maxBytes() == 0
+                  ? ""
+                  : ",max-bytes=" + rng.maxBytes() + ",period=" + rng.periodMs();
+          String id = line.isStandard() ? ",id=rng0-device" : "";
+          line.pci("virtio-rng-pci,rng=rng0" + id + speed, RNG_SLOT);
+        });
   }
 
   private void watchdog() {
     options
         .get("watchdog")
         .map(WatchdogOption::parse)
-        .ifPresent(
-            dog -> {
-              line.add("-action", "watchdog=" + dog.action());
-              if (dog.model().equals("ib700")) {
-                line.device("ib700,id=watchdog0");
-              } else {
-                line.pci("i6300esb,id=watchdog0", WATCHDOG_SLOT);
-              }
-            });
+        .ifPresent(dog -> {
+          line.add("-action", "watchdog=" + dog.action());
+          if (dog.model().equals("ib700")) {
+            line.device("ib700,id=watchdog0");
+          } else {
+            line.pci("i6300esb,id=watchdog0", WATCHDOG_SLOT);
+          }
+        });
   }
 
   /** Without SPICE the sound card has no output; guest programs may still require one. */
@@ -165,18 +161,17 @@ final class BoardArguments {
     options
         .get("audio0")
         .map(Audio::parse)
-        .ifPresent(
-            audio -> {
-              if (audio.spice() && !spice) {
-                warnings.add("audio0 has no output: audio requires SPICE, which requires vga qxl");
-              }
-              line.add("-audiodev", (audio.spice() && spice ? "spice" : "none") + ",id=sound0");
-              if (audio.device().equals("AC97")) {
-                line.pci("AC97,id=audio0,audiodev=sound0", SOUND_SLOT);
-              } else {
-                line.pci(audio.device() + ",id=audio0", SOUND_SLOT);
-                line.device("hda-duplex,id=audio0-codec,bus=audio0.0,audiodev=sound0");
-              }
-            });
+        .ifPresent(audio -> {
+          if (audio.spice() && !spice) {
+            warnings.add("audio0 has no output: audio requires SPICE, which requires vga qxl");
+          }
+          line.add("-audiodev", (audio.spice() && spice ? "spice" : "none") + ",id=sound0");
+          if (audio.device().equals("AC97")) {
+            line.pci("AC97,id=audio0,audiodev=sound0", SOUND_SLOT);
+          } else {
+            line.pci(audio.device() + ",id=audio0", SOUND_SLOT);
+            line.device("hda-duplex,id=audio0-codec,bus=audio0.0,audiodev=sound0");
+          }
+        });
   }
 }

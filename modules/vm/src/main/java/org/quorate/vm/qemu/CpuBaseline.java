@@ -37,14 +37,13 @@ public record CpuBaseline(String type, String next, SortedMap<String, SortedSet<
     String type = "kvm64";
     for (Level level : LEVELS) {
       SortedMap<String, SortedSet<String>> lacking = new TreeMap<>();
-      nodes.forEach(
-          (node, flags) -> {
-            SortedSet<String> missing = new TreeSet<>(level.flags);
-            missing.removeAll(flags);
-            if (!missing.isEmpty()) {
-              lacking.put(node, missing);
-            }
-          });
+      nodes.forEach((node, flags) -> {
+        SortedSet<String> missing = new TreeSet<>(level.flags);
+        missing.removeAll(flags);
+        if (!missing.isEmpty()) {
+          lacking.put(node, missing);
+        }
+      });
       if (!lacking.isEmpty()) {
         return new CpuBaseline(type, level.type, lacking);
       }

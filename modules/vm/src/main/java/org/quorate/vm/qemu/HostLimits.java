@@ -42,13 +42,12 @@ record HostLimits(VmId vmid, Options options, Host host) {
     }
     if (!host.features().ioUring()) {
       wantingIoUring()
-          .forEach(
-              key ->
-                  unmet.add(
-                      Message.of(
-                          "start.no-io-uring",
-                          "{key}: io_uring is not available on this node: remove aio=io_uring",
-                          key)));
+          .forEach(key ->
+              unmet.add(
+                  Message.of(
+                      "start.no-io-uring",
+                      "{key}: io_uring is not available on this node: remove aio=io_uring",
+                      key)));
     }
     return unmet.stream().map(reason -> new HostRequirement("", reason)).toList();
   }

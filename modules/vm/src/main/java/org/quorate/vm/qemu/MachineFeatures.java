@@ -45,9 +45,8 @@ final class MachineFeatures {
       int sleep = state;
       parts
           .get("enable-s" + state)
-          .ifPresent(
-              on ->
-                  line.add("-global", chip + ".disable_s" + sleep + "=" + (Flag.isOn(on) ? 0 : 1)));
+          .ifPresent(on ->
+              line.add("-global", chip + ".disable_s" + sleep + "=" + (Flag.isOn(on) ? 0 : 1)));
     }
     String width = parts.get("aw-bits").map(bits -> ",aw-bits=" + bits).orElse("");
     if (isIommu("intel")) {

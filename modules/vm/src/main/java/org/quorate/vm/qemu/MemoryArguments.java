@@ -193,22 +193,21 @@ final class MemoryArguments {
                   size)));
     }
     node.flatMap(NumaNode::policy)
-        .ifPresent(
-            policy -> {
-              for (String range : node.get().hostNodes()) {
-                text.append(",host-nodes=").append(range);
-                String first = range.replaceFirst("-.*", "");
-                needs.add(
-                    new HostRequirement(
-                        "/sys/devices/system/node/node" + first,
-                        Message.of(
-                            "start.numa-node",
-                            "numa{index}: this host has no NUMA node {node}: see 'lscpu'",
-                            node.get().index(),
-                            first)));
-              }
-              text.append(",policy=").append(policy);
-            });
+        .ifPresent(policy -> {
+          for (String range : node.get().hostNodes()) {
+            text.append(",host-nodes=").append(range);
+            String first = range.replaceFirst("-.*", "");
+            needs.add(
+                new HostRequirement(
+                    "/sys/devices/system/node/node" + first,
+                    Message.of(
+                        "start.numa-node",
+                        "numa{index}: this host has no NUMA node {node}: see 'lscpu'",
+                        node.get().index(),
+                        first)));
+          }
+          text.append(",policy=").append(policy);
+        });
     return text.toString();
   }
 

@@ -58,13 +58,12 @@ final class NetArguments {
     String key = QemuCommand.key(net);
     MacAddress mac =
         net.mac()
-            .orElseThrow(
-                () ->
-                    new InvalidInput(
-                        Message.of(
-                            "option.net.no-mac",
-                            "{key} has no MAC address: set the option again",
-                            key)));
+            .orElseThrow(() ->
+                new InvalidInput(
+                    Message.of(
+                        "option.net.no-mac",
+                        "{key} has no MAC address: set the option again",
+                        key)));
     Optional<String> bridge = net.bridge();
     int queues = queues(net);
     if (bridge.isPresent()) {

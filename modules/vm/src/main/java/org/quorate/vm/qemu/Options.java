@@ -15,17 +15,15 @@ record Options(SortedMap<String, String> values) {
 
   boolean flag(String key, boolean fallback) {
     return get(key)
-        .map(
-            text ->
-                Flag.parse(text)
-                    .orElseThrow(
-                        () ->
-                            new InvalidInput(
-                                Message.of(
-                                    "option.unusable-value",
-                                    "option '{key}' cannot be '{value}'",
-                                    key,
-                                    Quoted.of(text)))))
+        .map(text ->
+            Flag.parse(text)
+                .orElseThrow(() ->
+                    new InvalidInput(
+                        Message.of(
+                            "option.unusable-value",
+                            "option '{key}' cannot be '{value}'",
+                            key,
+                            Quoted.of(text)))))
         .orElse(fallback);
   }
 

@@ -194,43 +194,41 @@ final class PciArguments {
     }
     given
         .get("romfile")
-        .ifPresent(
-            name -> {
-              if (!name.matches("[A-Za-z0-9][A-Za-z0-9._+-]*")) {
-                throw new InvalidInput(
-                    Message.of(
-                        "option.pci.romfile",
-                        "{key}: romfile '{name}' is not a valid file name",
-                        pci.key(),
-                        Quoted.of(name)));
-              }
-              String path = ROMS + name;
-              needs.add(
-                  new HostRequirement(
-                      path,
-                      Message.of(
-                          "start.romfile-absent",
-                          "{key}: romfile '{path}' does not exist on this node",
-                          pci.key(),
-                          path)));
-              text.append(",romfile=").append(path);
-            });
+        .ifPresent(name -> {
+          if (!name.matches("[A-Za-z0-9][A-Za-z0-9._+-]*")) {
+            throw new InvalidInput(
+                Message.of(
+                    "option.pci.romfile",
+                    "{key}: romfile '{name}' is not a valid file name",
+                    pci.key(),
+                    Quoted.of(name)));
+          }
+          String path = ROMS + name;
+          needs.add(
+              new HostRequirement(
+                  path,
+                  Message.of(
+                      "start.romfile-absent",
+                      "{key}: romfile '{path}' does not exist on this node",
+                      pci.key(),
+                      path)));
+          text.append(",romfile=").append(path);
+        });
     for (String id : List.of("vendor-id", "device-id", "sub-vendor-id", "sub-device-id")) {
       given
           .get(id)
-          .ifPresent(
-              value -> {
-                if (!value.matches("0x[0-9a-fA-F]{4}")) {
-                  throw new InvalidInput(
-                      Message.of(
-                          "option.pci.id",
-                          "{key}: {property} '{value}' is not a valid ID, such as 0x10de",
-                          pci.key(),
-                          id,
-                          Quoted.of(value)));
-                }
-                text.append(",x-pci-").append(id).append('=').append(value);
-              });
+          .ifPresent(value -> {
+            if (!value.matches("0x[0-9a-fA-F]{4}")) {
+              throw new InvalidInput(
+                  Message.of(
+                      "option.pci.id",
+                      "{key}: {property} '{value}' is not a valid ID, such as 0x10de",
+                      pci.key(),
+                      id,
+                      Quoted.of(value)));
+            }
+            text.append(",x-pci-").append(id).append('=').append(value);
+          });
     }
     int boot = bootOrder.indexOf(pci.key());
     return boot < 0 ? text.toString() : text.append(",bootindex=").append(100 + boot).toString();

@@ -341,16 +341,15 @@ public final class QemuCommand {
   /** The host's processors that the guest may use, as taskset(1) reads them. */
   private Optional<String> affinity() {
     Optional<String> list = options.get("affinity").filter(text -> !text.isEmpty());
-    list.ifPresent(
-        text -> {
-          if (!text.matches("[0-9]{1,5}(-[0-9]{1,5})?(,[0-9]{1,5}(-[0-9]{1,5})?)*")) {
-            throw new InvalidInput(
-                Message.of(
-                    "option.affinity",
-                    "affinity '{value}' is not a valid CPU list, such as 0-3,8",
-                    Quoted.of(text)));
-          }
-        });
+    list.ifPresent(text -> {
+      if (!text.matches("[0-9]{1,5}(-[0-9]{1,5})?(,[0-9]{1,5}(-[0-9]{1,5})?)*")) {
+        throw new InvalidInput(
+            Message.of(
+                "option.affinity",
+                "affinity '{value}' is not a valid CPU list, such as 0-3,8",
+                Quoted.of(text)));
+      }
+    });
     return list;
   }
 

@@ -31,14 +31,13 @@ final class SharingArguments {
       String path =
           folder
               .path()
-              .orElseThrow(
-                  () ->
-                      new InvalidInput(
-                          Message.of(
-                              "option.mapping.unresolved-directory",
-                              "{key}: cannot resolve directory mapping '{name}'",
-                              folder.key(),
-                              folder.name())));
+              .orElseThrow(() ->
+                  new InvalidInput(
+                      Message.of(
+                          "option.mapping.unresolved-directory",
+                          "{key}: cannot resolve directory mapping '{name}'",
+                          folder.key(),
+                          folder.name())));
       directories.add(new SharedDirectory(files.folder(vmid, folder.index()), path, folder));
     }
     return directories;
@@ -79,16 +78,15 @@ final class SharingArguments {
           FOLDER_SLOT + folder.index());
     }
     memory()
-        .ifPresent(
-            memory -> {
-              line.add(
-                  "-object",
-                  "memory-backend-file,id=ivshmem,share=on,mem-path="
-                      + memory.file()
-                      + ",size="
-                      + memory.mebibytes()
-                      + "M");
-              line.bridged("ivshmem-plain,id=ivshmem0,memdev=ivshmem", MEMORY_SLOT);
-            });
+        .ifPresent(memory -> {
+          line.add(
+              "-object",
+              "memory-backend-file,id=ivshmem,share=on,mem-path="
+                  + memory.file()
+                  + ",size="
+                  + memory.mebibytes()
+                  + "M");
+          line.bridged("ivshmem-plain,id=ivshmem0,memdev=ivshmem", MEMORY_SLOT);
+        });
   }
 }

@@ -109,10 +109,9 @@ public final class UnsupportedOptions {
     List<String> warnings = new ArrayList<>();
     for (String key : values.keySet()) {
       refusal(key, values)
-          .ifPresent(
-              why -> {
-                throw new InvalidInput(why);
-              });
+          .ifPresent(why -> {
+            throw new InvalidInput(why);
+          });
       warnings.addAll(warnings(key, values).stream().map(Message::text).toList());
     }
     return warnings;
@@ -174,9 +173,8 @@ public final class UnsupportedOptions {
     if (CLOUD_INIT.contains(option)) {
       boolean read =
           Drive.seen(values).stream()
-              .anyMatch(
-                  drive ->
-                      drive.isSeed() || drive.newDisk().filter(Drive.NewDisk::seed).isPresent());
+              .anyMatch(drive ->
+                  drive.isSeed() || drive.newDisk().filter(Drive.NewDisk::seed).isPresent());
       return read
           ? List.of()
           : List.of(
@@ -268,13 +266,12 @@ public final class UnsupportedOptions {
     return given.asMap().entrySet().stream()
         .filter(part -> !parts.contains(part.getKey()) && !Throttle.isLimit(part.getKey()))
         .filter(part -> !Flag.isOff(part.getValue()))
-        .map(
-            part ->
-                Message.of(
-                    "guest-file.property-ignored",
-                    "{key}: '{property}' has no effect yet",
-                    key,
-                    part.getKey()))
+        .map(part ->
+            Message.of(
+                "guest-file.property-ignored",
+                "{key}: '{property}' has no effect yet",
+                key,
+                part.getKey()))
         .toList();
   }
 }

@@ -118,10 +118,9 @@ public final class DeviceWatch {
     QemuEvents events = reconciler.processes().events();
     agreed
         .entrySet()
-        .removeIf(
-            one ->
-                (operated.containsKey(one.getKey()) || isDue(one.getKey(), round))
-                    && !events.isAt(one.getKey(), one.getValue().version()));
+        .removeIf(one ->
+            (operated.containsKey(one.getKey()) || isDue(one.getKey(), round))
+                && !events.isAt(one.getKey(), one.getValue().version()));
     Optional<TreeVersion.Guests> configs = Mount.guestsVersion(reconciler.store().root());
     return reconciler.processes().started().stream()
         .filter(

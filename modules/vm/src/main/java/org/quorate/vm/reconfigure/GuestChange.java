@@ -258,14 +258,11 @@ public final class GuestChange {
   private static boolean concernsDisks(Map<String, String> options, Collection<String> keys) {
     return keys.stream()
         .filter(options::containsKey)
-        .anyMatch(
-            key ->
-                key.matches("unused[0-9]+|template|vmstate|" + UnfinishedRestore.OPTION)
-                    || ConfiguredDisks.drive(key, options.getOrDefault(key, ""))
-                        .filter(
-                            drive ->
-                                !drive.cdrom()
-                                    || drive.volume().flatMap(VolumeId::owner).isPresent())
-                        .isPresent());
+        .anyMatch(key ->
+            key.matches("unused[0-9]+|template|vmstate|" + UnfinishedRestore.OPTION)
+                || ConfiguredDisks.drive(key, options.getOrDefault(key, ""))
+                    .filter(drive ->
+                        !drive.cdrom() || drive.volume().flatMap(VolumeId::owner).isPresent())
+                    .isPresent());
   }
 }

@@ -160,12 +160,10 @@ public final class HotPlug {
     DeviceDiff parts =
         DeviceDiff.between(before.argv(), after.argv())
             .filter(diff -> !diff.replacesOtherThan(device))
-            .orElseThrow(
-                () ->
-                    new Refused(
-                        Message.of(
-                            "hotplug.unsupported",
-                            "it affects hardware that is not hot-pluggable")));
+            .orElseThrow(() ->
+                new Refused(
+                    Message.of(
+                        "hotplug.unsupported", "it affects hardware that is not hot-pluggable")));
     HostResources.require(after.needs());
     List<Tap> cables = after.taps().stream().filter(t -> !before.taps().contains(t)).toList();
     taps.requireBridges(cables);

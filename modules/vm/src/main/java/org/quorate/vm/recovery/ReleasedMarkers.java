@@ -147,11 +147,10 @@ public final class ReleasedMarkers {
 
   private static Operation migration(OperationKind kind, String name, List<String> lines) {
     return parseMigration(String.join("\n", lines))
-        .orElseThrow(
-            () ->
-                new InvalidInput(
-                    Message.of(
-                        "guest.migration-marker", "expected a node, a migration ID and a phase")))
+        .orElseThrow(() ->
+            new InvalidInput(
+                Message.of(
+                    "guest.migration-marker", "expected a node, a migration ID and a phase")))
         .toOperation(kind, VmId.parse(name));
   }
 

@@ -123,13 +123,12 @@ public record VmRecovery(
     }
     reattach
         .locker()
-        .beforeOperations(
-            vmid -> {
-              Reattach.Attempts attempts = unattached.get(vmid);
-              if (attempts != null) {
-                attempts.beforeOperation();
-              }
-            });
+        .beforeOperations(vmid -> {
+          Reattach.Attempts attempts = unattached.get(vmid);
+          if (attempts != null) {
+            attempts.beforeOperation();
+          }
+        });
     journal.register(
         VmOperationKinds.REATTACH,
         (operation, log) -> reattach(operation, unattached, barrier, reports));

@@ -38,13 +38,12 @@ public final class QemuEvents {
    * thread.
    */
   public void follow(Set<VmId> running) throws IOException {
-    monitors.forEach(
-        (vmid, monitor) -> {
-          if (!running.contains(vmid) || !monitor.isOpen()) {
-            monitor.close();
-            monitors.remove(vmid);
-          }
-        });
+    monitors.forEach((vmid, monitor) -> {
+      if (!running.contains(vmid) || !monitor.isOpen()) {
+        monitor.close();
+        monitors.remove(vmid);
+      }
+    });
     if (running.isEmpty()) {
       if (selector != null) {
         selector.close();
@@ -58,11 +57,10 @@ public final class QemuEvents {
     for (VmId vmid : running) {
       if (!monitors.containsKey(vmid)) {
         EventMonitor.connect(Path.of(files.eventMonitor(vmid)))
-            .ifPresent(
-                monitor -> {
-                  monitor.register(all);
-                  monitors.put(vmid, monitor);
-                });
+            .ifPresent(monitor -> {
+              monitor.register(all);
+              monitors.put(vmid, monitor);
+            });
       }
     }
   }
@@ -92,12 +90,11 @@ public final class QemuEvents {
   public void retainUnchanged(Map<VmId, Long> versions) {
     versions
         .entrySet()
-        .removeIf(
-            guest -> {
-              EventMonitor monitor = monitors.get(guest.getKey());
-              return monitor == null
-                  || !monitor.lastVersion().equals(OptionalLong.of(guest.getValue()));
-            });
+        .removeIf(guest -> {
+          EventMonitor monitor = monitors.get(guest.getKey());
+          return monitor == null
+              || !monitor.lastVersion().equals(OptionalLong.of(guest.getValue()));
+        });
   }
 
   public Optional<EventMonitor> of(VmId vmid) {

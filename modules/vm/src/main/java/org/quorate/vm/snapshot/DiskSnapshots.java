@@ -48,13 +48,12 @@ public final class DiskSnapshots extends StorageSnapshots {
             drive.key(),
             drive
                 .volume()
-                .orElseThrow(
-                    () ->
-                        new Refused(
-                            Message.of(
-                                "snapshot.host-device",
-                                "{key} is a host device, which does not support snapshots: remove it first",
-                                drive.key()))));
+                .orElseThrow(() ->
+                    new Refused(
+                        Message.of(
+                            "snapshot.host-device",
+                            "{key} is a host device, which does not support snapshots: remove it first",
+                            drive.key()))));
       }
     }
     return disks;
@@ -81,10 +80,8 @@ public final class DiskSnapshots extends StorageSnapshots {
       return;
     }
     Drive.in(store.require(vmid).values())
-        .forEach(
-            drive ->
-                DiskMove.requireKept(
-                    drive, Message.of("drive.action.snapshot", "take a snapshot")));
+        .forEach(drive ->
+            DiskMove.requireKept(drive, Message.of("drive.action.snapshot", "take a snapshot")));
     List<VolumeId> outside = new ArrayList<>();
     List<Map<String, ?>> inside = new ArrayList<>();
     BlockLayer blocks = processes.blocks(vmid);
@@ -105,11 +102,10 @@ public final class DiskSnapshots extends StorageSnapshots {
       return;
     }
     // A paused guest writes nothing, and its earlier writes have reached the disks.
-    blocks.whilePaused(
-        () -> {
-          take(outside, name);
-          inside(vmid, inside);
-        });
+    blocks.whilePaused(() -> {
+      take(outside, name);
+      inside(vmid, inside);
+    });
   }
 
   private void inside(VmId vmid, List<Map<String, ?>> actions)

@@ -98,11 +98,10 @@ public record BorrowedVolumes(NodeName node, VmConfigStore store, Storages stora
         .read(home, owner)
         .filter(config -> ConfiguredDisks.named(config).stream().noneMatch(volume::isSameAs))
         .flatMap((VmConfig config) -> config.get("lock"))
-        .map(
-            lock ->
-                Message.of(
-                    "drive.borrowed.locked",
-                    "that VM is locked ({lock}): wait for the operation to end",
-                    lock));
+        .map(lock ->
+            Message.of(
+                "drive.borrowed.locked",
+                "that VM is locked ({lock}): wait for the operation to end",
+                lock));
   }
 }

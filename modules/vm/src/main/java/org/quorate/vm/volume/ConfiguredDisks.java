@@ -61,14 +61,13 @@ public final class ConfiguredDisks {
 
   private static Set<VolumeId> volumes(SortedMap<String, String> values) {
     Set<VolumeId> volumes = new HashSet<>();
-    values.forEach(
-        (key, value) -> {
-          if (key.matches("unused[0-9]+|vmstate|" + DriveKeys.FIRMWARE)) {
-            volumeOf(value).ifPresent(volumes::add);
-          } else {
-            drive(key, value).flatMap(Drive::volume).ifPresent(volumes::add);
-          }
-        });
+    values.forEach((key, value) -> {
+      if (key.matches("unused[0-9]+|vmstate|" + DriveKeys.FIRMWARE)) {
+        volumeOf(value).ifPresent(volumes::add);
+      } else {
+        drive(key, value).flatMap(Drive::volume).ifPresent(volumes::add);
+      }
+    });
     return volumes;
   }
 
@@ -99,13 +98,12 @@ public final class ConfiguredDisks {
         keys.stream()
             .filter(key -> config.get(key).isEmpty())
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new InvalidInput(
-                        Message.of(
-                            "drive.unused-limit",
-                            "the limit of {max} unused disks is reached: delete some",
-                            MAX_UNUSED)));
+            .orElseThrow(() ->
+                new InvalidInput(
+                    Message.of(
+                        "drive.unused-limit",
+                        "the limit of {max} unused disks is reached: delete some",
+                        MAX_UNUSED)));
     return config.with(free, volume.toString());
   }
 

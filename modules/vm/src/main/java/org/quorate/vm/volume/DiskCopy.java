@@ -90,14 +90,13 @@ public final class DiskCopy {
     Volume source =
         storages
             .find(from)
-            .orElseThrow(
-                () ->
-                    new Refused(
-                        Message.of(
-                            "drive.volume-absent",
-                            "{key}: volume '{volume}' does not exist on this node",
-                            key,
-                            from)));
+            .orElseThrow(() ->
+                new Refused(
+                    Message.of(
+                        "drive.volume-absent",
+                        "{key}: volume '{volume}' does not exist on this node",
+                        key,
+                        from)));
     try (Source image = open(source, snapshot)) {
       Volume made = allocate(key, source, image.size(), owner, target, format, allocated, progress);
       fill(key, image.arguments(), made, progress);

@@ -63,10 +63,9 @@ public final class GuestImages {
               : expected(drive);
       if (image.isPresent()) {
         obstacle(drive, image.get(), /* inactive= */ false)
-            .ifPresent(
-                why -> {
-                  throw new Refused(why);
-                });
+            .ifPresent(why -> {
+              throw new Refused(why);
+            });
         images.put(drive.key(), image.get());
       }
     }
@@ -134,13 +133,12 @@ public final class GuestImages {
     return drive
         .volume()
         .filter(VolumeId::isBase)
-        .map(
-            volume ->
-                Message.of(
-                    "drive.base",
-                    "{key}: '{volume}' is a template's read-only base image: clone the template, or convert it to a regular disk with 'qm disk move'",
-                    drive.key(),
-                    volume));
+        .map(volume ->
+            Message.of(
+                "drive.base",
+                "{key}: '{volume}' is a template's read-only base image: clone the template, or convert it to a regular disk with 'qm disk move'",
+                drive.key(),
+                volume));
   }
 
   /** swtpm would take such an image for an empty state, and overwrite it. */

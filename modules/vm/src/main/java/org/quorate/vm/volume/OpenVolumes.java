@@ -87,11 +87,10 @@ public record OpenVolumes(Storages storages, QemuProcesses processes) {
     String directory = real.substring(0, real.lastIndexOf('/'));
     return descriptors(process.get()).stream()
         .map(OpenVolumes::target)
-        .anyMatch(
-            open ->
-                open.equals(real + " (deleted)")
-                    || open.startsWith(directory + "/.nfs")
-                    || open.startsWith(directory + "/.fuse_hidden"));
+        .anyMatch(open ->
+            open.equals(real + " (deleted)")
+                || open.startsWith(directory + "/.nfs")
+                || open.startsWith(directory + "/.fuse_hidden"));
   }
 
   private boolean isOtherVolume(VmId vmid, VolumeId configured, String file) throws IOException {

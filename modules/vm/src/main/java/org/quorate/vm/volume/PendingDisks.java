@@ -20,21 +20,19 @@ public final class PendingDisks {
     Set<VolumeId> attached = new HashSet<>();
     config
         .values()
-        .forEach(
-            (key, value) ->
-                ConfiguredDisks.drive(key, value).flatMap(Drive::volume).ifPresent(attached::add));
+        .forEach((key, value) ->
+            ConfiguredDisks.drive(key, value).flatMap(Drive::volume).ifPresent(attached::add));
     SortedMap<String, String> pending = config.pending().values();
     SortedMap<String, String> added = new TreeMap<>();
-    pending.forEach(
-        (key, value) -> {
-          if (DriveKeys.VISIBLE_DRIVE.matcher(key).matches()
-              && config.get(key).isEmpty()
-              && ConfiguredDisks.disk(vmid, pending, key)
-                  .filter(disk -> !attached.contains(disk))
-                  .isPresent()) {
-            added.put(key, value);
-          }
-        });
+    pending.forEach((key, value) -> {
+      if (DriveKeys.VISIBLE_DRIVE.matcher(key).matches()
+          && config.get(key).isEmpty()
+          && ConfiguredDisks.disk(vmid, pending, key)
+              .filter(disk -> !attached.contains(disk))
+              .isPresent()) {
+        added.put(key, value);
+      }
+    });
     return added;
   }
 

@@ -29,18 +29,17 @@ public final class ProtectedDisks {
     }
     config
         .values()
-        .forEach(
-            (key, value) -> {
-              Optional<String> disk = disk(key, value);
-              boolean replaced = set.containsKey(key) && !disk(key, set.get(key)).equals(disk);
-              if (disk.isPresent() && (delete.contains(key) || replaced)) {
-                ProtectionOption.requireOff(
-                    vmid,
-                    config,
-                    Message.of(
-                        "guest.protected.remove-disk", "remove its disk '{volume}'", disk.get()));
-              }
-            });
+        .forEach((key, value) -> {
+          Optional<String> disk = disk(key, value);
+          boolean replaced = set.containsKey(key) && !disk(key, set.get(key)).equals(disk);
+          if (disk.isPresent() && (delete.contains(key) || replaced)) {
+            ProtectionOption.requireOff(
+                vmid,
+                config,
+                Message.of(
+                    "guest.protected.remove-disk", "remove its disk '{volume}'", disk.get()));
+          }
+        });
   }
 
   /** The volume or host device of a hard disk or an unused disk; empty for other options. */

@@ -36,14 +36,13 @@ public final class SharedDiskCheck {
     List<String> shared = new ArrayList<>();
     for (Drive drive : Drive.seen(config.values())) {
       other(vmid, drive)
-          .ifPresent(
-              other ->
-                  shared.add(
-                      drive.key()
-                          + ": VM "
-                          + other
-                          + " also uses this disk, and concurrent writes can corrupt it. If the guests"
-                          + " coordinate their access, set shared=1"));
+          .ifPresent(other ->
+              shared.add(
+                  drive.key()
+                      + ": VM "
+                      + other
+                      + " also uses this disk, and concurrent writes can corrupt it. If the guests"
+                      + " coordinate their access, set shared=1"));
     }
     return shared;
   }
@@ -108,8 +107,7 @@ public final class SharedDiskCheck {
     return config.values().entrySet().stream()
         .flatMap(entry -> ConfiguredDisks.drive(entry.getKey(), entry.getValue()).stream())
         .filter(drive -> !drive.cdrom())
-        .anyMatch(
-            drive ->
-                drive.volume().equals(wanted.volume()) && drive.device().equals(wanted.device()));
+        .anyMatch(drive ->
+            drive.volume().equals(wanted.volume()) && drive.device().equals(wanted.device()));
   }
 }

@@ -16,17 +16,16 @@ public record CrashReporter(Tasks tasks, Consumer<String> clusterLog)
     // On its own thread: a full disk or a stalled cluster must not delay the guest's restart.
     Thread.ofVirtual()
         .name("crash-" + vmid)
-        .start(
-            () -> {
-              clusterLog.accept(summary);
-              tasks.start(
-                  "qmcrash",
-                  vmid.toString(),
-                  UserId.ROOT,
-                  log -> {
-                    lastLines.forEach(log::line);
-                    throw new IOException(summary);
-                  });
-            });
+        .start(() -> {
+          clusterLog.accept(summary);
+          tasks.start(
+              "qmcrash",
+              vmid.toString(),
+              UserId.ROOT,
+              log -> {
+                lastLines.forEach(log::line);
+                throw new IOException(summary);
+              });
+        });
   }
 }

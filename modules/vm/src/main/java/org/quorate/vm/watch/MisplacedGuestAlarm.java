@@ -57,15 +57,14 @@ public final class MisplacedGuestAlarm {
 
   void look(SortedMap<VmId, Optional<NodeName>> found, long nowNanos) {
     toldNanos.keySet().retainAll(found.keySet());
-    found.forEach(
-        (vmid, owner) -> {
-          Long told = toldNanos.get(vmid);
-          boolean due = told == null || nowNanos - told >= TELL_EVERY.toNanos();
-          if (before.containsKey(vmid) && due) {
-            toldNanos.put(vmid, nowNanos);
-            tell(vmid, owner);
-          }
-        });
+    found.forEach((vmid, owner) -> {
+      Long told = toldNanos.get(vmid);
+      boolean due = told == null || nowNanos - told >= TELL_EVERY.toNanos();
+      if (before.containsKey(vmid) && due) {
+        toldNanos.put(vmid, nowNanos);
+        tell(vmid, owner);
+      }
+    });
     before = found;
   }
 
@@ -76,11 +75,10 @@ public final class MisplacedGuestAlarm {
             + node
             + "', but "
             + owner
-                .map(
-                    other ->
-                        "its configuration is on node '"
-                            + other
-                            + "': if it also runs there, its disks will be corrupted")
+                .map(other ->
+                    "its configuration is on node '"
+                        + other
+                        + "': if it also runs there, its disks will be corrupted")
                 .orElse("its configuration no longer exists")
             + "; stop it with '"
             + type.command("shutdown", vmid)

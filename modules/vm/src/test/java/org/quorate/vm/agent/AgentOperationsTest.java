@@ -15,12 +15,11 @@ class AgentOperationsTest {
 
   /** An agent that fails every command for which it has no answer. */
   private AgentOperations agent(Map<String, Object> answers) {
-    return new AgentOperations(
-        (command, arguments) -> {
-          sent.put(command, arguments);
-          return Optional.ofNullable(answers.get(command))
-              .orElseThrow(() -> new IOException("no answer"));
-        });
+    return new AgentOperations((command, arguments) -> {
+      sent.put(command, arguments);
+      return Optional.ofNullable(answers.get(command))
+          .orElseThrow(() -> new IOException("no answer"));
+    });
   }
 
   @Test

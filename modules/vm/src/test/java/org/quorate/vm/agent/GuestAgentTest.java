@@ -31,23 +31,21 @@ class GuestAgentTest {
     ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
     server.bind(UnixDomainSocketAddress.of(path));
     Thread.ofVirtual()
-        .start(
-            () -> {
-              try (server;
-                  SocketChannel client = server.accept()) {
-                ByteBuffer call = ByteBuffer.allocate(200);
-                client.read(call);
-                byte[] said =
-                    answer
-                        .apply(
-                            new String(call.array(), 0, call.position(), StandardCharsets.US_ASCII))
-                        .getBytes(StandardCharsets.ISO_8859_1);
-                client.write(ByteBuffer.wrap(said));
-                client.read(ByteBuffer.allocate(1));
-              } catch (IOException gone) {
-                // the client left
-              }
-            });
+        .start(() -> {
+          try (server;
+              SocketChannel client = server.accept()) {
+            ByteBuffer call = ByteBuffer.allocate(200);
+            client.read(call);
+            byte[] said =
+                answer
+                    .apply(new String(call.array(), 0, call.position(), StandardCharsets.US_ASCII))
+                    .getBytes(StandardCharsets.ISO_8859_1);
+            client.write(ByteBuffer.wrap(said));
+            client.read(ByteBuffer.allocate(1));
+          } catch (IOException gone) {
+            // the client left
+          }
+        });
     return path;
   }
 
@@ -67,25 +65,23 @@ class GuestAgentTest {
     try (ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
       server.bind(UnixDomainSocketAddress.of(socket));
       Thread.ofVirtual()
-          .start(
-              () -> {
-                try (SocketChannel client = server.accept()) {
-                  ByteBuffer call = ByteBuffer.allocate(200);
-                  client.read(call);
-                  String id = id(new String(call.array(), StandardCharsets.US_ASCII));
-                  String answers =
-                      "\u00ff{\"return\": "
-                          + id
-                          + "}\n{\"return\": ["
-                          + "[],".repeat(1_000_000)
-                          + "[]]}\n";
-                  Channels.newOutputStream(client)
-                      .write(answers.getBytes(StandardCharsets.ISO_8859_1));
-                  client.read(call.clear());
-                } catch (IOException gone) {
-                  // the client left
-                }
-              });
+          .start(() -> {
+            try (SocketChannel client = server.accept()) {
+              ByteBuffer call = ByteBuffer.allocate(200);
+              client.read(call);
+              String id = id(new String(call.array(), StandardCharsets.US_ASCII));
+              String answers =
+                  "\u00ff{\"return\": "
+                      + id
+                      + "}\n{\"return\": ["
+                      + "[],".repeat(1_000_000)
+                      + "[]]}\n";
+              Channels.newOutputStream(client).write(answers.getBytes(StandardCharsets.ISO_8859_1));
+              client.read(call.clear());
+            } catch (IOException gone) {
+              // the client left
+            }
+          });
       assertThatThrownBy(() -> GuestAgent.ask(socket, "guest-get-users", Map.of(), PATIENCE))
           .hasMessageContaining("limit of 500000 JSON tokens");
     }

@@ -59,16 +59,14 @@ class RealAgentTest {
     Object pid = ((Map<?, ?>) begun).get("pid");
     await()
         .atMost(LIMIT)
-        .untilAsserted(
-            () -> {
-              Map<?, ?> status =
-                  (Map<?, ?>)
-                      GuestAgent.ask(socket, "guest-exec-status", Map.of("pid", pid), LIMIT);
-              assertThat(status.get("exited")).isEqualTo(true);
-              assertThat(Base64.getDecoder().decode(String.valueOf(status.get("out-data"))))
-                  .asString(StandardCharsets.UTF_8)
-                  .isEqualTo("a b ü\n");
-            });
+        .untilAsserted(() -> {
+          Map<?, ?> status =
+              (Map<?, ?>) GuestAgent.ask(socket, "guest-exec-status", Map.of("pid", pid), LIMIT);
+          assertThat(status.get("exited")).isEqualTo(true);
+          assertThat(Base64.getDecoder().decode(String.valueOf(status.get("out-data"))))
+              .asString(StandardCharsets.UTF_8)
+              .isEqualTo("a b ü\n");
+        });
     assertThatThrownBy(
             () -> GuestAgent.ask(socket, "guest-file-open", Map.of("path", "/none"), LIMIT))
         .isInstanceOf(GuestAgent.CommandRejected.class)

@@ -87,13 +87,11 @@ class ClonesTest {
     Storages storages = node.runtime().storages;
     VolumeId base = ConfiguredDisks.volume(node.guests.config(VM), "scsi0");
     try (NewDisks disks = node.wiring().volumes.newDisksFactory.ofNew(COPY, "clone", VM)) {
-      assertThatThrownBy(
-              () ->
-                  disks.create(
-                      claim -> {
-                        storages.link(base, COPY, claim);
-                        throw new AssertionError("killed");
-                      }))
+      assertThatThrownBy(() ->
+              disks.create(claim -> {
+                storages.link(base, COPY, claim);
+                throw new AssertionError("killed");
+              }))
           .hasMessage("killed");
     }
     assertThat(node.guests.driver().volumes(COPY)).hasSize(1);

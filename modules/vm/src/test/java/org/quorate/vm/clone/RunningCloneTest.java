@@ -244,13 +244,12 @@ class RunningCloneTest {
     var request =
         new GuestClones.Request(CLONE, same, same, same, Optional.empty(), Optional.empty(), true);
     FutureTask<Boolean> task =
-        new FutureTask<>(
-            () -> {
-              node.guests
-                  .clones()
-                  .clone(VM, request, 1024, () -> {}, GuestPlacement.NONE, Progress.SILENT);
-              return true;
-            });
+        new FutureTask<>(() -> {
+          node.guests
+              .clones()
+              .clone(VM, request, 1024, () -> {}, GuestPlacement.NONE, Progress.SILENT);
+          return true;
+        });
     Thread worker = Thread.ofPlatform().start(task);
     await().atMost(Duration.ofMinutes(1)).until(() -> blocks.jobs().contains("view-copy"));
     worker.interrupt();
@@ -285,10 +284,9 @@ class RunningCloneTest {
     Volume made;
     try (var left = volumes.newDisksFactory.ofNew(CLONE, "clone", VM)) {
       made =
-          left.create(
-              claim ->
-                  storages.allocate(
-                      volume.id().storage(), CLONE, volume.format(), volume.size(), claim));
+          left.create(claim ->
+              storages.allocate(
+                  volume.id().storage(), CLONE, volume.format(), volume.size(), claim));
     }
     try (var view = volumes.views.create(VM, List.of(disk), false)) {
       view.prepareLocally();

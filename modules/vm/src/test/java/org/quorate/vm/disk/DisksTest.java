@@ -157,15 +157,13 @@ class DisksTest {
     node.create(VM, Map.of("ide2", "store:cloudinit"));
     Path seed = dir.resolve("store/images/100/vm-100-cloudinit.qcow2");
     assertThat(seed).exists();
-    assertThatThrownBy(
-            () ->
-                node.guests
-                    .changes()
-                    .set(
-                        VM,
-                        ConfigChange.set(
-                            Map.of("ide2", "store:cloudinit", "scsi1", "store:9999999")),
-                        Progress.SILENT))
+    assertThatThrownBy(() ->
+            node.guests
+                .changes()
+                .set(
+                    VM,
+                    ConfigChange.set(Map.of("ide2", "store:cloudinit", "scsi1", "store:9999999")),
+                    Progress.SILENT))
         .isInstanceOf(Exception.class);
     assertThat(seed).exists();
     assertThat(dir.resolve("store/images/100")).isDirectoryNotContaining("glob:**disk*");

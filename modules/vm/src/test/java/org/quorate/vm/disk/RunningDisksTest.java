@@ -467,14 +467,13 @@ class RunningDisksTest {
         .runtime
         .processes
         .blocks(VM)
-        .whilePaused(
-            () -> {
-              assertThat(state()).isEqualTo("paused");
-              assertThat(node.guests.driver().status(VM).reason().orElseThrow().text())
-                  .contains("paused by a disk operation");
-              node.wiring().runtime.processes.blocks(VM).endPause();
-              assertThat(state()).isEqualTo("running");
-            });
+        .whilePaused(() -> {
+          assertThat(state()).isEqualTo("paused");
+          assertThat(node.guests.driver().status(VM).reason().orElseThrow().text())
+              .contains("paused by a disk operation");
+          node.wiring().runtime.processes.blocks(VM).endPause();
+          assertThat(state()).isEqualTo("running");
+        });
     node.guests.machines().pause(VM, true, false);
     node.wiring().runtime.processes.blocks(VM).whilePaused(() -> {});
     node.wiring().runtime.processes.blocks(VM).endPause();
@@ -542,12 +541,11 @@ class RunningDisksTest {
     node.guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     node.guests.snapshots().take(VM, "first", "", Progress.SILENT);
     node.guests.snapshots().take(VM, "second", "", Progress.SILENT);
-    assertThatThrownBy(
-            () ->
-                node.wiring()
-                    .volumes
-                    .diskSnapshots
-                    .take(VM, DiskSnapshots.disks(node.guests.config(VM).values()), "first"))
+    assertThatThrownBy(() ->
+            node.wiring()
+                .volumes
+                .diskSnapshots
+                .take(VM, DiskSnapshots.disks(node.guests.config(VM).values()), "first"))
         .hasMessageContaining("first");
     node.guests.snapshots().delete(VM, "second", false, Progress.SILENT);
     assertThat(node.guests.machines().monitor(VM, "info snapshots")).doesNotContain("second");

@@ -94,9 +94,8 @@ class SwitchoverTest {
   @Test
   void takingAFailedWriteForOneThatWasNotDoneLosesBlocks() {
     World hasty =
-        new World(
-            (stage, outcome) ->
-                outcome == Outcome.UNKNOWN ? Switchover.GIVE_UP : stage.after(outcome));
+        new World((stage, outcome) ->
+            outcome == Outcome.UNKNOWN ? Switchover.GIVE_UP : stage.after(outcome));
     assertThatThrownBy(() -> hasty.live(List.of(Fault.CUT_OFF_WHILE_WRITING)))
         .hasMessageContaining("every block");
   }
@@ -115,17 +114,14 @@ class SwitchoverTest {
   void theTablesInTheDocumentsAreTheMachines() throws IOException {
     assertThat(table(Switchover.class))
         .hasSize(12)
-        .allSatisfy(
-            row ->
-                assertThat(Switchover.valueOf(row.get(0)).after(Outcome.valueOf(row.get(1))))
-                    .hasToString(row.get(2)));
+        .allSatisfy(row ->
+            assertThat(Switchover.valueOf(row.get(0)).after(Outcome.valueOf(row.get(1))))
+                .hasToString(row.get(2)));
     assertThat(table(OrphanedDiskAction.class))
         .hasSize(5)
-        .allSatisfy(
-            row ->
-                assertThat(
-                        OrphanedDiskAction.left(
-                            OrphanedDiskAction.GuestLocation.valueOf(row.get(0))))
-                    .hasToString(row.get(1)));
+        .allSatisfy(row ->
+            assertThat(
+                    OrphanedDiskAction.left(OrphanedDiskAction.GuestLocation.valueOf(row.get(0))))
+                .hasToString(row.get(1)));
   }
 }

@@ -74,11 +74,10 @@ class StoppedVmsTest {
     assertThat(config.get("lock")).isEmpty();
     assertThat(guests.driver().list())
         .singleElement()
-        .satisfies(
-            guest -> {
-              assertThat(guest.word()).isEqualTo("stopped");
-              assertThat(guest.maxDiskBytes()).isEqualTo(11L << 20);
-            });
+        .satisfies(guest -> {
+          assertThat(guest.word()).isEqualTo("stopped");
+          assertThat(guest.maxDiskBytes()).isEqualTo(11L << 20);
+        });
   }
 
   @Test
@@ -129,21 +128,17 @@ class StoppedVmsTest {
     Thread first =
         Thread.ofPlatform()
             .name(task)
-            .start(
-                () -> {
-                  try (GuestLocks.Held held = locks.take(VM, Duration.ofSeconds(10))) {
-                    taken.countDown();
-                    told.await();
-                  } catch (IOException | InterruptedException failed) {
-                    throw new IllegalStateException(failed);
-                  }
-                });
+            .start(() -> {
+              try (GuestLocks.Held held = locks.take(VM, Duration.ofSeconds(10))) {
+                taken.countDown();
+                told.await();
+              } catch (IOException | InterruptedException failed) {
+                throw new IllegalStateException(failed);
+              }
+            });
     taken.await();
-    assertThatThrownBy(
-            () ->
-                impatient
-                    .changes()
-                    .set(VM, ConfigChange.set(Map.of("cores", "2")), Progress.SILENT))
+    assertThatThrownBy(() ->
+            impatient.changes().set(VM, ConfigChange.set(Map.of("cores", "2")), Progress.SILENT))
         .isInstanceOf(Refused.class)
         .hasMessageContaining("busy with the task 'qmigrate' of root@pam (" + task + ")");
     told.countDown();
@@ -320,11 +315,8 @@ class StoppedVmsTest {
     Path there = dir.resolve("pve/nodes/node2/qemu-server");
     Files.createDirectories(there);
     Files.move(dir.resolve("pve/nodes/node1/qemu-server/100.conf"), there.resolve("100.conf"));
-    assertThatThrownBy(
-            () ->
-                guests
-                    .driver()
-                    .start(VM, StartOptions.DEFAULT.withIgnoreLock(true), Progress.SILENT))
+    assertThatThrownBy(() ->
+            guests.driver().start(VM, StartOptions.DEFAULT.withIgnoreLock(true), Progress.SILENT))
         .isInstanceOf(Refused.class)
         .hasMessage("VM 100 is on node 'node2', not on 'node1'");
     assertThatThrownBy(() -> create(Map.of())).hasMessage("VM 100 already exists on node 'node2'");

@@ -147,7 +147,8 @@ class ImportFromTest {
         """
         <Envelope><File href="%s" id="f"/><Disk diskId="d" fileRef="f"/><VirtualSystem id="web">
         <Item><HostResource>/disk/d</HostResource><ResourceType>17</ResourceType></Item>
-        </VirtualSystem></Envelope>"""
+        </VirtualSystem></Envelope>\
+        """
             .formatted(name));
     node.create(VM, Map.of());
     for (String format : List.of("gnu", "pax")) {
@@ -280,12 +281,11 @@ class ImportFromTest {
             "store:0,import-from=/dev/zero", "neither a regular file",
             "store:0,import-from=json:{}", "is not a volume",
             "store:0", "is not a disk size")
-        .forEach(
-            (value, why) ->
-                assertThatThrownBy(
-                        () -> node.guests.creation().check(VM, Map.of("scsi0", value)), value)
-                    .isInstanceOf(InvalidInput.class)
-                    .hasMessageContaining(why));
+        .forEach((value, why) ->
+            assertThatThrownBy(
+                    () -> node.guests.creation().check(VM, Map.of("scsi0", value)), value)
+                .isInstanceOf(InvalidInput.class)
+                .hasMessageContaining(why));
   }
 
   @Test
@@ -470,10 +470,8 @@ class ImportFromTest {
         Files.createDirectories(dir.resolve("pve/nodes/node2/qemu-server")).resolve("101.conf");
     Files.move(node.file(OTHER), elsewhere);
     Progress replaced =
-        beforeTheCopy(
-            () ->
-                Files.writeString(
-                    elsewhere, "template: 1\nscsi0: store:101/base-101-disk-0.raw\n"));
+        beforeTheCopy(() ->
+            Files.writeString(elsewhere, "template: 1\nscsi0: store:101/base-101-disk-0.raw\n"));
     assertThatThrownBy(() -> node.guests.creation().create(VM, drive, replaced))
         .hasMessageContaining("changed during the copy");
     assertThat(dir.resolve("store/images/100")).doesNotExist();
@@ -492,9 +490,8 @@ class ImportFromTest {
           .set(source, ConfigChange.set(Map.of("lock", "rollback")), Progress.SILENT);
     }
     assertThatThrownBy(() -> node.create(VM, base)).hasMessageContaining("is locked (rollback)");
-    assertThatThrownBy(
-            () ->
-                node.create(VM, Map.of("scsi0", "store:0,import-from=store:102/vm-102-disk-0.raw")))
+    assertThatThrownBy(() ->
+            node.create(VM, Map.of("scsi0", "store:0,import-from=store:102/vm-102-disk-0.raw")))
         .hasMessageContaining("is locked (rollback)");
   }
 }

@@ -154,9 +154,8 @@ class PublishedConfigsTest {
             args.replace("osk=example", "osk=" + "x".repeat(64))
                 .replaceAll("-cpu ('?)host", "-cpu $1max")
                 .replaceAll("-set device.hostpci\\S+", ""));
-    values.replaceAll(
-        (key, value) ->
-            key.matches("net[0-9]+") ? value.replaceAll(",(bridge|tag)=[^,]*", "") : value);
+    values.replaceAll((key, value) ->
+        key.matches("net[0-9]+") ? value.replaceAll(",(bridge|tag)=[^,]*", "") : value);
     values.replaceAll(
         (key, value) -> key.startsWith("virtiofs") ? value + ",path=/usr/share/doc" : value);
     values.remove("hugepages");

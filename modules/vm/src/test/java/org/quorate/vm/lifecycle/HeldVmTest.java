@@ -173,11 +173,10 @@ class HeldVmTest {
     }
 
     var operation =
-        begin(
-            () -> {
-              processes.blocks(VM).whilePaused(() -> records.begin(SID));
-              return node.guests.machines().monitor(VM, "info status");
-            });
+        begin(() -> {
+          processes.blocks(VM).whilePaused(() -> records.begin(SID));
+          return node.guests.machines().monitor(VM, "info status");
+        });
     await().atMost(LIMIT).until(() -> records.isHeld(SID));
     assertWaits(operation);
     resume();
@@ -189,13 +188,12 @@ class HeldVmTest {
     List<String> crashes = new CopyOnWriteArrayList<>();
     processes.crashes().reportTo((_, summary, _) -> crashes.add(summary));
     var operation =
-        begin(
-            () -> {
-              try (var lock = node.runtime().locker.lock(VM)) {
-                hold();
-                return processes.blocks(VM).jobs();
-              }
-            });
+        begin(() -> {
+          try (var lock = node.runtime().locker.lock(VM)) {
+            hold();
+            return processes.blocks(VM).jobs();
+          }
+        });
     await().atMost(LIMIT).until(() -> records.isHeld(SID));
     assertWaits(operation);
     driver.stop(VM, false, Progress.SILENT);
@@ -217,11 +215,10 @@ class HeldVmTest {
 
     readable = new CompletableFuture<>();
     var stop =
-        begin(
-            () -> {
-              driver.stop(VM, true, Progress.SILENT);
-              return true;
-            });
+        begin(() -> {
+          driver.stop(VM, true, Progress.SILENT);
+          return true;
+        });
     await().atMost(LIMIT).until(() -> !qemu.alive());
     readable.complete(true);
     stop.get();
@@ -266,11 +263,10 @@ class HeldVmTest {
       AtomicInteger requests = new AtomicInteger();
       agent.onShutdown = requests::incrementAndGet;
       var reboot =
-          begin(
-              () -> {
-                driver.reboot(VM, LIMIT, Progress.SILENT);
-                return true;
-              });
+          begin(() -> {
+            driver.reboot(VM, LIMIT, Progress.SILENT);
+            return true;
+          });
       await().atMost(LIMIT).until(() -> requests.get() > 0);
       hold();
       qemu.kill();
@@ -328,16 +324,14 @@ class HeldVmTest {
         };
     var stop = new GuardedStop(runtime.store, runtime.locker, runtime.bootQueue, steps);
     var shutdown =
-        begin(
-            () ->
-                stop.shutdown(VM, new ShutdownOptions(LIMIT, true, false, false), Progress.SILENT));
+        begin(() ->
+            stop.shutdown(VM, new ShutdownOptions(LIMIT, true, false, false), Progress.SILENT));
     await().atMost(LIMIT).until(() -> records.isHeld(SID));
     var write =
-        begin(
-            () -> {
-              runtime.store.write(VM, runtime.store.require(VM).with("name", "later"));
-              return driver.option(VM, "name");
-            });
+        begin(() -> {
+          runtime.store.write(VM, runtime.store.require(VM).with("name", "later"));
+          return driver.option(VM, "name");
+        });
     assertWaits(write);
     assertThat(shutdown).isNotDone();
     resume();

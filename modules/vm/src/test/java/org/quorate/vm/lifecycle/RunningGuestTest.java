@@ -162,14 +162,13 @@ class RunningGuestTest {
     Thread sleeping = Thread.currentThread();
     Thread cancelling =
         Thread.ofPlatform()
-            .start(
-                () -> {
-                  await()
-                      .pollInterval(Duration.ofMillis(5))
-                      .ignoreExceptions()
-                      .until(() -> streams(state));
-                  sleeping.interrupt();
-                });
+            .start(() -> {
+              await()
+                  .pollInterval(Duration.ofMillis(5))
+                  .ignoreExceptions()
+                  .until(() -> streams(state));
+              sleeping.interrupt();
+            });
     assertThatThrownBy(() -> guests.driver().hibernate(VM, Optional.empty(), Progress.SILENT))
         .isInstanceOf(InterruptedException.class);
     cancelling.join();
@@ -190,11 +189,8 @@ class RunningGuestTest {
   @Test
   void aGuestWhoseMemoryFindsNoRoomGoesOn() throws Exception {
     guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
-    assertThatThrownBy(
-            () ->
-                guests
-                    .driver()
-                    .hibernate(VM, Optional.of(new StorageId("nowhere")), Progress.SILENT))
+    assertThatThrownBy(() ->
+            guests.driver().hibernate(VM, Optional.of(new StorageId("nowhere")), Progress.SILENT))
         .hasMessageContaining("'nowhere'");
     assertThat(guests.driver().status(VM).run().orElseThrow().runState()).isEqualTo("running");
     assertThat(guests.config(VM).values()).doesNotContainKeys("lock", "vmstate");
@@ -360,9 +356,8 @@ class RunningGuestTest {
     // Simulates a lock that the file server knows and this node's kernel does not.
     Path none = Files.createFile(dir.resolve("locks"));
     GuestStart another = wiring.lifecycle.guestStart(new KernelFileLocks(none));
-    assertThatThrownBy(
-            () ->
-                another.start(VM, StartOptions.DEFAULT, StartOverrides.NOTHING, () -> {}, progress))
+    assertThatThrownBy(() ->
+            another.start(VM, StartOptions.DEFAULT, StartOverrides.NOTHING, () -> {}, progress))
         .hasMessageContaining("lock");
     assertThat(log).isEmpty();
     another
@@ -372,14 +367,13 @@ class RunningGuestTest {
 
     GuestStart real = wiring.lifecycle.guestStart;
     await().until(() -> wiring.runtime.processes.find(VM).isEmpty());
-    assertThatThrownBy(
-            () ->
-                real.start(
-                    VM,
-                    new StartOptions(false, true, false),
-                    StartOverrides.NOTHING,
-                    () -> {},
-                    progress))
+    assertThatThrownBy(() ->
+            real.start(
+                VM,
+                new StartOptions(false, true, false),
+                StartOverrides.NOTHING,
+                () -> {},
+                progress))
         .as("a process of this node holds it: it is alive")
         .hasMessageContaining("lock");
   }
@@ -452,9 +446,8 @@ class RunningGuestTest {
           assertThat(dir.resolve("run/qemu-server/100.swtpm.pid")).exists();
           throw new Refused("not any more");
         };
-    assertThatThrownBy(
-            () ->
-                start.start(VM, StartOptions.DEFAULT, StartOverrides.NOTHING, no, Progress.SILENT))
+    assertThatThrownBy(() ->
+            start.start(VM, StartOptions.DEFAULT, StartOverrides.NOTHING, no, Progress.SILENT))
         .hasMessage("not any more");
     assertThat(dir.resolve("run/qemu-server")).isEmptyDirectory();
   }
@@ -468,11 +461,8 @@ class RunningGuestTest {
     guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     assertThat(monitor("qemu-io forgetful-virtio0 \"write -P 7 0 64k\"")).doesNotContain("rror");
     assertThat(monitor("qemu-io forgetful-virtio0 \"read -P 7 0 64k\"")).doesNotContain("rror");
-    assertThatThrownBy(
-            () ->
-                guests
-                    .disks()
-                    .resize(VM, "virtio0", "+1M", Optional.empty(), false, Progress.SILENT))
+    assertThatThrownBy(() ->
+            guests.disks().resize(VM, "virtio0", "+1M", Optional.empty(), false, Progress.SILENT))
         .hasMessage("virtio0 has snapshot=1, and the VM is running: shut it down to resize it");
     guests.driver().stop(VM, false, Progress.SILENT);
     assertThat(Files.readAllBytes(dir.resolve("store/images/100/vm-100-disk-0.raw")))
@@ -624,9 +614,8 @@ class RunningGuestTest {
   @Test
   void theFirmwareIgnoresThePowerButtonAndThatIsSaid() throws Exception {
     guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
-    assertThatThrownBy(
-            () ->
-                guests.driver().shutdown(VM, Duration.ofMillis(300), false, false, Progress.SILENT))
+    assertThatThrownBy(() ->
+            guests.driver().shutdown(VM, Duration.ofMillis(300), false, false, Progress.SILENT))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("did not shut down within");
     assertThat(guests.driver().status(VM).word()).isEqualTo("running");
@@ -711,15 +700,13 @@ class RunningGuestTest {
     try (SocketChannel other = SocketChannel.open(StandardProtocolFamily.UNIX)) {
       other.connect(UnixDomainSocketAddress.of(agent));
       await()
-          .untilAsserted(
-              () ->
-                  assertThatThrownBy(() -> guests.agents().ping(VM, wait))
-                      .isInstanceOf(AgentChannel.Busy.class));
+          .untilAsserted(() ->
+              assertThatThrownBy(() -> guests.agents().ping(VM, wait))
+                  .isInstanceOf(AgentChannel.Busy.class));
     }
     await()
-        .untilAsserted(
-            () ->
-                assertThatThrownBy(() -> guests.agents().ping(VM, wait))
-                    .isNotInstanceOf(AgentChannel.Busy.class));
+        .untilAsserted(() ->
+            assertThatThrownBy(() -> guests.agents().ping(VM, wait))
+                .isNotInstanceOf(AgentChannel.Busy.class));
   }
 }

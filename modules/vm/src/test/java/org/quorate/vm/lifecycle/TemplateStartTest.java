@@ -40,11 +40,10 @@ class TemplateStartTest {
   }
 
   private void assertRefused(String message) {
-    assertThatThrownBy(
-            () ->
-                node.guests
-                    .driver()
-                    .start(VM, StartOptions.DEFAULT.withIgnoreLock(true), Progress.SILENT))
+    assertThatThrownBy(() ->
+            node.guests
+                .driver()
+                .start(VM, StartOptions.DEFAULT.withIgnoreLock(true), Progress.SILENT))
         .hasMessageContaining(message);
   }
 

@@ -112,12 +112,11 @@ class PauseTrackerTest implements PauseTracker.Listener {
     start(WRITER, Map.of());
     await()
         .atMost(LIMIT)
-        .untilAsserted(
-            () -> {
-              assertThat(polled()).as("not paused").isEmpty();
-              assertThat(node.guests.driver().list().getFirst().run().orElseThrow().disks())
-                  .hasValueSatisfying(disks -> assertThat(disks.writtenBytes()).isPositive());
-            });
+        .untilAsserted(() -> {
+          assertThat(polled()).as("not paused").isEmpty();
+          assertThat(node.guests.driver().list().getFirst().run().orElseThrow().disks())
+              .hasValueSatisfying(disks -> assertThat(disks.writtenBytes()).isPositive());
+        });
   }
 
   @Test
@@ -200,13 +199,12 @@ class PauseTrackerTest implements PauseTracker.Listener {
   void aSyncYieldsSoThatTheGuestResumes() throws Exception {
     pausedByAFailedWrite();
     FutureTask<Boolean> sync =
-        new FutureTask<>(
-            () -> {
-              try (var held = node.guests.locks().takeToSync(VM, LIMIT)) {
-                await().atMost(LIMIT).until(() -> node.runtime().lockWaiters.isWanted(VM));
-                return true;
-              }
-            });
+        new FutureTask<>(() -> {
+          try (var held = node.guests.locks().takeToSync(VM, LIMIT)) {
+            await().atMost(LIMIT).until(() -> node.runtime().lockWaiters.isWanted(VM));
+            return true;
+          }
+        });
     Thread.ofPlatform().start(sync);
     await().atMost(LIMIT).until(() -> node.guests.locks().holder(VM).isPresent());
     awaitState("");
@@ -220,17 +218,16 @@ class PauseTrackerTest implements PauseTracker.Listener {
     Duration overARetry = Duration.ofSeconds(13);
     await().during(Duration.ofSeconds(2)).atMost(LIMIT).until(() -> polled().equals("io-error"));
     FutureTask<Boolean> sync =
-        new FutureTask<>(
-            () -> {
-              try (var held = node.guests.locks().takeToSync(VM, LIMIT)) {
-                await()
-                    .during(overARetry)
-                    .atMost(overARetry.plus(LIMIT))
-                    .failFast(() -> node.runtime().lockWaiters.isWanted(VM))
-                    .until(() -> held != null);
-                return true;
-              }
-            });
+        new FutureTask<>(() -> {
+          try (var held = node.guests.locks().takeToSync(VM, LIMIT)) {
+            await()
+                .during(overARetry)
+                .atMost(overARetry.plus(LIMIT))
+                .failFast(() -> node.runtime().lockWaiters.isWanted(VM))
+                .until(() -> held != null);
+            return true;
+          }
+        });
     Thread.ofPlatform().start(sync);
     await()
         .atMost(overARetry.plus(LIMIT))
@@ -259,10 +256,9 @@ class PauseTrackerTest implements PauseTracker.Listener {
         .runtime
         .processes
         .blocks(VM)
-        .whilePaused(
-            () -> {
-              var unused = node.guests.pauses().poll(this);
-            });
+        .whilePaused(() -> {
+          var unused = node.guests.pauses().poll(this);
+        });
     assertThat(asked()).isEqualTo("io-error");
     awaitState("");
   }
@@ -302,14 +298,13 @@ class PauseTrackerTest implements PauseTracker.Listener {
     Path hidden = dir.resolve("hidden");
     await("a poll that needs no new connection")
         .atMost(LIMIT)
-        .until(
-            () -> {
-              assertThat(polled()).isEmpty();
-              Files.move(monitor, hidden);
-              boolean known = polled().isEmpty() && writtenBytes().isPresent();
-              Files.move(hidden, monitor);
-              return known;
-            });
+        .until(() -> {
+          assertThat(polled()).isEmpty();
+          Files.move(monitor, hidden);
+          boolean known = polled().isEmpty() && writtenBytes().isPresent();
+          Files.move(hidden, monitor);
+          return known;
+        });
     Path output = dir.resolve("run/qemu-server/100.stderr");
     assertThat(polled()).isEmpty();
     Files.writeString(output, "noise\n".repeat(20_000));

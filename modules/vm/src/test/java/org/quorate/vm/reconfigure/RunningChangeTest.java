@@ -471,13 +471,12 @@ class RunningChangeTest {
     var reporter = new PauseReporter(told::add, told::add);
     await()
         .atMost(LIMIT)
-        .until(
-            () -> {
-              guests.devices().settle(VM);
-              var unused = guests.pauses().poll(reporter);
-              guests.devices().check(VM);
-              return guests.devices().nextRound().isEmpty();
-            });
+        .until(() -> {
+          guests.devices().settle(VM);
+          var unused = guests.pauses().poll(reporter);
+          guests.devices().check(VM);
+          return guests.devices().nextRound().isEmpty();
+        });
     assertThat(dueInAMinute()).as("without a version").isOne();
     for (int version = 1; version <= 2; version++) {
       Files.writeString(
@@ -526,11 +525,10 @@ class RunningChangeTest {
     assertThat(lock).as("created by whoever takes the lock").doesNotExist();
     await()
         .atMost(LIMIT)
-        .until(
-            () -> {
-              journal.recoverNow(DeviceReconciler.KIND);
-              return journal.list(DeviceReconciler.KIND).isEmpty();
-            });
+        .until(() -> {
+          journal.recoverNow(DeviceReconciler.KIND);
+          return journal.list(DeviceReconciler.KIND).isEmpty();
+        });
   }
 
   @Test

@@ -194,13 +194,11 @@ class OrphanedAllocationsTest {
       preallocate();
     }
     try (NewDisks made = wiring.volumes.newDisksFactory.of(NEW)) {
-      assertThatThrownBy(
-              () ->
-                  made.create(
-                      claim -> {
-                        claim.claim(DISK);
-                        throw new IOException("timed out");
-                      }))
+      assertThatThrownBy(() ->
+              made.create(claim -> {
+                claim.claim(DISK);
+                throw new IOException("timed out");
+              }))
           .hasMessage("timed out");
       made.undo();
     }

@@ -99,11 +99,10 @@ class GuestFreezeTest {
   void aTaskCancelledWhileItWaitsForTheFreezeThaws() throws Exception {
     agent.freezeGate = new CountDownLatch(1);
     var task =
-        new FutureTask<>(
-            () -> {
-              frozenFor(PATIENCE, () -> log.line("work"));
-              return true;
-            });
+        new FutureTask<>(() -> {
+          frozenFor(PATIENCE, () -> log.line("work"));
+          return true;
+        });
     Thread thread = Thread.ofVirtual().start(task);
     await().atMost(PATIENCE).until(() -> agent.commands.contains("freeze"));
     assertThat(marker).as("written before the freeze").exists();
@@ -148,10 +147,8 @@ class GuestFreezeTest {
     var blocks = node.runtime().processes.blocks(VM);
     await()
         .atMost(PATIENCE)
-        .until(
-            () ->
-                !agent.frozen
-                    && blocks.execute("query-status", Map.of()).path("running").asBoolean());
+        .until(() ->
+            !agent.frozen && blocks.execute("query-status", Map.of()).path("running").asBoolean());
   }
 
   @ParameterizedTest

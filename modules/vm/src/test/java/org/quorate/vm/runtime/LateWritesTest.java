@@ -173,11 +173,10 @@ class LateWritesTest {
     String name = "late-" + Path.of(loop).getFileName();
     String table = "0 2048 multipath 1 queue_if_no_path 0 1 1 round-robin 0 1 1 " + loop + " 1";
     sh("dmsetup create " + name + " --table '" + table + "'; udevadm settle");
-    undo.push(
-        () ->
-            sh(
-                "dmsetup message %s 0 reinstate_path %s; dmsetup remove --retry %1$s; losetup -d %2$s"
-                    .formatted(name, loop)));
+    undo.push(() ->
+        sh(
+            "dmsetup message %s 0 reinstate_path %s; dmsetup remove --retry %1$s; losetup -d %2$s"
+                .formatted(name, loop)));
     return new Vm("multipath", mode, Path.of("/dev/mapper", name), image);
   }
 
@@ -202,20 +201,18 @@ class LateWritesTest {
     for (Vm vm : vms) {
       vm.kill();
       failovers.add(
-          new FutureTask<>(
-              () -> {
-                assertThat(vm.pending(LIMIT)).as(vm.name).isEmpty();
-                vm.overwrite(1);
-                return null;
-              }));
+          new FutureTask<>(() -> {
+            assertThat(vm.pending(LIMIT)).as(vm.name).isEmpty();
+            vm.overwrite(1);
+            return null;
+          }));
       Thread.ofVirtual().start(failovers.getLast());
     }
     Thread.sleep(OUTAGE);
     await()
         .atMost(LIMIT)
-        .until(
-            () ->
-                vms.stream().allMatch(vm -> !vm.name.endsWith(" none io_uring") || vm.hasExited()));
+        .until(() ->
+            vms.stream().allMatch(vm -> !vm.name.endsWith(" none io_uring") || vm.hasExited()));
     List<Vm> exited = vms.stream().filter(Vm::hasExited).toList();
     for (Vm vm : exited) {
       vm.overwrite(0);

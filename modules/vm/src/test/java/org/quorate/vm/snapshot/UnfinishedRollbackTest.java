@@ -228,11 +228,10 @@ class UnfinishedRollbackTest {
   void neitherUnlockingNorSkippingTheLockStartsAMix() throws Exception {
     guest(QCOW2);
     killedHalfWay();
-    assertThatThrownBy(
-            () ->
-                node.guests
-                    .driver()
-                    .start(VM, StartOptions.DEFAULT.withIgnoreLock(true), Progress.SILENT))
+    assertThatThrownBy(() ->
+            node.guests
+                .driver()
+                .start(VM, StartOptions.DEFAULT.withIgnoreLock(true), Progress.SILENT))
         .hasMessageContaining("may be a mix");
     unlock();
     assertThatThrownBy(() -> node.guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT))

@@ -91,22 +91,20 @@ class ProtectedDisksTest {
     change(Map.of("protection", "1"), false);
     Disks disks = node.guests.disks();
     assertRefused(() -> node.guests.driver().destroy(VM, true, true, Progress.SILENT));
-    assertRefused(
-        () ->
-            disks.move(
-                VM,
-                "scsi0",
-                new StorageId("other"),
-                Optional.empty(),
-                true,
-                Optional.empty(),
-                Progress.SILENT));
-    assertRefused(
-        () ->
-            disks.give(
-                new DriveSlot(VM, "scsi0", Optional.empty()),
-                new DriveSlot(taker, "scsi0", Optional.empty()),
-                Progress.SILENT));
+    assertRefused(() ->
+        disks.move(
+            VM,
+            "scsi0",
+            new StorageId("other"),
+            Optional.empty(),
+            true,
+            Optional.empty(),
+            Progress.SILENT));
+    assertRefused(() ->
+        disks.give(
+            new DriveSlot(VM, "scsi0", Optional.empty()),
+            new DriveSlot(taker, "scsi0", Optional.empty()),
+            Progress.SILENT));
     assertRefused(() -> node.wiring().runtime.storages.requireFreeable(unreferenced));
     change(Map.of("protection", "0"), false);
     node.wiring().runtime.storages.requireFreeable(unreferenced);

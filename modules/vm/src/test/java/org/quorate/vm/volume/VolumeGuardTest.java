@@ -275,11 +275,10 @@ class VolumeGuardTest {
             .runtime
             .storages
             .link(VolumeId.parse("alias:100/base-100-disk-0.raw"), OTHER, NameClaim.ANY);
-    assertThatThrownBy(
-            () ->
-                node.guests
-                    .disks()
-                    .resize(VM, "scsi0", "+1M", Optional.empty(), false, Progress.SILENT))
+    assertThatThrownBy(() ->
+            node.guests
+                .disks()
+                .resize(VM, "scsi0", "+1M", Optional.empty(), false, Progress.SILENT))
         .hasMessageContaining("in use by linked clones");
   }
 
@@ -333,11 +332,8 @@ class VolumeGuardTest {
             + "lvm: group\n\tvgname group\n\t"
             + base);
 
-    assertThatThrownBy(
-            () ->
-                node.guests
-                    .changes()
-                    .set(VM, ConfigChange.set(Map.of("scsi1", lun)), Progress.SILENT))
+    assertThatThrownBy(() ->
+            node.guests.changes().set(VM, ConfigChange.set(Map.of("scsi1", lun)), Progress.SILENT))
         .hasMessageContaining(why);
     if (!base.isEmpty()) {
       append(node.file(OTHER), "scsi1: " + lun);

@@ -122,15 +122,14 @@ public final class ApiBench {
   private void changes(ApiNode node) {
     node.client("changes", seconds, Integer.toString(ApiNode.PORT))
         .result()
-        .forEach(
-            measure ->
-                say(
-                    "%s",
-                    row(
-                        measure.what().equals("replace")
-                            ? "a file replaced in /etc/pve"
-                            : measure.what(),
-                        measure)));
+        .forEach(measure ->
+            say(
+                "%s",
+                row(
+                    measure.what().equals("replace")
+                        ? "a file replaced in /etc/pve"
+                        : measure.what(),
+                    measure)));
   }
 
   private void refusals(ApiNode node) throws IOException {

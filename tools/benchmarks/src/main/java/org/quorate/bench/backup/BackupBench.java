@@ -147,16 +147,15 @@ public final class BackupBench {
       throws IOException, InterruptedException {
     say("%nLive restore");
     FutureTask<String> restore =
-        new FutureTask<>(
-            () ->
-                node.run(
-                    "qmrestore",
-                    "ds:backup/" + backup,
-                    "" + RESTORED,
-                    "--storage",
-                    "disks",
-                    "--live-restore",
-                    "1"));
+        new FutureTask<>(() ->
+            node.run(
+                "qmrestore",
+                "ds:backup/" + backup,
+                "" + RESTORED,
+                "--storage",
+                "disks",
+                "--live-restore",
+                "1"));
     long began = System.nanoTime();
     Thread.ofVirtual().start(restore);
     while (!restore.isDone() && !executes(RESTORED)) {

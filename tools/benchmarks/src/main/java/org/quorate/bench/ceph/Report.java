@@ -71,13 +71,12 @@ final class Report {
                 title, seconds(median), seconds(sorted[0]), seconds(sorted[sorted.length - 1]));
     Stream<String> compared =
         peers.stream()
-            .map(
-                peer ->
-                    String.format(
-                        Locale.ROOT,
-                        "Ceph alone: %s s; ratio %.2f",
-                        seconds(time.applyAsLong(peer)),
-                        (double) median / time.applyAsLong(peer)));
+            .map(peer ->
+                String.format(
+                    Locale.ROOT,
+                    "Ceph alone: %s s; ratio %.2f",
+                    seconds(time.applyAsLong(peer)),
+                    (double) median / time.applyAsLong(peer)));
     String target =
         "target %d s: %s".formatted(targetMs / 1000, median <= targetMs ? "met" : "missed");
     return Stream.of(Stream.of(own), compared, Stream.of(target))

@@ -114,11 +114,10 @@ final class BareMigrations {
       LabNode away = nodes.get(1 + vmid % (nodes.size() - 1));
       LabNode from = atHome ? nodes.getFirst() : away;
       LabNode to = atHome ? away : nodes.getFirst();
-      moves.add(
-          () -> {
-            move(vmid, from, sourceFiles, to);
-            return vmid;
-          });
+      moves.add(() -> {
+        move(vmid, from, sourceFiles, to);
+        return vmid;
+      });
     }
     try (ExecutorService workers = Executors.newFixedThreadPool(atOnce)) {
       for (Future<Integer> move : workers.invokeAll(moves)) {

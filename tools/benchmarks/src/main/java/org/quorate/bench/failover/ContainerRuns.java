@@ -121,13 +121,12 @@ final class ContainerRuns {
   private void listings(LabNode node) {
     String files =
         IntStream.range(0, LISTED)
-            .mapToObj(
-                i ->
-                    """
-                    printf 'hostname: c\\nmemory: 64\\nrootfs: shared:%1$d/vm-%1$d-disk-0.raw,size=1G\\n' >lxc/%1$d.conf
-                    printf 'name: v\\nmemory: 64\\nscsi0: shared:%2$d/vm-%2$d-disk-0.raw,size=1G\\n' >qemu-server/%2$d.conf
-                    """
-                        .formatted(1000 + i, 2000 + i))
+            .mapToObj(i ->
+                """
+                printf 'hostname: c\\nmemory: 64\\nrootfs: shared:%1$d/vm-%1$d-disk-0.raw,size=1G\\n' >lxc/%1$d.conf
+                printf 'name: v\\nmemory: 64\\nscsi0: shared:%2$d/vm-%2$d-disk-0.raw,size=1G\\n' >qemu-server/%2$d.conf
+                """
+                    .formatted(1000 + i, 2000 + i))
             .collect(Collectors.joining("", "cd /etc/pve/local\n", ""));
     bash(node, files);
     Waiting.pause(CALM);

@@ -113,22 +113,20 @@ public final class FailoverBench {
     String text =
         Pattern.compile("config_version: ([0-9]+)")
             .matcher(others)
-            .replaceFirst(
-                version ->
-                    "config_version: %d\n  token: %d\n  token_coefficient: 0"
-                        .formatted(Long.parseLong(version.group(1)) + 1, tokenMs));
+            .replaceFirst(version ->
+                "config_version: %d\n  token: %d\n  token_coefficient: 0"
+                    .formatted(Long.parseLong(version.group(1)) + 1, tokenMs));
     var written = shell.command(first, "tee", file + ".new").reading(text).check();
     var placed = shell.command(first, "mv", file + ".new", file).check();
     for (LabNode node : plan.nodes()) {
       new Waiting("the new token", paths.logs(node).toString(), Duration.ofSeconds(30))
-          .until(
-              () ->
-                  shell
-                      .command(node, "corosync-cmapctl", "-g", "runtime.config.totem.token")
-                      .run()
-                      .out()
-                      .strip()
-                      .endsWith("= " + tokenMs));
+          .until(() ->
+              shell
+                  .command(node, "corosync-cmapctl", "-g", "runtime.config.totem.token")
+                  .run()
+                  .out()
+                  .strip()
+                  .endsWith("= " + tokenMs));
     }
   }
 

@@ -188,9 +188,8 @@ final class PacemakerRuns {
   private void rejoin(LabNode node) {
     var on = new SupervisorClient(paths).power(Operation.ON, node);
     waiting(node.name() + " to boot")
-        .until(
-            () ->
-                shell.on(node) && shell.command(node, "test", "-e", "/run/lab/started").run().ok());
+        .until(() ->
+            shell.on(node) && shell.command(node, "test", "-e", "/run/lab/started").run().ok());
     stopQuorate(List.of(node));
     startPacemaker(node);
   }
@@ -200,31 +199,27 @@ final class PacemakerRuns {
     Pattern coordinator = Pattern.compile("<current_dc present=\"true\"[^>]* name=\"([^\"]+)\"");
     LabNode first = plan.nodes().getFirst();
     return waiting("Pacemaker to be idle on all nodes")
-        .forValue(
-            () -> {
-              String status = shell.command(first, "crm_mon", "--output-as=xml").run().out();
-              boolean online =
-                  plan.nodes().stream()
-                      .allMatch(
-                          node ->
-                              Pattern.compile(
-                                      "<node name=\"" + node.name() + "\"[^>]* online=\"true\"")
-                                  .matcher(status)
-                                  .find());
-              return coordinator
-                  .matcher(status)
-                  .results()
-                  .map(found -> found.group(1))
-                  .findFirst()
-                  .filter(
-                      name ->
-                          online
-                              && shell
-                                  .command(first, "crmadmin", "--status", name)
-                                  .run()
-                                  .out()
-                                  .contains("S_IDLE"));
-            });
+        .forValue(() -> {
+          String status = shell.command(first, "crm_mon", "--output-as=xml").run().out();
+          boolean online =
+              plan.nodes().stream()
+                  .allMatch(node ->
+                      Pattern.compile("<node name=\"" + node.name() + "\"[^>]* online=\"true\"")
+                          .matcher(status)
+                          .find());
+          return coordinator
+              .matcher(status)
+              .results()
+              .map(found -> found.group(1))
+              .findFirst()
+              .filter(name ->
+                  online
+                      && shell
+                          .command(first, "crmadmin", "--status", name)
+                          .run()
+                          .out()
+                          .contains("S_IDLE"));
+        });
   }
 
   private LabNode awaitGuest(List<LabNode> nodes) {

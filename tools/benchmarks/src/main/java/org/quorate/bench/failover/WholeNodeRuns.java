@@ -159,10 +159,8 @@ final class WholeNodeRuns {
   private void awaitStarts(List<LabNode> nodes, long sinceMs) {
     List<NodeFiles> files = nodes.stream().map(node -> NodeFiles.of(paths, node)).toList();
     new Waiting("the start of all guests", paths.logs(nodes.getFirst()).toString(), LIMIT)
-        .until(
-            () ->
-                files.stream().mapToLong(node -> starts(node, sinceMs / 1000)).sum()
-                    >= guests.size());
+        .until(() ->
+            files.stream().mapToLong(node -> starts(node, sinceMs / 1000)).sum() >= guests.size());
   }
 
   private static long starts(NodeFiles node, long sinceSeconds) {

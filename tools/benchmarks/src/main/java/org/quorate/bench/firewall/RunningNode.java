@@ -66,10 +66,9 @@ final class RunningNode implements FirewallCluster, AutoCloseable {
   void open(int port) throws IOException, InterruptedException {
     write("firewall/100.fw", GuestFiles.text(VmId.MIN, port));
     firewall.changed("firewall/100.fw");
-    await(
-        rules ->
-            rules.guests().stream()
-                .anyMatch(guest -> guest.rules().getLast().origin().text().endsWith(" " + port)));
+    await(rules ->
+        rules.guests().stream()
+            .anyMatch(guest -> guest.rules().getLast().origin().text().endsWith(" " + port)));
   }
 
   private void await(Predicate<NodeRules> wanted) throws InterruptedException {

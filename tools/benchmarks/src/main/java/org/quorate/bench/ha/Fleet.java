@@ -95,22 +95,20 @@ final class Fleet {
     Map<NodeName, Map<String, JobResult>> results = new HashMap<>();
     status
         .services()
-        .forEach(
-            (sid, record) ->
-                results
-                    .computeIfAbsent(record.node(), same -> new HashMap<>())
-                    .put(record.uid(), new JobResult(sid, record.state(), ExitCode.SUCCESS)));
+        .forEach((sid, record) ->
+            results
+                .computeIfAbsent(record.node(), same -> new HashMap<>())
+                .put(record.uid(), new JobResult(sid, record.state(), ExitCode.SUCCESS)));
     Map<NodeName, LrmStatus> statuses = new TreeMap<>();
-    nodes.forEach(
-        node ->
-            statuses.put(
-                node,
-                new LrmStatus(
-                    LrmState.ACTIVE,
-                    LrmMode.ACTIVE,
-                    1_700_000_000L,
-                    results.getOrDefault(node, Map.of()),
-                    Map.of())));
+    nodes.forEach(node ->
+        statuses.put(
+            node,
+            new LrmStatus(
+                LrmState.ACTIVE,
+                LrmMode.ACTIVE,
+                1_700_000_000L,
+                results.getOrDefault(node, Map.of()),
+                Map.of())));
     return statuses;
   }
 

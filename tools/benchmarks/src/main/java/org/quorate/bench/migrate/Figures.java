@@ -35,11 +35,10 @@ record Figures(String mover, double totalMs, double silenceMs) {
   List<String> againstFastest(List<Figures> peers) {
     return peers.stream()
         .min(Comparator.comparingDouble(Figures::totalMs))
-        .map(
-            peer ->
-                List.of(
-                    compared("total", Figures::totalMs, peer, 0),
-                    compared("silence", Figures::silenceMs, peer, SILENCE_MORE_MAX_MS)))
+        .map(peer ->
+            List.of(
+                compared("total", Figures::totalMs, peer, 0),
+                compared("silence", Figures::silenceMs, peer, SILENCE_MORE_MAX_MS)))
         .orElse(List.of());
   }
 
@@ -77,16 +76,15 @@ record Figures(String mover, double totalMs, double silenceMs) {
   String row(Optional<Figures> limit) {
     String own = String.format(Locale.ROOT, "  %-16s %7.0f ms", mover, totalMs);
     return limit
-        .map(
-            least ->
-                String.format(
-                    Locale.ROOT,
-                    "%s  %+7.0f ms  x%-5.1f %7.0f ms  %+6.0f ms",
-                    own,
-                    totalMs - least.totalMs,
-                    totalMs / least.totalMs,
-                    silenceMs,
-                    silenceMs - least.silenceMs))
+        .map(least ->
+            String.format(
+                Locale.ROOT,
+                "%s  %+7.0f ms  x%-5.1f %7.0f ms  %+6.0f ms",
+                own,
+                totalMs - least.totalMs,
+                totalMs / least.totalMs,
+                silenceMs,
+                silenceMs - least.silenceMs))
         .orElseGet(() -> String.format(Locale.ROOT, "%s  %28.0f ms", own, silenceMs));
   }
 }

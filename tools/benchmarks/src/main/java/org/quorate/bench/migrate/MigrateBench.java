@@ -106,11 +106,8 @@ public final class MigrateBench {
     NodeShell shell = new NodeShell(paths);
     // When Corosync counts the second vote, it has no quorum for a moment.
     new Waiting("both nodes' votes", "pvecm status", VOTES_LIMIT)
-        .until(
-            () ->
-                VOTES
-                    .matcher(shell.command(nodes.getFirst(), "pvecm", "status").run().out())
-                    .find());
+        .until(() ->
+            VOTES.matcher(shell.command(nodes.getFirst(), "pvecm", "status").run().out()).find());
     if (!selection.targetsOnly()) {
       say("");
       say(

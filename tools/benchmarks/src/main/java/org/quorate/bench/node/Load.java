@@ -58,16 +58,15 @@ final class Load {
       threads.add(
           Thread.ofPlatform()
               .name(what + "-" + i)
-              .start(
-                  () -> {
-                    try (Operation operation = factory.of(number)) {
-                      ready.countDown();
-                      go.await();
-                      loop(writer, operation, System.nanoTime() + duration.toNanos());
-                    } catch (InterruptedException stop) {
-                      Thread.currentThread().interrupt();
-                    }
-                  }));
+              .start(() -> {
+                try (Operation operation = factory.of(number)) {
+                  ready.countDown();
+                  go.await();
+                  loop(writer, operation, System.nanoTime() + duration.toNanos());
+                } catch (InterruptedException stop) {
+                  Thread.currentThread().interrupt();
+                }
+              }));
     }
     ready.await();
     long start = System.nanoTime();

@@ -147,16 +147,15 @@ public final class NodeProgram {
       ready();
       Thread corosync =
           Thread.ofPlatform()
-              .start(
-                  () -> {
-                    try {
-                      say(
-                          Load.run("multicast", 1, duration, w -> new Paced(echo.writer(BYTES)))
-                              .measure());
-                    } catch (InterruptedException stop) {
-                      Thread.currentThread().interrupt();
-                    }
-                  });
+              .start(() -> {
+                try {
+                  say(
+                      Load.run("multicast", 1, duration, w -> new Paced(echo.writer(BYTES)))
+                          .measure());
+                } catch (InterruptedException stop) {
+                  Thread.currentThread().interrupt();
+                }
+              });
       say(Load.run("write", 1, duration, w -> new Paced(files.writeInPlace(w, 1))).measure());
       corosync.join();
     }

@@ -75,13 +75,12 @@ final class FullNode implements AutoCloseable {
   /** Returns when quorate-api serves requests. */
   void awaitApi() {
     new Waiting("quorate-api to listen", state.toString(), LIMIT)
-        .until(
-            () -> {
-              if (!init.isAlive()) {
-                throw new LabFailure("Cannot start the node's guests: " + endOfLog("init"));
-              }
-              return log("quorate-api").contains("listening on port");
-            });
+        .until(() -> {
+          if (!init.isAlive()) {
+            throw new LabFailure("Cannot start the node's guests: " + endOfLog("init"));
+          }
+          return log("quorate-api").contains("listening on port");
+        });
   }
 
   /** The process ID of {@code quorate-api} or {@code quorate-ha}, as the host sees it. */

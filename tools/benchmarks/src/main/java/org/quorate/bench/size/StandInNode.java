@@ -148,12 +148,11 @@ final class StandInNode implements AutoCloseable {
     orders
         .get()
         .services()
-        .forEach(
-            (sid, service) -> {
-              if (service.node().equals(name)) {
-                results.put(service.uid(), new JobResult(sid, service.state(), ExitCode.SUCCESS));
-              }
-            });
+        .forEach((sid, service) -> {
+          if (service.node().equals(name)) {
+            results.put(service.uid(), new JobResult(sid, service.state(), ExitCode.SUCCESS));
+          }
+        });
     if (!reported.equals(Optional.of(results))) {
       LrmStatus status =
           new LrmStatus(

@@ -78,11 +78,10 @@ final class OtherNode implements ClusterPeers, ReplicaHost {
   @Override
   public void keep(VmId guest, SyncPoint point) throws IOException {
     var kept =
-        called(
-            () -> {
-              guests.migration.replicating.replication.keep(guest, point);
-              return true;
-            });
+        called(() -> {
+          guests.migration.replicating.replication.keep(guest, point);
+          return true;
+        });
   }
 
   @Override
@@ -93,11 +92,10 @@ final class OtherNode implements ClusterPeers, ReplicaHost {
   @Override
   public void remove(VmId guest) throws IOException {
     var removed =
-        called(
-            () -> {
-              guests.migration.replicating.replication.removeHere(guest);
-              return true;
-            });
+        called(() -> {
+          guests.migration.replicating.replication.removeHere(guest);
+          return true;
+        });
   }
 
   @Override

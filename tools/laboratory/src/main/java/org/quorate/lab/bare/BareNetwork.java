@@ -140,16 +140,15 @@ public final class BareNetwork {
 
   private void apply() {
     StringBuilder rules = new StringBuilder();
-    cuts.forEach(
-        (port, direction) -> {
-          String name = port(port.node(), port.link());
-          if (direction != Direction.TO_NODE) {
-            rules.append("    iifname \"").append(name).append("\" counter drop\n");
-          }
-          if (direction != Direction.FROM_NODE) {
-            rules.append("    oifname \"").append(name).append("\" counter drop\n");
-          }
-        });
+    cuts.forEach((port, direction) -> {
+      String name = port(port.node(), port.link());
+      if (direction != Direction.TO_NODE) {
+        rules.append("    iifname \"").append(name).append("\" counter drop\n");
+      }
+      if (direction != Direction.FROM_NODE) {
+        rules.append("    oifname \"").append(name).append("\" counter drop\n");
+      }
+    });
     String script =
         """
         table bridge bare

@@ -19,27 +19,27 @@ final class BmcFiles {
             .toString()
             .replace("-", "");
     return """
-        name "%s-bmc"
-        set_working_mc 0x20
-        startlan 1
-          addr %s %d
-          priv_limit admin
-          allowed_auths_admin none md2 md5 straight
-          guid %s
-        endlan
-        user 1 false "" "" user 10 none md2 md5 straight
-        user 2 true "%s" "%s" admin 10 none md2 md5 straight
-        chassis_control "./chassis"
-        """
+    name "%s-bmc"
+    set_working_mc 0x20
+    startlan 1
+      addr %s %d
+      priv_limit admin
+      allowed_auths_admin none md2 md5 straight
+      guid %s
+    endlan
+    user 1 false "" "" user 10 none md2 md5 straight
+    user 2 true "%s" "%s" admin 10 none md2 md5 straight
+    chassis_control "./chassis"
+    """
         .formatted(node.name(), node.bmcAddress(), IPMI_PORT, guid, USER, password);
   }
 
   /** The file for {@code ipmi_sim -f}: one management controller. */
   static String emulator() {
     return """
-        mc_setbmc 0x20
-        mc_add 0x20 0 no-device-sdrs 0x23 9 8 0x9f 0x1291 0xf02 persist_sdr
-        mc_enable 0x20
-        """;
+    mc_setbmc 0x20
+    mc_add 0x20 0 no-device-sdrs 0x23 9 8 0x9f 0x1291 0xf02 persist_sdr
+    mc_enable 0x20
+    """;
   }
 }

@@ -101,11 +101,10 @@ public final class LabCeph {
 
   private void await(String what, BooleanSupplier reached) {
     new Waiting(what, paths.disk(plan.nodes().getFirst()) + "/var/log/ceph", LIMIT)
-        .until(
-            () -> {
-              Waiting.pause(BETWEEN_LOOKS);
-              return reached.getAsBoolean();
-            });
+        .until(() -> {
+          Waiting.pause(BETWEEN_LOOKS);
+          return reached.getAsBoolean();
+        });
   }
 
   private boolean isHealthy(JsonNode status) {

@@ -175,11 +175,10 @@ public final class Formation {
 
   private void waitForQuorum(LabNode node) {
     new Waiting("the quorum of " + node.name(), paths.logs(node).toString(), READY_LIMIT)
-        .until(
-            () -> {
-              Members members = members(node);
-              return members.quorate() && members.online().contains(node.name());
-            });
+        .until(() -> {
+          Members members = members(node);
+          return members.quorate() && members.online().contains(node.name());
+        });
   }
 
   private void waitForAll() {

@@ -31,11 +31,10 @@ public final class NodeShell {
     ProcessId first =
         ProcessId.read(paths.pid1(node))
             .filter(ProcessId::alive)
-            .orElseThrow(
-                () ->
-                    new LabFailure(
-                        "%s is off: start it with './lab power %s on'."
-                            .formatted(node.name(), node.name())));
+            .orElseThrow(() ->
+                new LabFailure(
+                    "%s is off: start it with './lab power %s on'."
+                        .formatted(node.name(), node.name())));
     List<String> argv = new ArrayList<>(List.of("nsenter", "-t", Long.toString(first.pid())));
     argv.addAll(List.of("--mount", "--uts", "--ipc", "--net", "--pid", "--cgroup", "--"));
     argv.addAll(List.of("env", "-i", "-C", "/root", "HOME=/root", "LANG=C.UTF-8", "PATH=" + PATH));

@@ -37,11 +37,10 @@ final class ConsoleCommand extends LabCommand {
             .map(node -> GuestConsole.socket(node.pid(), vmid))
             .filter(Files::exists)
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new LabFailure(
-                        "Guest %d is not running on any node: see './lab exec node1 -- qm list'."
-                            .formatted(vmid)));
+            .orElseThrow(() ->
+                new LabFailure(
+                    "Guest %d is not running on any node: see './lab exec node1 -- qm list'."
+                        .formatted(vmid)));
     try (GuestConsole console = GuestConsole.open(socket)) {
       Thread.ofPlatform().daemon().start(() -> show(console));
       BufferedReader in =

@@ -111,12 +111,11 @@ public final class HeartbeatContainer {
   /** Waits for a record of another boot than that, and returns the new boot's ID. */
   public String awaitBootAfter(String old) {
     return new Waiting("the heartbeat of container " + VMID, "'./lab logs'", BOOT_LIMIT)
-        .forValue(
-            () ->
-                acknowledged().reversed().stream()
-                    .findFirst()
-                    .map(record -> record.split(" ", -1)[0])
-                    .filter(boot -> !boot.equals(old)));
+        .forValue(() ->
+            acknowledged().reversed().stream()
+                .findFirst()
+                .map(record -> record.split(" ", -1)[0])
+                .filter(boot -> !boot.equals(old)));
   }
 
   /** When the init of that boot began to run, in milliseconds since 1970. */

@@ -167,14 +167,13 @@ public final class HeartbeatGuest {
             "'./lab logs %s quorate-ha' and './lab exec %s -- ha-manager status'"
                 .formatted(node.name(), node.name()),
             BOOT_LIMIT)
-        .forValue(
-            () -> {
-              try {
-                return DiskRecord.read(disk).filter(wanted);
-              } catch (IOException notYet) {
-                return Optional.empty();
-              }
-            });
+        .forValue(() -> {
+          try {
+            return DiskRecord.read(disk).filter(wanted);
+          } catch (IOException notYet) {
+            return Optional.empty();
+          }
+        });
   }
 
   /** The node that runs it now, not a migration target; empty while it is stopped or held. */

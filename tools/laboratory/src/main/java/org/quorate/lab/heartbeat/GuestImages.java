@@ -64,11 +64,10 @@ public final class GuestImages {
       fetch(kernelTree);
       kernel =
           kernel(kernelTree)
-              .orElseThrow(
-                  () ->
-                      new LabFailure(
-                          "The package %s contains no kernel; remove %s and try again."
-                              .formatted(META_PACKAGE, kernelTree)));
+              .orElseThrow(() ->
+                  new LabFailure(
+                      "The package %s contains no kernel; remove %s and try again."
+                          .formatted(META_PACKAGE, kernelTree)));
     }
     Path target = paths.shared().resolve("heartbeat");
     Files.createDirectories(target);

@@ -99,16 +99,15 @@ public final class Checker {
   }
 
   private void tree(String node, Map<String, String> tree) {
-    files.forEach(
-        (file, changes) -> {
-          String content = tree.getOrDefault(file, "");
-          String where = file + " on " + node;
-          if (lists.contains(file)) {
-            list(changes, content, where);
-          } else {
-            register(changes, content, where);
-          }
-        });
+    files.forEach((file, changes) -> {
+      String content = tree.getOrDefault(file, "");
+      String where = file + " on " + node;
+      if (lists.contains(file)) {
+        list(changes, content, where);
+      } else {
+        register(changes, content, where);
+      }
+    });
   }
 
   private void register(Changes changes, String value, String where) {

@@ -34,10 +34,9 @@ public record Verdict(List<Violation> violations, Map<Check, Long> examined) {
   /** One line per property: how often it was exercised and violated. */
   public String text() {
     return examined.entrySet().stream()
-        .map(
-            e ->
-                "  %-62s %,9d examined, %d broken"
-                    .formatted(e.getKey().promise(), e.getValue(), broken(e.getKey())))
+        .map(e ->
+            "  %-62s %,9d examined, %d broken"
+                .formatted(e.getKey().promise(), e.getValue(), broken(e.getKey())))
         .collect(Collectors.joining("\n"));
   }
 

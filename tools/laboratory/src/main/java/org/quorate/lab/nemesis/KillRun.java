@@ -50,9 +50,8 @@ public final class KillRun {
     BarePlan plan = new BarePlan(BareCluster.newDirectory(), product, size, BarePlan.Disk.REAL);
     Pace pace = new Pace(0);
     return new Trial(plan, file, pace, CLIENTS_EACH, seed)
-        .run(
-            (nodes, recorder, workload) ->
-                kills(nodes, recorder, workload, pace, times, new Random(seed)));
+        .run((nodes, recorder, workload) ->
+            kills(nodes, recorder, workload, pace, times, new Random(seed)));
   }
 
   private Trial.Judged kills(

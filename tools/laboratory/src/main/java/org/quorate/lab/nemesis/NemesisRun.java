@@ -60,16 +60,15 @@ public final class NemesisRun {
       throws IOException, InterruptedException {
     BarePlan plan = new BarePlan(BareCluster.newDirectory(), product, size, BarePlan.Disk.SMALL);
     return new Trial(plan, file, new Pace(REST_MILLIS_MAX), CLIENTS_EACH, seed)
-        .run(
-            (nodes, recorder, workload) -> {
-              int faults = hurt(nodes, recorder, duration, new Random(seed));
-              progress.accept("all faults are healed; settling");
-              settle(nodes);
-              workload.end();
-              History history = workload.history(nodes.nodes());
-              recorder.write(history.trees());
-              return new Trial.Judged(Checker.check(history), faults);
-            });
+        .run((nodes, recorder, workload) -> {
+          int faults = hurt(nodes, recorder, duration, new Random(seed));
+          progress.accept("all faults are healed; settling");
+          settle(nodes);
+          workload.end();
+          History history = workload.history(nodes.nodes());
+          recorder.write(history.trees());
+          return new Trial.Judged(Checker.check(history), faults);
+        });
   }
 
   private int hurt(BareCluster nodes, Recorder recorder, Duration duration, Random random) {

@@ -11,20 +11,20 @@ final class CutRules {
   static String script(Collection<Cut> cuts) {
     String rules = cuts.stream().map(CutRules::drops).collect(Collectors.joining());
     return """
-        table bridge lab
-        delete table bridge lab
-        table bridge lab {
-          chain cut {
-            type filter hook forward priority 0; policy accept;
-        %s  }
-          chain cut_input {
-            type filter hook input priority 0; policy accept;
-        %s  }
-          chain cut_output {
-            type filter hook output priority 0; policy accept;
-        %s  }
-        }
-        """
+    table bridge lab
+    delete table bridge lab
+    table bridge lab {
+      chain cut {
+        type filter hook forward priority 0; policy accept;
+    %s  }
+      chain cut_input {
+        type filter hook input priority 0; policy accept;
+    %s  }
+      chain cut_output {
+        type filter hook output priority 0; policy accept;
+    %s  }
+    }
+    """
         .formatted(rules, from(cuts), to(cuts));
   }
 

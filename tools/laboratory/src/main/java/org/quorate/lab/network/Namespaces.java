@@ -88,11 +88,10 @@ public final class Namespaces {
    */
   public static <T> T inside(String name, Callable<T> work) {
     FutureTask<T> task =
-        new FutureTask<>(
-            () -> {
-              setNamespace(DIRECTORY.resolve(name));
-              return work.call();
-            });
+        new FutureTask<>(() -> {
+          setNamespace(DIRECTORY.resolve(name));
+          return work.call();
+        });
     // A thread that changed its namespace must never be reused, so it ends with its task.
     Thread.ofPlatform().name("in " + name).daemon().start(task);
     try {

@@ -61,10 +61,9 @@ public record LabPlan(int size, Site site) {
   /** The node called {@code name}. */
   public LabNode node(String name) {
     return find(name)
-        .orElseThrow(
-            () ->
-                new LabFailure(
-                    "This lab has no node '%s': its nodes are %s to %s."
-                        .formatted(name, site.nodeName(1), site.nodeName(size))));
+        .orElseThrow(() ->
+            new LabFailure(
+                "This lab has no node '%s': its nodes are %s to %s."
+                    .formatted(name, site.nodeName(1), site.nodeName(size))));
   }
 }

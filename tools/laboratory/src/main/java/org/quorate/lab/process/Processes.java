@@ -34,9 +34,8 @@ public final class Processes {
         long pid = Long.parseLong(directory.getFileName().toString());
         if (pid != ProcessHandle.current().pid()) {
           marker(directory)
-              .ifPresent(
-                  state ->
-                      ProcessId.running(pid).ifPresent(id -> found.add(new Marked(id, state))));
+              .ifPresent(state ->
+                  ProcessId.running(pid).ifPresent(id -> found.add(new Marked(id, state))));
         }
       }
     } catch (IOException e) {

@@ -235,10 +235,9 @@ public final class BringUp {
   private void waitForInit(LabNode node) {
     ProcessId first =
         ProcessId.read(paths.pid1(node))
-            .orElseThrow(
-                () ->
-                    new LabFailure(
-                        "%s did not boot; see %s.".formatted(node.name(), paths.console(node))));
+            .orElseThrow(() ->
+                new LabFailure(
+                    "%s did not boot; see %s.".formatted(node.name(), paths.console(node))));
     // /proc/PID/root shows the node's files to the host.
     Path started = Path.of("/proc/" + first.pid() + "/root/run/lab/started");
     new Waiting("the services of " + node.name(), paths.logs(node).toString(), INIT_LIMIT)

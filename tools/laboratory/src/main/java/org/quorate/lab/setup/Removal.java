@@ -96,12 +96,11 @@ public final class Removal {
     List<ProcessId> mine = mine();
     mine.forEach(ProcessId::kill);
     new Waiting("the lab's processes to exit", "ps -ef", END_LIMIT)
-        .until(
-            () -> {
-              List<ProcessId> left = mine();
-              left.forEach(ProcessId::kill);
-              return left.isEmpty();
-            });
+        .until(() -> {
+          List<ProcessId> left = mine();
+          left.forEach(ProcessId::kill);
+          return left.isEmpty();
+        });
     return !mine.isEmpty();
   }
 
@@ -109,11 +108,10 @@ public final class Removal {
   private void awaitExitOfNodes() {
     try {
       new Waiting("the lab's nodes to exit", "ps -ef", END_LIMIT)
-          .until(
-              () ->
-                  ALL_NODES.stream()
-                      .flatMap(node -> ProcessId.read(paths.pid1(node)).stream())
-                      .noneMatch(ProcessId::alive));
+          .until(() ->
+              ALL_NODES.stream()
+                  .flatMap(node -> ProcessId.read(paths.pid1(node)).stream())
+                  .noneMatch(ProcessId::alive));
     } catch (LabFailure stillUnmounting) {
       // It runs no program any more, and must not keep the namespaces from being removed.
     }

@@ -56,13 +56,12 @@ public final class Requirements {
   /** Refuses a second lab that would need the same namespace names. */
   public static void checkAlone(LabPaths paths) {
     otherLab(paths)
-        .ifPresent(
-            other -> {
-              throw new LabFailure(
-                  ("Another lab is running on this machine (its state is in %s): stop it first with its"
-                          + " './lab down'.")
-                      .formatted(other));
-            });
+        .ifPresent(other -> {
+          throw new LabFailure(
+              ("Another lab is running on this machine (its state is in %s): stop it first with its"
+                      + " './lab down'.")
+                  .formatted(other));
+        });
   }
 
   /**

@@ -111,15 +111,14 @@ public final class Supervisor {
   private static void background(String name, Callable<Void> work) {
     Thread.ofPlatform()
         .name(name)
-        .start(
-            () -> {
-              try {
-                work.call();
-              } catch (Exception e) {
-                Events.say(name + " failed: " + e);
-                Runtime.getRuntime().halt(1);
-              }
-            });
+        .start(() -> {
+          try {
+            work.call();
+          } catch (Exception e) {
+            Events.say(name + " failed: " + e);
+            Runtime.getRuntime().halt(1);
+          }
+        });
   }
 
   private void answer(SocketChannel client) {

@@ -56,10 +56,9 @@ public final class SupervisorClient {
   public List<Reply> power(Operation operation, List<LabNode> nodes) {
     List<CompletableFuture<Reply>> replies =
         nodes.stream()
-            .map(
-                node ->
-                    CompletableFuture.supplyAsync(
-                        () -> power(operation, node), Thread::startVirtualThread))
+            .map(node ->
+                CompletableFuture.supplyAsync(
+                    () -> power(operation, node), Thread::startVirtualThread))
             .toList();
     try {
       return replies.stream().map(CompletableFuture::join).toList();

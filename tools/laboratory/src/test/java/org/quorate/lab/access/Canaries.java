@@ -90,10 +90,9 @@ final class Canaries {
     String decoded =
         PERCENT
             .matcher(joined)
-            .replaceAll(
-                escape ->
-                    Matcher.quoteReplacement(
-                        Character.toString(HexFormat.fromHexDigits(escape.group(1)))));
+            .replaceAll(escape ->
+                Matcher.quoteReplacement(
+                    Character.toString(HexFormat.fromHexDigits(escape.group(1)))));
     if (!decoded.equals(text)) {
       search(decoded, found);
     }

@@ -42,11 +42,8 @@ class CanariesTest {
       texts.add(wrapped.replace("\n", "\\n"));
     }
     assertThat(texts)
-        .allSatisfy(
-            text ->
-                assertThat(canaries.foundIn(text))
-                    .extracting(Canary::label)
-                    .containsExactly("hash"));
+        .allSatisfy(text ->
+            assertThat(canaries.foundIn(text)).extracting(Canary::label).containsExactly("hash"));
   }
 
   @Test

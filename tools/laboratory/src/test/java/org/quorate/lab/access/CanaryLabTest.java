@@ -90,9 +90,8 @@ class CanaryLabTest {
     new PlantedSecrets(LAB, root, files, canaries).plant(List.of(OtherTenant.USER, "carol@pve"));
     methods = ApiMethod.parse(LAB.run(NODE1, "quorate", "api", "schema"));
     // These would contact the default ACME directory.
-    methods.removeIf(
-        method ->
-            method.toString().matches("GET /cluster/acme/(meta|tos)|POST /cluster/acme/account"));
+    methods.removeIf(method ->
+        method.toString().matches("GET /cluster/acme/(meta|tos)|POST /cluster/acme/account"));
     requests = new Requests(new ClusterObjects(root, files, other));
   }
 
@@ -231,20 +230,19 @@ class CanaryLabTest {
   void anUploadedImageOpensNoOtherFile() {
     Map<String, byte[]> images = ownGuest.referringImages();
     for (Client client : List.of(alice.ticket(), alice.token().through(NODE2))) {
-      images.forEach(
-          (fileName, image) -> {
-            String name =
-                client.entry().name().equals("node1") ? fileName : fileName.replace(".", "2.");
-            String content = name.matches(".*\\.(iso|img)") ? "iso" : "import";
-            Answer upload = client.upload(NODE1, "shared", content, name, image);
-            search("upload", client, upload.text(), name);
-            if (!upload.succeeded()) {
-              // Earlier versions accepted such uploads, so the image can be on the storage anyway.
-              String directory = content.equals("iso") ? "template/iso/" : "import/";
-              files.write("/mnt/shared/" + directory + name, new String(image, ISO_8859_1));
-            }
-            ownGuest.uses("shared:" + content + "/" + name).forEach(use -> attempt(client, use));
-          });
+      images.forEach((fileName, image) -> {
+        String name =
+            client.entry().name().equals("node1") ? fileName : fileName.replace(".", "2.");
+        String content = name.matches(".*\\.(iso|img)") ? "iso" : "import";
+        Answer upload = client.upload(NODE1, "shared", content, name, image);
+        search("upload", client, upload.text(), name);
+        if (!upload.succeeded()) {
+          // Earlier versions accepted such uploads, so the image can be on the storage anyway.
+          String directory = content.equals("iso") ? "template/iso/" : "import/";
+          files.write("/mnt/shared/" + directory + name, new String(image, ISO_8859_1));
+        }
+        ownGuest.uses("shared:" + content + "/" + name).forEach(use -> attempt(client, use));
+      });
     }
     findings.assertNone();
   }
@@ -409,10 +407,8 @@ class CanaryLabTest {
     try {
       ownGuest
           .readable(client, use.vmid())
-          .forEach(
-              (source, text) ->
-                  search(
-                      use.description() + ": " + source, client, text, use.request().toString()));
+          .forEach((source, text) ->
+              search(use.description() + ": " + source, client, text, use.request().toString()));
     } catch (UncheckedIOException failed) {
       findings.add(
           use.description() + ": " + failed.getMessage(), client, use.request().toString());

@@ -132,12 +132,11 @@ public record Client(String name, Map<String, String> credentials, LabNode entry
     String task = "/nodes/" + upid.split(":", -1)[1] + "/tasks/" + Request.encode(upid);
     String exit =
         new Waiting("the end of " + upid, "its log", LIMIT)
-            .forValue(
-                () ->
-                    require(Request.get(task + "/status"))
-                        .path("exitstatus")
-                        .asStringOpt()
-                        .filter(status -> !status.isEmpty()));
+            .forValue(() ->
+                require(Request.get(task + "/status"))
+                    .path("exitstatus")
+                    .asStringOpt()
+                    .filter(status -> !status.isEmpty()));
     String log = require(Request.get(task + "/log", "limit=5000")).toString();
     return new Answer(answer.status(), answer.head(), answer.body(), Optional.of(exit), log);
   }

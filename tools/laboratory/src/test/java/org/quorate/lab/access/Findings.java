@@ -28,11 +28,9 @@ final class Findings {
     if (!byViolation.isEmpty()) {
       fail(
           byViolation.entrySet().stream()
-              .map(
-                  one ->
-                      "* %s, as %s%n    e.g. %s"
-                          .formatted(
-                              one.getKey(), one.getValue().accounts(), one.getValue().example()))
+              .map(one ->
+                  "* %s, as %s%n    e.g. %s"
+                      .formatted(one.getKey(), one.getValue().accounts(), one.getValue().example()))
               .collect(Collectors.joining("\n", byViolation.size() + " violations:\n", "")));
     }
   }

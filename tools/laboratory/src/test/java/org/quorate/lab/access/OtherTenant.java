@@ -81,10 +81,8 @@ final class OtherTenant {
     for (Client client : List.of(bob.ticket(), bob.token())) {
       client
           .credentials()
-          .forEach(
-              (header, value) ->
-                  canaries.add(
-                      "bob's " + header, CREDENTIAL, value.substring(value.length() - 24)));
+          .forEach((header, value) ->
+              canaries.add("bob's " + header, CREDENTIAL, value.substring(value.length() - 24)));
     }
     root.require(put("/storage/local", "content=images,iso,snippets,backup,import"));
     Tenant.grant(root, USER, "/storage/local", "PVEDatastoreUser");

@@ -92,28 +92,27 @@ class TenantsLabTest {
             "virtio,bridge=" + BRIDGE + ",trunks=60",
             erin.card() + ",trunks=50;60",
             erin.card() + ",trunks=50-60");
-    assertSoftly(
-        softly -> {
-          for (Client client : List.of(erin.ticket(), erin.token().through(NODE2))) {
-            Consumer<Request> refused =
-                request -> {
-                  Answer answer = client.send(request);
-                  softly.assertThat(answer.succeeded()).as("%s: %s", client, request).isFalse();
-                  softly
-                      .assertThat(answer.toString())
-                      .as("%s: %s", client, request)
-                      .contains("SDN.Use");
-                };
-            client.require(put(GUESTS + "/150/config", "net1=" + erin.card()));
-            for (String card : cards) {
-              refused.accept(put(GUESTS + "/150/config", "net0=" + card));
-              refused.accept(post(GUESTS + "/150/config", "net2=" + card));
-              refused.accept(create.with("vmid=152", "net0=" + card));
-            }
-            refused.accept(post(GUESTS + "/151/clone", "newid=152", "pool=erin"));
-            refused.accept(post(GUESTS, "vmid=152", "pool=erin", "archive=" + backupOf(root, 151)));
-          }
-        });
+    assertSoftly(softly -> {
+      for (Client client : List.of(erin.ticket(), erin.token().through(NODE2))) {
+        Consumer<Request> refused =
+            request -> {
+              Answer answer = client.send(request);
+              softly.assertThat(answer.succeeded()).as("%s: %s", client, request).isFalse();
+              softly
+                  .assertThat(answer.toString())
+                  .as("%s: %s", client, request)
+                  .contains("SDN.Use");
+            };
+        client.require(put(GUESTS + "/150/config", "net1=" + erin.card()));
+        for (String card : cards) {
+          refused.accept(put(GUESTS + "/150/config", "net0=" + card));
+          refused.accept(post(GUESTS + "/150/config", "net2=" + card));
+          refused.accept(create.with("vmid=152", "net0=" + card));
+        }
+        refused.accept(post(GUESTS + "/151/clone", "newid=152", "pool=erin"));
+        refused.accept(post(GUESTS, "vmid=152", "pool=erin", "archive=" + backupOf(root, 151)));
+      }
+    });
   }
 
   @Test

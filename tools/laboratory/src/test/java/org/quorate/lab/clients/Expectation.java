@@ -84,9 +84,8 @@ final class Expectation {
   private static JsonNode first(JsonNode list, String field, String value) {
     Predicate<JsonNode> equal = found -> found.isValueNode() && found.asString().equals(value);
     return list.valueStream()
-        .filter(
-            row ->
-                field.equals("*") ? row.valueStream().anyMatch(equal) : equal.test(row.path(field)))
+        .filter(row ->
+            field.equals("*") ? row.valueStream().anyMatch(equal) : equal.test(row.path(field)))
         .findFirst()
         .orElse(MissingNode.getInstance());
   }

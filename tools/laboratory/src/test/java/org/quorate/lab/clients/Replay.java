@@ -76,9 +76,8 @@ public final class Replay {
   }
 
   private void note(String name, Step step, List<String> problems) {
-    problems.forEach(
-        problem ->
-            mismatches.add("%s:%d: %s: %s".formatted(name, step.line(), step.head(), problem)));
+    problems.forEach(problem ->
+        mismatches.add("%s:%d: %s: %s".formatted(name, step.line(), step.head(), problem)));
   }
 
   private Step resolved(Step step) {
@@ -89,14 +88,13 @@ public final class Replay {
   private String resolved(String text) {
     return VARIABLE
         .matcher(text)
-        .replaceAll(
-            name -> {
-              String value = values.get(name.group(1));
-              if (value == null) {
-                throw new LabFailure("no earlier step has kept " + name.group());
-              }
-              return Matcher.quoteReplacement(value);
-            });
+        .replaceAll(name -> {
+          String value = values.get(name.group(1));
+          if (value == null) {
+            throw new LabFailure("no earlier step has kept " + name.group());
+          }
+          return Matcher.quoteReplacement(value);
+        });
   }
 
   private List<String> execute(Step step) {
@@ -133,12 +131,11 @@ public final class Replay {
     List<String> last = new ArrayList<>();
     try {
       new Waiting(step.head(), "the mismatches", POLLING)
-          .until(
-              () -> {
-                last.clear();
-                last.addAll(request(step));
-                return last.isEmpty();
-              });
+          .until(() -> {
+            last.clear();
+            last.addAll(request(step));
+            return last.isEmpty();
+          });
     } catch (LabFailure timeout) {
       last.add(String.valueOf(timeout.getMessage()));
     }

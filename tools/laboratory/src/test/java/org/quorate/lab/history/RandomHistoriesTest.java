@@ -82,19 +82,18 @@ class RandomHistoriesTest {
     Map<String, Map<String, String>> trees = new TreeMap<>();
     whole
         .trees()
-        .forEach(
-            (node, tree) -> {
-              Map<String, String> less = new TreeMap<>(tree);
-              less.computeIfPresent(
-                  "list",
-                  (file, content) ->
-                      String.join(
-                          " ",
-                          List.of(content.split(" ")).stream()
-                              .filter(element -> !element.equals(lost.value()))
-                              .toList()));
-              trees.put(node, less);
-            });
+        .forEach((node, tree) -> {
+          Map<String, String> less = new TreeMap<>(tree);
+          less.computeIfPresent(
+              "list",
+              (file, content) ->
+                  String.join(
+                      " ",
+                      List.of(content.split(" ")).stream()
+                          .filter(element -> !element.equals(lost.value()))
+                          .toList()));
+          trees.put(node, less);
+        });
     assertThat(Checker.check(new History(whole.operations(), trees)).violations())
         .anyMatch(v -> v.check() == Check.NO_LOST_ACKNOWLEDGED_WRITE);
   }
@@ -106,9 +105,8 @@ class RandomHistoriesTest {
     history.operations().forEach(operation -> lines.add(HistoryText.line(operation)));
     history
         .trees()
-        .forEach(
-            (node, tree) ->
-                tree.forEach((file, text) -> lines.add(HistoryText.line(node, file, text))));
+        .forEach((node, tree) ->
+            tree.forEach((file, text) -> lines.add(HistoryText.line(node, file, text))));
     History read = HistoryText.parse(lines);
     assertThat(read.operations()).isEqualTo(history.operations());
     read.trees().forEach((node, tree) -> assertThat(tree).isEqualTo(history.trees().get(node)));

@@ -232,11 +232,10 @@ final class Plans {
     return plan.shape().around().witness()
         && plan.shape().nodes() < 4
         && plan.troubles().stream()
-            .anyMatch(
-                other ->
-                    isBlip(other)
-                        && sickness.atMs() - BLIP_MS <= other.atMs()
-                        && other.atMs() <= exposedUntilMs);
+            .anyMatch(other ->
+                isBlip(other)
+                    && sickness.atMs() - BLIP_MS <= other.atMs()
+                    && other.atMs() <= exposedUntilMs);
   }
 
   private static boolean isBlip(Plan.Trouble trouble) {

@@ -257,10 +257,9 @@ public final class Run {
         violation =
             invariant
                 .violation()
-                .map(
-                    wrong ->
-                        "%s at %.3f s: %s"
-                            .formatted(invariant.name(), world.schedule.nowMs() / 1000.0, wrong));
+                .map(wrong ->
+                    "%s at %.3f s: %s"
+                        .formatted(invariant.name(), world.schedule.nowMs() / 1000.0, wrong));
       }
     }
   }
@@ -284,11 +283,10 @@ public final class Run {
 
   private boolean isFormed() {
     return world.hosts().stream()
-        .allMatch(
-            host ->
-                host.process()
-                    .filter(p -> p.configuration().members().size() == world.hosts().size())
-                    .isPresent());
+        .allMatch(host ->
+            host.process()
+                .filter(p -> p.configuration().members().size() == world.hosts().size())
+                .isPresent());
   }
 
   /** All hosts can write, nothing is in progress, and the disks are equal or stay unequal. */
@@ -309,12 +307,11 @@ public final class Run {
     for (Host host : world.hosts()) {
       text.append(
           host.process()
-              .map(
-                  process ->
-                      process
-                          + " mode "
-                          + process.machine().mode(org.quorate.clusterfs.Group.DCDB)
-                          + (process.isIdle() ? "" : " busy"))
+              .map(process ->
+                  process
+                      + " mode "
+                      + process.machine().mode(org.quorate.clusterfs.Group.DCDB)
+                      + (process.isIdle() ? "" : " busy"))
               .orElse("host " + host.id + " has no process"));
       text.append("; ");
     }

@@ -124,13 +124,12 @@ record DrawnDemands(
   /** The guests' policies for unreachable storage. */
   Map<ServiceId, StoragePolicy> policies() {
     Map<ServiceId, StoragePolicy> policies = new TreeMap<>();
-    guests.forEach(
-        guest ->
-            policies.put(
-                guest,
-                chance(70)
-                    ? StoragePolicy.RELOCATE
-                    : chance(50) ? StoragePolicy.TELL : StoragePolicy.WAIT));
+    guests.forEach(guest ->
+        policies.put(
+            guest,
+            chance(70)
+                ? StoragePolicy.RELOCATE
+                : chance(50) ? StoragePolicy.TELL : StoragePolicy.WAIT));
     return policies;
   }
 

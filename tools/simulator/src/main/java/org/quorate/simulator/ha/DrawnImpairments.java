@@ -52,11 +52,10 @@ record DrawnImpairments(SplittableRandom random, Plan base) {
   Plan plan() {
     Map<ServiceId, List<String>> bridges = new TreeMap<>();
     guests()
-        .forEach(
-            guest ->
-                bridges.put(
-                    guest,
-                    chance(70) ? List.of(bridge()) : chance(70) ? Facilities.BRIDGES : List.of()));
+        .forEach(guest ->
+            bridges.put(
+                guest,
+                chance(70) ? List.of(bridge()) : chance(70) ? Facilities.BRIDGES : List.of()));
     Monitoring monitoring = new Monitoring(settings(), bridges);
     List<Plan.Trouble> troubles =
         new ArrayList<>(chance(OTHER_FAULTS_PERCENT) ? base.troubles() : List.of());

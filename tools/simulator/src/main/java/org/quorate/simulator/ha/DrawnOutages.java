@@ -29,10 +29,9 @@ record DrawnOutages(SplittableRandom random, List<NodeName> nodes) {
     }
     return new TreeMap<>(shape.services())
         .entrySet().stream()
-            .filter(
-                service ->
-                    shape.rules().rules().stream()
-                        .noneMatch(rule -> rule.resources().contains(service.getKey())))
+            .filter(service ->
+                shape.rules().rules().stream()
+                    .noneMatch(rule -> rule.resources().contains(service.getKey())))
             .limit(1)
             .collect(Collectors.toMap(Map.Entry::getKey, service -> service.getValue().home()));
   }

@@ -232,13 +232,12 @@ public final class Run {
    */
   static List<String> story(Plan plan, Consumer<Consumer<String>> run) {
     Deque<String> lines = new ArrayDeque<>();
-    run.accept(
-        line -> {
-          lines.add(line);
-          if (lines.size() > STORY_LINES_MAX) {
-            lines.remove();
-          }
-        });
+    run.accept(line -> {
+      lines.add(line);
+      if (lines.size() > STORY_LINES_MAX) {
+        lines.remove();
+      }
+    });
     List<String> story = new ArrayList<>();
     story.add(plan.shape().toString());
     story.addAll(lines);

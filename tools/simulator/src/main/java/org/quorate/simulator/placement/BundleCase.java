@@ -41,9 +41,8 @@ final class BundleCase {
     Map<ServiceId, Collection<ServiceId>> partners = new TreeMap<>();
     object
         .properties()
-        .forEach(
-            entry ->
-                partners.put(ServiceId.parse(entry.getKey()), Json.services(entry.getValue())));
+        .forEach(entry ->
+            partners.put(ServiceId.parse(entry.getKey()), Json.services(entry.getValue())));
     return partners;
   }
 

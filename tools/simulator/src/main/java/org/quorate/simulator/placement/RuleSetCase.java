@@ -112,11 +112,10 @@ final class RuleSetCase {
 
   private static List<String> dropped(JsonNode array) {
     List<String> lines = new ArrayList<>();
-    array.forEach(
-        item -> {
-          String who = item.has("service") ? " " + Json.text(item, "service") : "";
-          lines.add(Json.text(item, "rule") + " " + Json.text(item, "reason") + who);
-        });
+    array.forEach(item -> {
+      String who = item.has("service") ? " " + Json.text(item, "service") : "";
+      lines.add(Json.text(item, "rule") + " " + Json.text(item, "reason") + who);
+    });
     return lines;
   }
 
@@ -132,11 +131,9 @@ final class RuleSetCase {
     Map<ServiceId, Collection<ServiceId>> partners = new TreeMap<>();
     object
         .properties()
-        .forEach(
-            entry ->
-                partners.put(
-                    ServiceId.parse(entry.getKey()),
-                    new TreeSet<>(Json.services(entry.getValue()))));
+        .forEach(entry ->
+            partners.put(
+                ServiceId.parse(entry.getKey()), new TreeSet<>(Json.services(entry.getValue()))));
     return lines(partners);
   }
 

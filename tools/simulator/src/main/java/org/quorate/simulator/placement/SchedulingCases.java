@@ -78,28 +78,26 @@ public final class SchedulingCases {
 
   private static SequencedMap<NodeName, NodeLoad> nodes(JsonNode array) {
     SequencedMap<NodeName, NodeLoad> nodes = new LinkedHashMap<>();
-    array.forEach(
-        node ->
-            nodes.put(
-                Json.node(node, "name"),
-                new NodeLoad(
-                    Json.number(node, "cpu"),
-                    Json.number(node, "maxcpu"),
-                    Json.integer(node, "mem"),
-                    Json.integer(node, "maxmem"))));
+    array.forEach(node ->
+        nodes.put(
+            Json.node(node, "name"),
+            new NodeLoad(
+                Json.number(node, "cpu"),
+                Json.number(node, "maxcpu"),
+                Json.integer(node, "mem"),
+                Json.integer(node, "maxmem"))));
     return nodes;
   }
 
   private static List<CandidateMove> migrations(JsonNode array) {
     List<CandidateMove> migrations = new ArrayList<>();
-    array.forEach(
-        one ->
-            migrations.add(
-                new CandidateMove(
-                    ServiceId.parse(Json.text(one, "service")),
-                    Json.node(one, "from"),
-                    Json.node(one, "to"),
-                    new Demand(Json.number(one, "cpu"), Json.integer(one, "mem")))));
+    array.forEach(one ->
+        migrations.add(
+            new CandidateMove(
+                ServiceId.parse(Json.text(one, "service")),
+                Json.node(one, "from"),
+                Json.node(one, "to"),
+                new Demand(Json.number(one, "cpu"), Json.integer(one, "mem")))));
     return migrations;
   }
 
@@ -113,25 +111,23 @@ public final class SchedulingCases {
   private static List<String> differences(
       String method, JsonNode expected, List<RatedMigration> actual) {
     List<String> wanted = new ArrayList<>();
-    expected.forEach(
-        one ->
-            wanted.add(
-                Json.text(one, "service")
-                    + " to "
-                    + Json.text(one, "to")
-                    + " (imbalance "
-                    + Json.number(one, "imbalance")
-                    + ")"));
+    expected.forEach(one ->
+        wanted.add(
+            Json.text(one, "service")
+                + " to "
+                + Json.text(one, "to")
+                + " (imbalance "
+                + Json.number(one, "imbalance")
+                + ")"));
     List<String> found =
         actual.stream()
-            .map(
-                rated ->
-                    rated.migration().leader()
-                        + " to "
-                        + rated.migration().target()
-                        + " (imbalance "
-                        + rated.imbalance()
-                        + ")")
+            .map(rated ->
+                rated.migration().leader()
+                    + " to "
+                    + rated.migration().target()
+                    + " (imbalance "
+                    + rated.imbalance()
+                    + ")")
             .toList();
     return wanted.equals(found)
         ? List.of()

@@ -122,11 +122,10 @@ public final class Comparison {
     for (Path file : recordings.undescribedDatabases()) {
       Optional<List<Row>> rows = read(file, Comparison::rows);
       rows.flatMap(r -> read(file, f -> TreeLoader.load(r)))
-          .ifPresent(
-              tree ->
-                  tally.note(
-                      file.getFileName()
-                          + " is readable, but cannot be compared: there is no .json file with its expected content"));
+          .ifPresent(tree ->
+              tally.note(
+                  file.getFileName()
+                      + " is readable, but cannot be compared: there is no .json file with its expected content"));
     }
   }
 

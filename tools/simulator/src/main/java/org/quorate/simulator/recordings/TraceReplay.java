@@ -74,12 +74,11 @@ final class TraceReplay {
           since.putIfAbsent(member, at);
         }
         int end = at;
-        since.forEach(
-            (member, from) -> {
-              if (!change.members().contains(member)) {
-                lives.add(new Life(member, from, end, false));
-              }
-            });
+        since.forEach((member, from) -> {
+          if (!change.members().contains(member)) {
+            lives.add(new Life(member, from, end, false));
+          }
+        });
         since.keySet().retainAll(change.members());
       }
     }

@@ -78,13 +78,12 @@ final class CrmHost {
   private static List<NodeReading> nodes(Store store) {
     List<NodeReading> nodes = new ArrayList<>();
     boolean quorate = store.clusterIsQuorate();
-    store.machines.forEach(
-        (name, machine) -> {
-          if (machine.member) {
-            boolean up = quorate && machine.isUp();
-            nodes.add(new NodeReading(name, nodes.size() + 1, up, up));
-          }
-        });
+    store.machines.forEach((name, machine) -> {
+      if (machine.member) {
+        boolean up = quorate && machine.isUp();
+        nodes.add(new NodeReading(name, nodes.size() + 1, up, up));
+      }
+    });
     return nodes;
   }
 

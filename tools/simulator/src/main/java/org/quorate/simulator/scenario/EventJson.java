@@ -69,18 +69,16 @@ public final class EventJson {
     ObjectNode lrms = json.putObject("lrm_status");
     store.lrmStatuses.forEach((node, status) -> lrms.set(node.value(), lrmStatus(status)));
     ObjectNode running = json.putObject("running");
-    store.running.forEach(
-        (node, services) -> {
-          ArrayNode there = running.putArray(node.value());
-          services.forEach(sid -> there.add(sid.toString()));
-        });
+    store.running.forEach((node, services) -> {
+      ArrayNode there = running.putArray(node.value());
+      services.forEach(sid -> there.add(sid.toString()));
+    });
     ObjectNode hardware = json.putObject("hardware");
-    store.machines.forEach(
-        (node, machine) ->
-            hardware
-                .putObject(node.value())
-                .put("power", machine.power ? "on" : "off")
-                .put("network", machine.network ? "on" : "off"));
+    store.machines.forEach((node, machine) ->
+        hardware
+            .putObject(node.value())
+            .put("power", machine.power ? "on" : "off")
+            .put("network", machine.network ? "on" : "off"));
     ObjectNode services = json.putObject("service_config");
     store.services.forEach((sid, entry) -> services.set(sid.toString(), service(entry)));
     ObjectNode locks = json.putObject("locks");
@@ -161,13 +159,12 @@ public final class EventJson {
             Comparator.comparing((JobResult r) -> r.sid())
                 .thenComparing(r -> r.state().text())
                 .thenComparing(r -> r.exitCode()))
-        .forEach(
-            result ->
-                results
-                    .addObject()
-                    .put("service", result.sid().toString())
-                    .put("state", result.state().text())
-                    .put("exit_code", result.exitCode()));
+        .forEach(result ->
+            results
+                .addObject()
+                .put("service", result.sid().toString())
+                .put("state", result.state().text())
+                .put("exit_code", result.exitCode()));
     return json;
   }
 

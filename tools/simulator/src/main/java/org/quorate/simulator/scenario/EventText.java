@@ -50,9 +50,8 @@ final class EventText {
     store
         .managerStatus
         .services()
-        .forEach(
-            (sid, service) ->
-                lines.add("service " + sid + " " + place(service) + runs(store, sid)));
+        .forEach((sid, service) ->
+            lines.add("service " + sid + " " + place(service) + runs(store, sid)));
     return lines;
   }
 

@@ -38,30 +38,28 @@ final class Placements {
   private static PlacementReading.Loads loads(Store store) {
     SortedMap<NodeName, NodeLoad> sizes = new TreeMap<>();
     SortedMap<NodeName, NodeLoad> measured = new TreeMap<>();
-    store.machines.forEach(
-        (node, machine) -> {
-          if (machine.cores != null && machine.memory != null) {
-            sizes.put(node, new NodeLoad(0, machine.cores, 0, machine.memory.longValue()));
-          }
-          Demand used = used(store, node);
-          measured.put(
-              node,
-              new NodeLoad(
-                  used.cpus(),
-                  machine.cores == null ? CORES_DEFAULT : machine.cores,
-                  used.memoryBytes(),
-                  (long) (machine.memory == null ? MEMORY_DEFAULT : machine.memory)));
-        });
+    store.machines.forEach((node, machine) -> {
+      if (machine.cores != null && machine.memory != null) {
+        sizes.put(node, new NodeLoad(0, machine.cores, 0, machine.memory.longValue()));
+      }
+      Demand used = used(store, node);
+      measured.put(
+          node,
+          new NodeLoad(
+              used.cpus(),
+              machine.cores == null ? CORES_DEFAULT : machine.cores,
+              used.memoryBytes(),
+              (long) (machine.memory == null ? MEMORY_DEFAULT : machine.memory)));
+    });
     Map<ServiceId, Demand> maxima = new TreeMap<>();
     store.maxima.forEach((sid, load) -> maxima.put(sid, demand(load)));
     Map<ServiceId, Demand> taken = new TreeMap<>();
     store.measured.forEach((sid, load) -> taken.put(sid, demand(load)));
     SortedMap<ServiceId, PlacementReading.Guest> guests = new TreeMap<>();
-    store.services.forEach(
-        (sid, entry) ->
-            guests.put(
-                sid,
-                new PlacementReading.Guest(entry.node(), entry.state() == RequestedState.STARTED)));
+    store.services.forEach((sid, entry) ->
+        guests.put(
+            sid,
+            new PlacementReading.Guest(entry.node(), entry.state() == RequestedState.STARTED)));
     return new PlacementReading.Loads(sizes, measured, maxima, taken, guests);
   }
 

@@ -121,18 +121,17 @@ public record ScenarioFile(Scenario scenario, @Nullable Expectation expected) {
   private static Map<NodeName, Scenario.Hardware> hardware(JsonNode json) {
     Map<NodeName, Scenario.Hardware> nodes = new TreeMap<>();
     json.properties()
-        .forEach(
-            node ->
-                nodes.put(
-                    new NodeName(node.getKey()),
-                    new Scenario.Hardware(
-                        node.getValue().path("power").asString("off").equals("on"),
-                        node.getValue().path("network").asString("off").equals("on"),
-                        number(node.getValue().path("maxcpu")),
-                        number(node.getValue().path("maxmem")),
-                        node.getValue()
-                            .path("pve-manager-version")
-                            .asString(Scenario.Hardware.VERSION_DEFAULT))));
+        .forEach(node ->
+            nodes.put(
+                new NodeName(node.getKey()),
+                new Scenario.Hardware(
+                    node.getValue().path("power").asString("off").equals("on"),
+                    node.getValue().path("network").asString("off").equals("on"),
+                    number(node.getValue().path("maxcpu")),
+                    number(node.getValue().path("maxmem")),
+                    node.getValue()
+                        .path("pve-manager-version")
+                        .asString(Scenario.Hardware.VERSION_DEFAULT))));
     return nodes;
   }
 
@@ -151,9 +150,8 @@ public record ScenarioFile(Scenario scenario, @Nullable Expectation expected) {
   private static Map<ServiceId, ServiceEntry> services(JsonNode json) {
     Map<ServiceId, ServiceEntry> services = new TreeMap<>();
     json.properties()
-        .forEach(
-            service ->
-                services.put(ServiceId.parse(service.getKey()), service(service.getValue())));
+        .forEach(service ->
+            services.put(ServiceId.parse(service.getKey()), service(service.getValue())));
     return services;
   }
 
@@ -180,19 +178,17 @@ public record ScenarioFile(Scenario scenario, @Nullable Expectation expected) {
   private static Map<NodeName, Set<ServiceId>> running(JsonNode json) {
     Map<NodeName, Set<ServiceId>> running = new TreeMap<>();
     json.properties()
-        .forEach(
-            node -> {
-              Set<ServiceId> there = new TreeSet<>();
-              node.getValue()
-                  .properties()
-                  .forEach(
-                      service -> {
-                        if (numeric(service.getValue()) != 0) {
-                          there.add(ServiceId.parse(service.getKey()));
-                        }
-                      });
-              running.put(new NodeName(node.getKey()), there);
-            });
+        .forEach(node -> {
+          Set<ServiceId> there = new TreeSet<>();
+          node.getValue()
+              .properties()
+              .forEach(service -> {
+                if (numeric(service.getValue()) != 0) {
+                  there.add(ServiceId.parse(service.getKey()));
+                }
+              });
+          running.put(new NodeName(node.getKey()), there);
+        });
     return running;
   }
 
@@ -203,13 +199,12 @@ public record ScenarioFile(Scenario scenario, @Nullable Expectation expected) {
     }
     Map<ServiceId, Scenario.Load> loads = new TreeMap<>();
     json.properties()
-        .forEach(
-            service ->
-                loads.put(
-                    ServiceId.parse(service.getKey()),
-                    new Scenario.Load(
-                        numeric(service.getValue().path(cores)),
-                        numeric(service.getValue().path(memory)))));
+        .forEach(service ->
+            loads.put(
+                ServiceId.parse(service.getKey()),
+                new Scenario.Load(
+                    numeric(service.getValue().path(cores)),
+                    numeric(service.getValue().path(memory)))));
     return loads;
   }
 

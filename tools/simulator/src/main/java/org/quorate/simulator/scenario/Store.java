@@ -45,11 +45,10 @@ final class Store {
     loads(scenario);
     scenario
         .hardware()
-        .forEach(
-            (node, hardware) -> {
-              machines.put(node, new Machine(hardware));
-              running.put(node, new TreeSet<>(scenario.running().getOrDefault(node, Set.of())));
-            });
+        .forEach((node, hardware) -> {
+          machines.put(node, new Machine(hardware));
+          running.put(node, new TreeSet<>(scenario.running().getOrDefault(node, Set.of())));
+        });
   }
 
   /** Services get equal loads unless the scenario specifies them. */

@@ -116,9 +116,8 @@ public final class TimelinePage {
         (state, colour) -> keys.append(key(colour, "\u00a0\u00a0", state.replace('_', ' '))));
     TreeMap<String, String> marks = new TreeMap<>();
     lanes.marks.forEach(mark -> marks.put(mark.text(), colour(mark)));
-    marks.forEach(
-        (text, colour) ->
-            keys.append(key("none;color:" + colour, "\u25b2", text.replace('_', ' '))));
+    marks.forEach((text, colour) ->
+        keys.append(key("none;color:" + colour, "\u25b2", text.replace('_', ' '))));
     if (!lanes.moves.isEmpty()) {
       keys.append(key("none", "|", "a service moves"));
     }
@@ -140,12 +139,11 @@ public final class TimelinePage {
     svg.append(
         "<svg width=\"%d\" height=\"%d\" role=\"img\">\n".formatted(LEFT + WIDTH + 60, height));
     ticks(height);
-    rowOf.forEach(
-        (key, row) -> {
-          String service = key.substring(key.indexOf(' ') + 1);
-          boolean isNode = service.isEmpty();
-          text(isNode ? 0 : 20, y(row) + ROW - 5, isNode ? key.strip() : service);
-        });
+    rowOf.forEach((key, row) -> {
+      String service = key.substring(key.indexOf(' ') + 1);
+      boolean isNode = service.isEmpty();
+      text(isNode ? 0 : 20, y(row) + ROW - 5, isNode ? key.strip() : service);
+    });
     lanes.bars.forEach(this::bar);
     lanes.moves.forEach(this::move);
     lanes.marks.forEach(this::mark);
@@ -158,11 +156,10 @@ public final class TimelinePage {
       services.computeIfAbsent(bar.node(), node -> new TreeSet<>()).add(bar.what());
     }
     List<String> keys = new ArrayList<>();
-    services.forEach(
-        (node, on) -> {
-          on.add("");
-          on.forEach(what -> keys.add(node + " " + what));
-        });
+    services.forEach((node, on) -> {
+      on.add("");
+      on.forEach(what -> keys.add(node + " " + what));
+    });
     keys.forEach(key -> rowOf.put(key, rowOf.size()));
   }
 

@@ -44,14 +44,13 @@ final class Watchdogs {
     TreeSet<NodeName> fired = new TreeSet<>();
     fedAt
         .entrySet()
-        .removeIf(
-            handle -> {
-              boolean expired = now - handle.getValue() > TIMEOUT_SECONDS;
-              if (expired) {
-                fired.add(handle.getKey().node());
-              }
-              return expired;
-            });
+        .removeIf(handle -> {
+          boolean expired = now - handle.getValue() > TIMEOUT_SECONDS;
+          if (expired) {
+            fired.add(handle.getKey().node());
+          }
+          return expired;
+        });
     return new ArrayList<>(fired);
   }
 }

@@ -118,10 +118,9 @@ final class Invariants {
       require(
           "NoEvacuationDuringBackup",
           result.commands().stream()
-              .noneMatch(
-                  command ->
-                      command instanceof UpdateCommand.Migrate
-                          || command instanceof UpdateCommand.ShutDown),
+              .noneMatch(command ->
+                  command instanceof UpdateCommand.Migrate
+                      || command instanceof UpdateCommand.ShutDown),
           () -> result);
     }
     checkWait(run);

@@ -114,15 +114,14 @@ final class Leader implements UpdateFacts {
   @Override
   public List<GuestFacts> guests() {
     return world.guests.stream()
-        .map(
-            guest ->
-                new GuestFacts(
-                    GuestType.VM,
-                    guest.vmid,
-                    guest.host.name,
-                    guest.running,
-                    guest.showsBusy(world.nowMs) || hasTask(guest.vmid),
-                    guest.managed))
+        .map(guest ->
+            new GuestFacts(
+                GuestType.VM,
+                guest.vmid,
+                guest.host.name,
+                guest.running,
+                guest.showsBusy(world.nowMs) || hasTask(guest.vmid),
+                guest.managed))
         .toList();
   }
 

@@ -208,47 +208,44 @@ class HeldGuestsTest {
   @Test
   void theGuestsOfAnIsolatedNodeResumeIfItReturnsBeforeTheirFailover() {
     assertThat(seeds(CLUSTERS))
-        .allSatisfy(
-            seed -> {
-              Plan plan = plan(nodes(seed), false, during(0, nodes(seed) == 2 ? 24 : 16, ISOLATED));
-              assertThat(story(seed, plan, new OnlyPauses()))
-                  .contains("vm:102 resumes on node2", "ct:202 resumes on node2");
-            });
+        .allSatisfy(seed -> {
+          Plan plan = plan(nodes(seed), false, during(0, nodes(seed) == 2 ? 24 : 16, ISOLATED));
+          assertThat(story(seed, plan, new OnlyPauses()))
+              .contains("vm:102 resumes on node2", "ct:202 resumes on node2");
+        });
   }
 
   @Test
   void aStalledFileSystemPausesOnlyTheGuestsOfItsNode() {
     assertThat(seeds(CLUSTERS))
-        .allSatisfy(
-            seed -> {
-              SplittableRandom random = new SplittableRandom(seed);
-              Fault stall =
-                  random.nextBoolean() ? new PausedFileSystem(NODE2) : new StoppedFileSystem(NODE2);
-              assertThat(story(seed, planOf(seed, during(0, random.nextInt(22, 60), stall))))
-                  .contains("vm:102 is held on node2")
-                  .doesNotContain("loses power");
-            });
+        .allSatisfy(seed -> {
+          SplittableRandom random = new SplittableRandom(seed);
+          Fault stall =
+              random.nextBoolean() ? new PausedFileSystem(NODE2) : new StoppedFileSystem(NODE2);
+          assertThat(story(seed, planOf(seed, during(0, random.nextInt(22, 60), stall))))
+              .contains("vm:102 is held on node2")
+              .doesNotContain("loses power");
+        });
   }
 
   @Test
   void aNodeThatAnswersOnAnotherNetworkIsNotPoweredOff() {
     assertThat(seeds(CLUSTERS))
-        .allSatisfy(
-            seed -> {
-              Plan plan =
-                  plan(
-                      nodes(seed),
-                      true,
-                      during(-1, 50, AnsweringNodes.RELIABLY),
-                      during(0, 40, ISOLATED));
-              assertThat(story(seed, plan))
-                  .containsSubsequence(
-                      "vm:102 is held",
-                      "guests-held",
-                      "config of vm:102 moves",
-                      "node2 discards vm:102")
-                  .doesNotContain("loses power");
-            });
+        .allSatisfy(seed -> {
+          Plan plan =
+              plan(
+                  nodes(seed),
+                  true,
+                  during(-1, 50, AnsweringNodes.RELIABLY),
+                  during(0, 40, ISOLATED));
+          assertThat(story(seed, plan))
+              .containsSubsequence(
+                  "vm:102 is held",
+                  "guests-held",
+                  "config of vm:102 moves",
+                  "node2 discards vm:102")
+              .doesNotContain("loses power");
+        });
   }
 
   @Test
@@ -317,10 +314,9 @@ class HeldGuestsTest {
   @Test
   void aGuestThatWasMovedAwayAndBackResumesIfOnlyItsDirectoryCounts() {
     BrokenRules trusting =
-        misreading(
-            facts ->
-                new ResumeRule.Facts(
-                    facts.leased(), facts.complete(), facts.now(), facts.now(), facts.state()));
+        misreading(facts ->
+            new ResumeRule.Facts(
+                facts.leased(), facts.complete(), facts.now(), facts.now(), facts.state()));
     assertThat(
             assertNeeded(
                 plan(3, false, during(0, 45, new MovedBack(NODE2, VM))),
@@ -404,14 +400,9 @@ class HeldGuestsTest {
   @Test
   void aResumeWhileTheServiceIsInRecoveryIsNoticed() {
     BrokenRules blind =
-        misreading(
-            facts ->
-                new ResumeRule.Facts(
-                    facts.leased(),
-                    facts.complete(),
-                    facts.before(),
-                    facts.now(),
-                    Optional.empty()));
+        misreading(facts ->
+            new ResumeRule.Facts(
+                facts.leased(), facts.complete(), facts.before(), facts.now(), Optional.empty()));
     int seconds =
         IntStream.range(0, 20)
             .filter(late -> returnDuringRecovery(late, blind).isPresent())

@@ -82,11 +82,10 @@ class MutantsTest {
   /** Two nodes have a QDevice. */
   private static Plan plan(int nodes, List<NodeName> homes, int seconds, Fault... faults) {
     Map<ServiceId, ServiceConfig> services = new TreeMap<>();
-    homes.forEach(
-        home ->
-            services.put(
-                new ServiceId("vm", String.valueOf(100 + services.size())),
-                ServiceConfig.of(RequestedState.STARTED, home)));
+    homes.forEach(home ->
+        services.put(
+            new ServiceId("vm", String.valueOf(100 + services.size())),
+            ServiceConfig.of(RequestedState.STARTED, home)));
     World.Shape shape =
         World.Shape.of(nodes, services, false).within(new Surroundings(Sites.NONE, nodes == 2));
     long fromMs = Plans.TROUBLE_FROM_MS;

@@ -24,12 +24,11 @@ class RandomRunsTest {
             .toList();
 
     assertThat(reports)
-        .allSatisfy(
-            report -> {
-              assertThat(report.violation()).as(ClusterRun.replay(report.seed())).isEmpty();
-              assertThat(report.checks().get("OneManager")).isPositive();
-              assertThat(report.checks().get("FileSystemHolds")).isPositive();
-            });
+        .allSatisfy(report -> {
+          assertThat(report.violation()).as(ClusterRun.replay(report.seed())).isEmpty();
+          assertThat(report.checks().get("OneManager")).isPositive();
+          assertThat(report.checks().get("FileSystemHolds")).isPositive();
+        });
   }
 
   @Test
@@ -45,9 +44,8 @@ class RandomRunsTest {
         .hasSize(KINDS_OF_FAULTS);
     assertThat(
             plans.stream()
-                .map(
-                    plan ->
-                        plan.shape().nodes() + (plan.shape().around().witness() ? "+QDevice" : ""))
+                .map(plan ->
+                    plan.shape().nodes() + (plan.shape().around().witness() ? "+QDevice" : ""))
                 .distinct())
         .containsExactlyInAnyOrder("2+QDevice", "3", "3+QDevice", "4", "4+QDevice", "5");
   }

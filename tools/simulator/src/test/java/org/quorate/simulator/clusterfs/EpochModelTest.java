@@ -99,10 +99,9 @@ class EpochModelTest {
   private static Stream<String> losses(String trail, BrokenRules broken, int seeds) {
     return LongStream.rangeClosed(1, seeds)
         .boxed()
-        .flatMap(
-            seed ->
-                TrailPlayer.lostFiles(Trail.named(trail), broken, seed).stream()
-                    .map(file -> file + ", seed " + seed));
+        .flatMap(seed ->
+            TrailPlayer.lostFiles(Trail.named(trail), broken, seed).stream()
+                .map(file -> file + ", seed " + seed));
   }
 
   @ParameterizedTest

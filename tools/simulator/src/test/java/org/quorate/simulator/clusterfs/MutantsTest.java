@@ -111,12 +111,9 @@ class MutantsTest {
     List<String> found =
         LongStream.range(0, SEEDS_MAX)
             .map(i -> 1 + (first - 1 + i) % SEEDS_MAX)
-            .mapToObj(
-                seed ->
-                    Run.of(
-                        seed,
-                        plan,
-                        Run.Terms.usual().breaking(broken).checkingOnly(invariant.get())))
+            .mapToObj(seed ->
+                Run.of(
+                    seed, plan, Run.Terms.usual().breaking(broken).checkingOnly(invariant.get())))
             .flatMap(report -> report.violation().stream())
             .filter(violation -> violation.startsWith(invariant.get().name()))
             .limit(1)
@@ -178,12 +175,9 @@ class MutantsTest {
   void whatAMajorityAcknowledgedOutlivesAnEpochWithLoweredVotes() {
     List<Run.Report> reports =
         LongStream.rangeClosed(1, Seeds.repetitions(10, 40))
-            .mapToObj(
-                seed ->
-                    Run.of(
-                        seed,
-                        givenUp(),
-                        Run.Terms.usual().checkingOnly(new NoLostWriteOfAMajority())))
+            .mapToObj(seed ->
+                Run.of(
+                    seed, givenUp(), Run.Terms.usual().checkingOnly(new NoLostWriteOfAMajority())))
             .toList();
     assertThat(reports)
         .allMatch(report -> report.violation().isEmpty())

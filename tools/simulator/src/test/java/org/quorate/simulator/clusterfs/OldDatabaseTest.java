@@ -33,8 +33,7 @@ class OldDatabaseTest {
     assertThat(reports)
         .allSatisfy(report -> assertThat(report.violation()).isEmpty())
         .allSatisfy(report -> assertThat(report.faults()).containsEntry("OldDatabase", 3L))
-        .allSatisfy(
-            report ->
-                assertThat(report.checks().get("NoLostAcknowledgedWrite")).isGreaterThan(100));
+        .allSatisfy(report ->
+            assertThat(report.checks().get("NoLostAcknowledgedWrite")).isGreaterThan(100));
   }
 }

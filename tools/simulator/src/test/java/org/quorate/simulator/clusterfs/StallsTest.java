@@ -109,13 +109,12 @@ class StallsTest {
 
   static Stream<Arguments> sickMembers() {
     return Stream.of(1, 2)
-        .flatMap(
-            host ->
-                Stream.of(
-                    new StoppedProcess(host),
-                    new PausedProcess(host),
-                    new FailingDisk(host),
-                    new SlowDisk(host, 60_000)))
+        .flatMap(host ->
+            Stream.of(
+                new StoppedProcess(host),
+                new PausedProcess(host),
+                new FailingDisk(host),
+                new SlowDisk(host, 60_000)))
         .flatMap(fault -> Stream.of(arguments(2, fault), arguments(3, fault)));
   }
 

@@ -197,10 +197,9 @@ final class TrailPlayer {
         () ->
             all.stream()
                 .filter(host -> !late.contains(host))
-                .allMatch(
-                    host ->
-                        !world.totem.isBroken(host)
-                            && groupSize(host) == (ring.contains(host) ? ring.size() : 1)));
+                .allMatch(host ->
+                    !world.totem.isBroken(host)
+                        && groupSize(host) == (ring.contains(host) ? ring.size() : 1)));
   }
 
   /** The ring stays, and the group shrinks. */

@@ -43,12 +43,11 @@ class WitnessTest {
 
   private static Stream<String> violations(BrokenRules rules, boolean all) {
     return LongStream.rangeClosed(1, SEEDS)
-        .mapToObj(
-            seed -> {
-              Run.Terms terms = Run.Terms.usual().breaking(rules);
-              return Run.of(
-                  seed, FROZEN, all ? terms : terms.checkingOnly(new NoLostAcknowledgedWrite()));
-            })
+        .mapToObj(seed -> {
+          Run.Terms terms = Run.Terms.usual().breaking(rules);
+          return Run.of(
+              seed, FROZEN, all ? terms : terms.checkingOnly(new NoLostAcknowledgedWrite()));
+        })
         .flatMap(report -> report.violation().stream());
   }
 

@@ -148,17 +148,15 @@ class AdministratorTest {
   private static OptionalLong search(
       BiPredicate<Plan, Fault> action, BrokenRules broken, Supplier<Invariant> invariant) {
     return LongStream.rangeClosed(1, SEARCHED_MAX)
-        .filter(
-            seed -> {
-              Plan plan = Plan.of(seed);
-              return !plan.lies()
-                  && plan.troubles().stream().anyMatch(one -> action.test(plan, one.fault()));
-            })
-        .filter(
-            seed ->
-                Run.of(seed, Run.Terms.usual().breaking(broken).checkingOnly(invariant.get()))
-                    .violation()
-                    .isPresent())
+        .filter(seed -> {
+          Plan plan = Plan.of(seed);
+          return !plan.lies()
+              && plan.troubles().stream().anyMatch(one -> action.test(plan, one.fault()));
+        })
+        .filter(seed ->
+            Run.of(seed, Run.Terms.usual().breaking(broken).checkingOnly(invariant.get()))
+                .violation()
+                .isPresent())
         .findFirst();
   }
 

@@ -133,9 +133,8 @@ class HoldMutantsTest {
     Run.Report found =
         LongStream.range(0, SEEDS_MAX)
             .filter(seed -> isPromising(ImpairedRun.plan(seed, OptionalInt.empty()), fault))
-            .mapToObj(
-                seed ->
-                    run(seed, ImpairedRun.terms().breaking(mutant).checkingOnly(invariant.get())))
+            .mapToObj(seed ->
+                run(seed, ImpairedRun.terms().breaking(mutant).checkingOnly(invariant.get())))
             .filter(report -> report.violation().isPresent())
             .findFirst()
             .orElseThrow();

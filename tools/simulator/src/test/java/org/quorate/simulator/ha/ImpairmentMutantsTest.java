@@ -65,12 +65,11 @@ class ImpairmentMutantsTest {
       };
 
   private static final BrokenRules NO_GRACE =
-      reading(
-          (_, one) ->
-              Stream.of(
-                  one.isActive()
-                      ? new Impairment(one.facility(), Stage.CONFIRMED, one.seconds(), "")
-                      : one));
+      reading((_, one) ->
+          Stream.of(
+              one.isActive()
+                  ? new Impairment(one.facility(), Stage.CONFIRMED, one.seconds(), "")
+                  : one));
 
   @Test
   void aVmLeavesALostUplinkWithItsMemory() {
@@ -290,11 +289,10 @@ class ImpairmentMutantsTest {
       @Override
       public Impairments impairments(Impairments really) {
         Map<NodeName, ImpairmentReport> reports = new HashMap<>(really.reports());
-        reports.replaceAll(
-            (node, report) ->
-                ImpairmentReport.of(
-                    report.impairments().stream().flatMap(one -> change.apply(node, one)).toList(),
-                    really.needs(GUEST)));
+        reports.replaceAll((node, report) ->
+            ImpairmentReport.of(
+                report.impairments().stream().flatMap(one -> change.apply(node, one)).toList(),
+                really.needs(GUEST)));
         return new Impairments(
             really.settings(), reports, really.quarantined(), really.needs(), really.policies());
       }

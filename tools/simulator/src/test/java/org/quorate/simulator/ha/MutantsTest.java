@@ -367,11 +367,10 @@ class MutantsTest {
           @Override
           public ManagerStatus placesOfServices(ManagerStatus really, Set<NodeName> notMembers) {
             Map<ServiceId, ServiceRecord> everywhere = new TreeMap<>();
-            notMembers.forEach(
-                node ->
-                    everywhere.put(
-                        new ServiceId("vm", "9" + node.value().substring(4)),
-                        ServiceRecord.of(ServiceState.STARTED, node, "uid")));
+            notMembers.forEach(node ->
+                everywhere.put(
+                    new ServiceId("vm", "9" + node.value().substring(4)),
+                    ServiceRecord.of(ServiceState.STARTED, node, "uid")));
             return new ManagerStatus(
                 really.masterNode(), 0, really.nodes(), everywhere, Set.of(), null, Map.of());
           }

@@ -61,12 +61,11 @@ class SurroundingsMutantsTest {
     for (BrokenRules rules : List.of(BrokenRules.NONE, broken)) {
       assertThat(
               LongStream.rangeClosed(1, SEEDS)
-                  .mapToObj(
-                      seed ->
-                          Run.of(
-                              seed,
-                              plan,
-                              Run.Terms.usual().breaking(rules).checkingOnly(invariant.get())))
+                  .mapToObj(seed ->
+                      Run.of(
+                          seed,
+                          plan,
+                          Run.Terms.usual().breaking(rules).checkingOnly(invariant.get())))
                   .anyMatch(report -> report.violation().isPresent()))
           .isEqualTo(rules == broken);
     }

@@ -77,24 +77,21 @@ class TwoNodesTest {
                 .map(TwoNodesTest::lasting)
                 .toList());
     return LongStream.rangeClosed(1, SEEDS)
-        .mapToObj(
-            seed -> {
-              Starts starts = new Starts();
-              var unused =
-                  Run.of(seed, plan, Run.Terms.usual().breaking(rules).checkingOnly(starts));
-              return starts.afterMs;
-            });
+        .mapToObj(seed -> {
+          Starts starts = new Starts();
+          var unused = Run.of(seed, plan, Run.Terms.usual().breaking(rules).checkingOnly(starts));
+          return starts.afterMs;
+        });
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"node1", "node2"})
   void onlyTheLostGuestIsStartedAndWithinFortySimulatedSeconds(String lost) {
     assertThat(startsAfterPowerCut(new NodeName(lost), BrokenRules.NONE))
-        .allSatisfy(
-            afterMs ->
-                assertThat(afterMs)
-                    .singleElement()
-                    .satisfies(ms -> assertThat(ms).isBetween(33_000L, 40_000L)));
+        .allSatisfy(afterMs ->
+            assertThat(afterMs)
+                .singleElement()
+                .satisfies(ms -> assertThat(ms).isBetween(33_000L, 40_000L)));
   }
 
   @Test
@@ -152,13 +149,12 @@ class TwoNodesTest {
         };
     Plan plan = new Plan(SHAPE, List.of(lasting(new Partition(Set.of(TWO)))));
     assertThat(LongStream.rangeClosed(1, SEEDS))
-        .anyMatch(
-            seed ->
-                Run.of(
-                        seed,
-                        plan,
-                        Run.Terms.usual().breaking(early).checkingOnly(new NoStartBeforeProof()))
-                    .violation()
-                    .isPresent());
+        .anyMatch(seed ->
+            Run.of(
+                    seed,
+                    plan,
+                    Run.Terms.usual().breaking(early).checkingOnly(new NoStartBeforeProof()))
+                .violation()
+                .isPresent());
   }
 }

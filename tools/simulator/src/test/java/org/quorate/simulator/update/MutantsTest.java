@@ -66,9 +66,8 @@ class MutantsTest {
   private static void assertDetected(String invariant, Run.Machine mutant) {
     assertThat(
             LongStream.range(0, 2000)
-                .anyMatch(
-                    seed ->
-                        Run.of(seed, mutant, _ -> {}).violation().orElse("").startsWith(invariant)))
+                .anyMatch(seed ->
+                    Run.of(seed, mutant, _ -> {}).violation().orElse("").startsWith(invariant)))
         .as(invariant)
         .isTrue();
   }

@@ -163,14 +163,13 @@ public final class Generators {
   public static Generator<byte[]> byteArrays(Generator<Byte> bytes, int minSize, int maxSize) {
     return bytes
         .list(minSize, maxSize)
-        .map(
-            list -> {
-              byte[] array = new byte[list.size()];
-              for (int i = 0; i < array.length; i++) {
-                array[i] = list.get(i);
-              }
-              return array;
-            });
+        .map(list -> {
+          byte[] array = new byte[list.size()];
+          for (int i = 0; i < array.length; i++) {
+            array[i] = list.get(i);
+          }
+          return array;
+        });
   }
 
   /** Maps of the generators' keys and values. */

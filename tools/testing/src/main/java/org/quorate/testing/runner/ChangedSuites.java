@@ -19,10 +19,9 @@ record ChangedSuites(Catalog catalog, TestSources sources) {
 
   private static boolean isAbout(SuiteRow suite, List<String> changed) {
     return changed.stream()
-        .anyMatch(
-            file ->
-                CALL_FOR_ALL.stream().anyMatch(path -> covers(path, file))
-                    || suite.paths().stream().anyMatch(path -> covers(path, file)));
+        .anyMatch(file ->
+            CALL_FOR_ALL.stream().anyMatch(path -> covers(path, file))
+                || suite.paths().stream().anyMatch(path -> covers(path, file)));
   }
 
   private boolean hasTestAmong(SuiteRow suite, List<String> changed) {

@@ -30,9 +30,8 @@ record Job(List<Unit> units, Standing standing, double seconds, double load, boo
     }
     if (units.stream()
         .flatMap(unit -> unit.source().stream())
-        .anyMatch(
-            source ->
-                other.units.stream().anyMatch(its -> its.source().orElse("").equals(source)))) {
+        .anyMatch(source ->
+            other.units.stream().anyMatch(its -> its.source().orElse("").equals(source)))) {
       return true;
     }
     // The labs of classes have namespaces of their own.

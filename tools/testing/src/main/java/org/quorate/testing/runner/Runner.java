@@ -74,9 +74,8 @@ public final class Runner {
     Function<Unit, Standing> standing = unit -> verdicts.standing(unit, inputs);
     List<Unit> units =
         selected.stream()
-            .filter(
-                unit ->
-                    whole.contains(unit.suite().name()) || standing.apply(unit) != Standing.CURRENT)
+            .filter(unit ->
+                whole.contains(unit.suite().name()) || standing.apply(unit) != Standing.CURRENT)
             .toList();
     if (units.size() < selected.size()) {
       System.out.printf(

@@ -37,10 +37,9 @@ record Tables(Catalog catalog, Verdicts verdicts) {
       verdicts
           .of(unit)
           .filter(verdict -> !verdict.passed())
-          .ifPresent(
-              verdict ->
-                  System.out.printf(
-                      "FAILED %s (commit %s, %s)%n", unit.key(), verdict.commit(), verdict.time()));
+          .ifPresent(verdict ->
+              System.out.printf(
+                  "FAILED %s (commit %s, %s)%n", unit.key(), verdict.commit(), verdict.time()));
     }
     System.out.printf(
         "%d current, %d outdated, %d failed, %d missing%n",
@@ -89,7 +88,8 @@ record Tables(Catalog catalog, Verdicts verdicts) {
         """
         The minutes are those of the verdicts; + means that a part has not been measured.
         MODULE:PACKAGE is a Java package of that module, MODULE:. its top package alone. \
-        A suite also covers its own tests.""");
+        A suite also covers its own tests.\
+        """);
   }
 
   private static void printWrapped(List<String> words) {

@@ -65,13 +65,10 @@ final class Verdicts {
 
   Standing standing(Unit unit, Inputs inputs) {
     return of(unit)
-        .map(
-            verdict ->
-                !verdict.passed()
-                    ? Standing.FAILED
-                    : verdict.inputs().equals(inputs.of(unit))
-                        ? Standing.CURRENT
-                        : Standing.OUTDATED)
+        .map(verdict ->
+            !verdict.passed()
+                ? Standing.FAILED
+                : verdict.inputs().equals(inputs.of(unit)) ? Standing.CURRENT : Standing.OUTDATED)
         .orElse(Standing.MISSING);
   }
 

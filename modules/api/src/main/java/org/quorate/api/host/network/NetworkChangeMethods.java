@@ -81,10 +81,9 @@ public final class NetworkChangeMethods implements MethodSet {
     String name = call.path("iface");
     InterfaceParameters.NAME
         .refusal(name)
-        .ifPresent(
-            why -> {
-              throw ApiException.parameter("iface", why);
-            });
+        .ifPresent(why -> {
+          throw ApiException.parameter("iface", why);
+        });
     return name;
   }
 

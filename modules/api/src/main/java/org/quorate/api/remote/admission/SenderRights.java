@@ -30,14 +30,13 @@ record SenderRights(Call call, String path) {
             ? (_, _) -> true
             : users
                 .of(account)
-                .orElseThrow(
-                    () ->
-                        new Refused(
-                            Refused.Reason.FORBIDDEN,
-                            Message.of(
-                                "access.user-inactive",
-                                "'{user}' does not exist, is disabled or has expired",
-                                account)));
+                .orElseThrow(() ->
+                    new Refused(
+                        Refused.Reason.FORBIDDEN,
+                        Message.of(
+                            "access.user-inactive",
+                            "'{user}' does not exist, is disabled or has expired",
+                            account)));
     String own = "/vms/" + guest;
     // Privileges on /vms let it choose an ID. They must not open the files of other guests.
     Call call =

@@ -45,10 +45,9 @@ public record ClusterGuests(RootRequests nodes, HaResources ha, AccessStore user
         .tree()
         .guests()
         .all()
-        .forEach(
-            guest ->
-                guests.put(
-                    guest.id(), new Guest(guest.id(), guest.type(), guest.node(), guest.config())));
+        .forEach(guest ->
+            guests.put(
+                guest.id(), new Guest(guest.id(), guest.type(), guest.node(), guest.config())));
     return guests;
   }
 
@@ -65,12 +64,11 @@ public record ClusterGuests(RootRequests nodes, HaResources ha, AccessStore user
     return users.file().all(UserEntry.Pool.class).stream()
         .filter(pool -> pool.name().equals(name))
         .findAny()
-        .map(
-            pool ->
-                pool.guests().stream()
-                    .filter(VmId::isValid)
-                    .map(VmId::parse)
-                    .collect(Collectors.toSet()));
+        .map(pool ->
+            pool.guests().stream()
+                .filter(VmId::isValid)
+                .map(VmId::parse)
+                .collect(Collectors.toSet()));
   }
 
   @Override

@@ -45,62 +45,54 @@ public record PlanStartOrder(HaFiles files) implements HaOrder {
     List<OrderRule> rules = OrderFile.parse(files.tree().read(OrderFile.PATH).orElse("")).rules();
     boolean ruled =
         rules.stream()
-            .anyMatch(
-                rule ->
-                    !Collections.disjoint(rule.resources(), guests.keySet())
-                        && !Collections.disjoint(rule.after(), guests.keySet()));
+            .anyMatch(rule ->
+                !Collections.disjoint(rule.resources(), guests.keySet())
+                    && !Collections.disjoint(rule.after(), guests.keySet()));
     var probes = files.probes().checks();
     TreeMap<Long, Set<VmId>> places = new TreeMap<>();
     guests
         .values()
-        .forEach(
-            guest ->
-                places
-                    .computeIfAbsent(startup(guest).place(), _ -> new TreeSet<>())
-                    .add(guest.id()));
+        .forEach(guest ->
+            places.computeIfAbsent(startup(guest).place(), _ -> new TreeSet<>()).add(guest.id()));
 
     Map<VmId, Start> starts = new HashMap<>();
-    guests.forEach(
-        (sid, guest) -> {
-          Startup startup = startup(guest);
-          Set<VmId> after =
-              ruled
-                  ? rules.stream()
-                      .filter(rule -> rule.resources().contains(sid))
-                      .flatMap(rule -> rule.after().stream())
-                      .flatMap(first -> Stream.ofNullable(guests.get(first)))
-                      .map(StoredGuest::id)
-                      .collect(Collectors.toSet())
-                  : Optional.ofNullable(places.lowerEntry(startup.place()))
-                      .map(Map.Entry::getValue)
-                      .orElse(Set.of());
-          List<OrderRule> waiting =
-              rules.stream().filter(rule -> rule.after().contains(sid)).toList();
-          List<Probe> ready =
-              new ArrayList<>(
-                  waiting.stream()
-                      .map(OrderRule::ready)
-                      .filter(probe -> !probe.equals(OrderRule.READY_DEFAULT))
-                      .distinct()
-                      .toList());
-          if (ready.stream().allMatch(Probe.Delay.class::isInstance)) {
-            Optional.ofNullable(probes.get(sid))
-                .filter(check -> check.enabled())
-                .ifPresent(check -> ready.add(check.probe()));
-          }
-          if (!ruled && startup.upSeconds() > 0) {
-            ready.add(new Probe.Delay(Math.min(startup.upSeconds(), Probe.DELAY_MAX_SECONDS)));
-          }
-          int timeout =
+    guests.forEach((sid, guest) -> {
+      Startup startup = startup(guest);
+      Set<VmId> after =
+          ruled
+              ? rules.stream()
+                  .filter(rule -> rule.resources().contains(sid))
+                  .flatMap(rule -> rule.after().stream())
+                  .flatMap(first -> Stream.ofNullable(guests.get(first)))
+                  .map(StoredGuest::id)
+                  .collect(Collectors.toSet())
+              : Optional.ofNullable(places.lowerEntry(startup.place()))
+                  .map(Map.Entry::getValue)
+                  .orElse(Set.of());
+      List<OrderRule> waiting = rules.stream().filter(rule -> rule.after().contains(sid)).toList();
+      List<Probe> ready =
+          new ArrayList<>(
               waiting.stream()
-                  .mapToInt(
-                      rule ->
-                          rule.timeoutSeconds() == 0 ? Integer.MAX_VALUE : rule.timeoutSeconds())
-                  .max()
-                  .orElse(OrderRule.TIMEOUT_DEFAULT_SECONDS);
-          starts.put(
-              guest.id(), new Start(after, ready.stream().map(Probe::text).toList(), timeout));
-        });
+                  .map(OrderRule::ready)
+                  .filter(probe -> !probe.equals(OrderRule.READY_DEFAULT))
+                  .distinct()
+                  .toList());
+      if (ready.stream().allMatch(Probe.Delay.class::isInstance)) {
+        Optional.ofNullable(probes.get(sid))
+            .filter(check -> check.enabled())
+            .ifPresent(check -> ready.add(check.probe()));
+      }
+      if (!ruled && startup.upSeconds() > 0) {
+        ready.add(new Probe.Delay(Math.min(startup.upSeconds(), Probe.DELAY_MAX_SECONDS)));
+      }
+      int timeout =
+          waiting.stream()
+              .mapToInt(
+                  rule -> rule.timeoutSeconds() == 0 ? Integer.MAX_VALUE : rule.timeoutSeconds())
+              .max()
+              .orElse(OrderRule.TIMEOUT_DEFAULT_SECONDS);
+      starts.put(guest.id(), new Start(after, ready.stream().map(Probe::text).toList(), timeout));
+    });
     return starts;
   }
 

@@ -101,13 +101,12 @@ public final class RecoveryNodeMethods implements MethodSet {
       if (call.list("nodes").contains(node.name().value()) && !node.name().equals(call.node())) {
         others.add(
             literal(node.ip())
-                .orElseThrow(
-                    () ->
-                        new Refused(
-                            Message.of(
-                                "recovery.no-node-address",
-                                "cannot connect the test networks: the address of node '{node}' is unknown",
-                                node.name()))));
+                .orElseThrow(() ->
+                    new Refused(
+                        Message.of(
+                            "recovery.no-node-address",
+                            "cannot connect the test networks: the address of node '{node}' is unknown",
+                            node.name()))));
       }
     }
     bridges(call).create(call.integer("count", 0), others);
@@ -124,15 +123,14 @@ public final class RecoveryNodeMethods implements MethodSet {
         return null;
       }
       try (GuestProbes probes =
-          new GuestProbes(
-              (_, limit) ->
-                  guests
-                      .nodes()
-                      .call(
-                          Verb.POST,
-                          guest.node(),
-                          "/qemu/" + guest.vmid() + "/agent/ping",
-                          Map.of("timeout", Long.toString(limit.toSeconds()))))) {
+          new GuestProbes((_, limit) ->
+              guests
+                  .nodes()
+                  .call(
+                      Verb.POST,
+                      guest.node(),
+                      "/qemu/" + guest.vmid() + "/agent/ping",
+                      Map.of("timeout", Long.toString(limit.toSeconds()))))) {
         if (!probes.look(guest.type().service(guest.vmid()), probe, LIMIT)) {
           throw DirectProbe.unexpected();
         }

@@ -161,10 +161,9 @@ public record ReplicaMethods(
               String path = "/nodes/" + node + "/remote-replicas/" + call.vmid() + "/" + action;
               Map<String, String> given = new HashMap<>();
               List.of(POINT, BRIDGE_MAP)
-                  .forEach(
-                      key ->
-                          Optional.ofNullable(call.all().get(key))
-                              .ifPresent(value -> given.put(key, value)));
+                  .forEach(key ->
+                      Optional.ofNullable(call.all().get(key))
+                          .ifPresent(value -> given.put(key, value)));
               return nodes.apply(new Request(Verb.POST, path, given, call.onward()));
             }),
         new Method(

@@ -175,14 +175,13 @@ public record RemoteJobMethods(RemoteJobConfig config, RemoteJobs jobs) implemen
     return config
         .coverage()
         .lastSync(call.vmid(), remote)
-        .orElseThrow(
-            () ->
-                Refused.missing(
-                    Message.of(
-                        "remote.sync.no-point",
-                        "remote '{remote}' has confirmed no recovery point of guest {vmid}",
-                        remote,
-                        call.vmid())));
+        .orElseThrow(() ->
+            Refused.missing(
+                Message.of(
+                    "remote.sync.no-point",
+                    "remote '{remote}' has confirmed no recovery point of guest {vmid}",
+                    remote,
+                    call.vmid())));
   }
 
   private Object log(Call call) throws IOException {

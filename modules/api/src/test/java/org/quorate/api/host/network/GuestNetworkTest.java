@@ -258,11 +258,10 @@ class GuestNetworkTest {
               0,
               new VmId(200),
               Optional.empty());
-      starts.add(
-          () -> {
-            taps.attach(tap);
-            return master(tap.name()).equals("vmbr0v50");
-          });
+      starts.add(() -> {
+        taps.attach(tap);
+        return master(tap.name()).equals("vmbr0v50");
+      });
     }
     try (ExecutorService threads = Executors.newCachedThreadPool()) {
       for (Future<Boolean> start : threads.invokeAll(starts)) {

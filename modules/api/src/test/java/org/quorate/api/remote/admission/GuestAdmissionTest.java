@@ -73,13 +73,11 @@ class GuestAdmissionTest {
     tree = new Tree(pve, Tree.LIMIT);
     Privileges users =
         user ->
-            Optional.of(
-                (path, privilege) ->
-                    privilege.startsWith("VM.")
-                        ? path.startsWith(user.toString().equals("pool@pve") ? "/pool/dr" : "/vms")
-                        : (privilege + " " + path)
-                            .matches(
-                                "Datastore.AllocateSpace /storage/(tank|gone)|SDN.Use .*/dmz/7"));
+            Optional.of((path, privilege) ->
+                privilege.startsWith("VM.")
+                    ? path.startsWith(user.toString().equals("pool@pve") ? "/pool/dr" : "/vms")
+                    : (privilege + " " + path)
+                        .matches("Datastore.AllocateSpace /storage/(tank|gone)|SDN.Use .*/dmz/7"));
     admission =
         new GuestAdmission(
             new VmConfigStore(pve.resolve("nodes"), NODE),

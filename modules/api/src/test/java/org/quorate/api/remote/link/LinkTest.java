@@ -283,13 +283,11 @@ class LinkTest {
             one.tunnels.offer(peer, tunnel -> TunnelPump.run(tunnel, SocketChannel.open(address)));
         Tunnel tunnel = client.tunnel(one.name, offer.ticket())) {
       Future<Long> echoed =
-          async(
-              () -> {
-                try (SocketChannel socket = local.accept()) {
-                  return Channels.newInputStream(socket)
-                      .transferTo(Channels.newOutputStream(socket));
-                }
-              });
+          async(() -> {
+            try (SocketChannel socket = local.accept()) {
+              return Channels.newInputStream(socket).transferTo(Channels.newOutputStream(socket));
+            }
+          });
       Future<byte[]> answer = async(() -> tunnel.input().readAllBytes());
       byte[] data = data();
       tunnel.output().write(data);

@@ -99,11 +99,10 @@ class StartGateTest {
   @Test
   void noGuestIsShutDownForARestart() {
     ShutdownOptions restart = new ShutdownOptions(Duration.ZERO, true, true, true);
-    drivers.forEach(
-        (vmid, driver) ->
-            assertThatThrownBy(() -> driver.shutdown(vmid, restart, new TasksAtOnce.Lines(log)))
-                .hasMessage(
-                    "cannot stop guest %s, because it could not start again: unconfirmed", vmid));
+    drivers.forEach((vmid, driver) ->
+        assertThatThrownBy(() -> driver.shutdown(vmid, restart, new TasksAtOnce.Lines(log)))
+            .hasMessage(
+                "cannot stop guest %s, because it could not start again: unconfirmed", vmid));
   }
 
   @Test

@@ -111,13 +111,12 @@ final class EarlierTree implements AutoCloseable {
     }
     return cursor
         .advanceTo(file.path())
-        .filter(
-            old ->
-                old.file().size() == file.size()
-                    && old.file().modified().equals(file.modified())
-                    && old.inode() == source.inode()
-                    && old.changed().equals(source.changed())
-                    && old.changed().isBefore(settled));
+        .filter(old ->
+            old.file().size() == file.size()
+                && old.file().modified().equals(file.modified())
+                && old.inode() == source.inode()
+                && old.changed().equals(source.changed())
+                && old.changed().isBefore(settled));
   }
 
   /**

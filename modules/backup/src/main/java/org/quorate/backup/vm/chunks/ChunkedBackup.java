@@ -169,11 +169,10 @@ public final class ChunkedBackup implements AutoCloseable {
       changes(key, volume, series).trackIdle(point(), daemon, image);
       series
           .state(volume.id(), image)
-          .ifPresent(
-              text -> {
-                states.put(key, text);
-                to().writer().attribute(STATE + key, text);
-              });
+          .ifPresent(text -> {
+            states.put(key, text);
+            to().writer().attribute(STATE + key, text);
+          });
     }
   }
 
@@ -296,15 +295,14 @@ public final class ChunkedBackup implements AutoCloseable {
                   .formatted(previous.id())));
     }
     chunks.flip(0, ChunkBitmaps.count(disk.bytes()));
-    return workers.call(
-        () -> {
-          try {
-            return new Plan(
-                Optional.of(new DiskBackup.Base(previous.index(disk.indexName()), chunks)), whyAll);
-          } catch (IOException | InvalidInput unusable) {
-            return Plan.full(unreadable(unusable));
-          }
-        });
+    return workers.call(() -> {
+      try {
+        return new Plan(
+            Optional.of(new DiskBackup.Base(previous.index(disk.indexName()), chunks)), whyAll);
+      } catch (IOException | InvalidInput unusable) {
+        return Plan.full(unreadable(unusable));
+      }
+    });
   }
 
   /** Why a disk is read in full even if it has a bitmap. */
@@ -314,10 +312,9 @@ public final class ChunkedBackup implements AutoCloseable {
     }
     return tracking
         .whyReset(key)
-        .or(
-            () ->
-                Optional.of("one in " + FULL_READ_EVERY + " backups compares all unchanged chunks")
-                    .filter(_ -> tracking.lineage(key).next().increments() >= FULL_READ_EVERY));
+        .or(() ->
+            Optional.of("one in " + FULL_READ_EVERY + " backups compares all unchanged chunks")
+                .filter(_ -> tracking.lineage(key).next().increments() >= FULL_READ_EVERY));
   }
 
   /** Reports a mismatch also if the reading fails afterwards. */

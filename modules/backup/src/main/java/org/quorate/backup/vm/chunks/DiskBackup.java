@@ -127,19 +127,18 @@ final class DiskBackup {
     BitSet reused = new BitSet();
     for (int first = 0; first < count; first += LOOKUPS) {
       int[] chunks = IntStream.range(first, first + LOOKUPS).filter(from.clean()::get).toArray();
-      workers.submit(
-          () -> {
-            Set<ContentDigest> present = new HashSet<>();
-            for (int chunk : chunks) {
-              ContentDigest digest = from.index().digest(chunk);
-              if (present.contains(digest) || writer.reuse(digest)) {
-                present.add(digest);
-                synchronized (reused) {
-                  reused.set(chunk);
-                }
-              }
+      workers.submit(() -> {
+        Set<ContentDigest> present = new HashSet<>();
+        for (int chunk : chunks) {
+          ContentDigest digest = from.index().digest(chunk);
+          if (present.contains(digest) || writer.reuse(digest)) {
+            present.add(digest);
+            synchronized (reused) {
+              reused.set(chunk);
             }
-          });
+          }
+        }
+      });
       workers.awaitBacklog(DatastoreWorkers.THREADS);
     }
     workers.awaitBacklog(0);

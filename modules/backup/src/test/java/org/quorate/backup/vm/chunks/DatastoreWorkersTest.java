@@ -18,13 +18,11 @@ class DatastoreWorkersTest {
     Thread task = Thread.currentThread();
     try (DatastoreWorkers workers = new DatastoreWorkers(new StorageId("ds"))) {
       StallGuard guard = workers.guard();
-      assertThatThrownBy(
-              () ->
-                  guard.run(
-                      () -> {
-                        task.interrupt();
-                        responds.acquireUninterruptibly();
-                      }))
+      assertThatThrownBy(() ->
+              guard.run(() -> {
+                task.interrupt();
+                responds.acquireUninterruptibly();
+              }))
           .isInstanceOf(InterruptedIOException.class);
       assertThat(Thread.interrupted()).isTrue();
 

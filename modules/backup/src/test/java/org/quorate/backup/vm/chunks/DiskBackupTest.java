@@ -69,11 +69,10 @@ class DiskBackupTest {
               () -> {},
               log);
       FutureTask<ChunkIndex> copy =
-          new FutureTask<>(
-              () -> {
-                backup.readRest("first backup");
-                return backup.index();
-              });
+          new FutureTask<>(() -> {
+            backup.readRest("first backup");
+            return backup.index();
+          });
       Thread.ofVirtual().start(copy);
 
       Awaitility.await()

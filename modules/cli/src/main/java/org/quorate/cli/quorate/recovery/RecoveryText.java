@@ -36,17 +36,16 @@ final class RecoveryText {
     List<PlanStatus> plans = JsonData.readList(answer, PlanStatus.class);
     List<List<Object>> rows =
         plans.stream()
-            .map(
-                plan ->
-                    List.<Object>of(
-                        plan.plan(),
-                        plan.remote(),
-                        plan.guests().size(),
-                        name(plan.location()),
-                        plan.last(RunKind.TEST)
-                            .map(test -> name(test.outcome()) + ", " + time(test.started()))
-                            .orElse("never"),
-                        state(plan)))
+            .map(plan ->
+                List.<Object>of(
+                    plan.plan(),
+                    plan.remote(),
+                    plan.guests().size(),
+                    name(plan.location()),
+                    plan.last(RunKind.TEST)
+                        .map(test -> name(test.outcome()) + ", " + time(test.started()))
+                        .orElse("never"),
+                    state(plan)))
             .toList();
     session
         .out()
@@ -92,16 +91,13 @@ final class RecoveryText {
     lines.add("State:          " + state(plan) + plan.error().map(why -> ": " + why).orElse(""));
     plan.warnings().forEach(warning -> lines.add("Warning:        " + warning));
     plan.paused()
-        .forEach(
-            guest ->
-                lines.add(
-                    "Warning:        the job that replicates guest " + guest + " is disabled"));
+        .forEach(guest ->
+            lines.add("Warning:        the job that replicates guest " + guest + " is disabled"));
     plan.interrupted()
-        .ifPresent(
-            run ->
-                lines.add(
-                    "Interrupted:    node '%s' has failed; complete the run with 'quorate recovery %s %s'"
-                        .formatted(run.node(), run.completedBy(), plan.plan())));
+        .ifPresent(run ->
+            lines.add(
+                "Interrupted:    node '%s' has failed; complete the run with 'quorate recovery %s %s'"
+                    .formatted(run.node(), run.completedBy(), plan.plan())));
     plan.deliveryError().ifPresent(why -> lines.add("Last delivery:  " + why));
     Optional.ofNullable(plan.options().get("pool"))
         .ifPresent(pool -> lines.add("Pool:           " + pool));
@@ -122,9 +118,8 @@ final class RecoveryText {
       lines.add("Withdrawn:      " + joined(plan.withdrawn()));
     }
     plan.keptUntil()
-        .ifPresent(
-            until ->
-                lines.add("Test copies:    " + joined(plan.copies()) + ", until " + time(until)));
+        .ifPresent(until ->
+            lines.add("Test copies:    " + joined(plan.copies()) + ", until " + time(until)));
     if (!plan.networkChecks()) {
       lines.add(
           "TCP and HTTP checks run only in tests, until the recovering cluster sets 'quorate remote set NAME --network-checks 1'.");
@@ -135,14 +130,13 @@ final class RecoveryText {
           table(
               List.of("VMID", "NAME", "LOCATION", "AFTER", "READY"),
               plan.guests().stream()
-                  .map(
-                      guest ->
-                          List.<Object>of(
-                              guest.vmid(),
-                              guest.name(),
-                              guest.here() ? "here" : "remote",
-                              joined(guest.after()),
-                              joined(guest.ready())))
+                  .map(guest ->
+                      List.<Object>of(
+                          guest.vmid(),
+                          guest.name(),
+                          guest.here() ? "here" : "remote",
+                          joined(guest.after()),
+                          joined(guest.ready())))
                   .toList(),
               session.columns()));
     }
@@ -164,10 +158,9 @@ final class RecoveryText {
           table(
               List.of("VMID", "NAME", "POINT AGE", "RESULT"),
               result.guests().stream()
-                  .map(
-                      guest ->
-                          List.<Object>of(
-                              guest.vmid(), guest.name(), age(guest.pointAge()), guest.summary()))
+                  .map(guest ->
+                      List.<Object>of(
+                          guest.vmid(), guest.name(), age(guest.pointAge()), guest.summary()))
                   .toList(),
               session.columns()));
       // The table cuts long reasons off.
@@ -182,23 +175,21 @@ final class RecoveryText {
   static String points(RecoveryPoints points, int columns) {
     List<List<Object>> rows =
         points.guests().stream()
-            .map(
-                guest ->
-                    List.<Object>of(
-                        guest.vmid(),
-                        guest.name(),
-                        guest.taken().map(RecoveryText::time).orElse(NONE),
-                        age(guest.age()),
-                        guest.point().orElse(guest.here() ? "already here" : "none")))
+            .map(guest ->
+                List.<Object>of(
+                    guest.vmid(),
+                    guest.name(),
+                    guest.taken().map(RecoveryText::time).orElse(NONE),
+                    age(guest.age()),
+                    guest.point().orElse(guest.here() ? "already here" : "none")))
             .toList();
     String source =
         points
             .sourceAnswers()
-            .map(
-                answers ->
-                    answers
-                        ? "WARNING: remote '%s' answers, and may still run these guests. 'quorate recovery switchover' there loses nothing."
-                        : "Remote '%s' does not answer. If only the link is down, it still runs these guests.")
+            .map(answers ->
+                answers
+                    ? "WARNING: remote '%s' answers, and may still run these guests. 'quorate recovery switchover' there loses nothing."
+                    : "Remote '%s' does not answer. If only the link is down, it still runs these guests.")
             .orElse(
                 "This cluster cannot ask remote '%s' whether it is up. Make sure that it does not run these guests.");
     return table(List.of("VMID", "NAME", "TAKEN", "AGE", "RECOVERY POINT"), rows, columns)

@@ -45,9 +45,8 @@ final class SyncCommands {
             .example("quorate remote jobs"),
         ApiCommand.of("sync", Verb.POST, GUEST + "/sync")
             .arguments("vmid", "remote")
-            .calling(
-                (given, path) ->
-                    TaskFollower.show(session, onGuestsNode(session, Verb.POST, path, given)))
+            .calling((given, path) ->
+                TaskFollower.show(session, onGuestsNode(session, Verb.POST, path, given)))
             .example("quorate remote sync 100 lyon"));
     CommandSpec job =
         Commands.group("job", "Manage remote replication jobs.", "quorate remote job list");

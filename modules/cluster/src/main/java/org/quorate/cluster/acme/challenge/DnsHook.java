@@ -34,9 +34,8 @@ record DnsHook(Path program, PluginData data, Optional<Secret> proxy, Duration l
             .outputLimit(ReadLimit.mebibytes(1))
             .endWithDaemon();
     data.variables().forEach((key, text) -> hook.environment(PREFIX + key, text));
-    proxy.ifPresent(
-        url ->
-            hook.environment("http_proxy", url.reveal()).environment("https_proxy", url.reveal()));
+    proxy.ifPresent(url ->
+        hook.environment("http_proxy", url.reveal()).environment("https_proxy", url.reveal()));
     Program.Result result = hook.run(limit);
     String output =
         proxy

@@ -32,11 +32,10 @@ public record DnsHooks(Path directory, Duration limit) {
   /** The names of the usable hooks. */
   public List<String> names() throws IOException {
     return Mount.listNames(directory).stream()
-        .filter(
-            name ->
-                name.matches(ConfigId.PATTERN)
-                    && !name.equals(AcmePlugin.Dns.NSUPDATE)
-                    && problem(name).isEmpty())
+        .filter(name ->
+            name.matches(ConfigId.PATTERN)
+                && !name.equals(AcmePlugin.Dns.NSUPDATE)
+                && problem(name).isEmpty())
         .toList();
   }
 

@@ -16,16 +16,15 @@ public final class ExchangeTimeout implements AutoCloseable {
   public ExchangeTimeout(Duration limit, Closeable exchange) {
     timer =
         Thread.ofVirtual()
-            .start(
-                () -> {
-                  try {
-                    Thread.sleep(limit);
-                    expired = true;
-                    exchange.close();
-                  } catch (InterruptedException | IOException ended) {
-                    // Nothing is left to abort.
-                  }
-                });
+            .start(() -> {
+              try {
+                Thread.sleep(limit);
+                expired = true;
+                exchange.close();
+              } catch (InterruptedException | IOException ended) {
+                // Nothing is left to abort.
+              }
+            });
   }
 
   /** Why the exchange failed. */

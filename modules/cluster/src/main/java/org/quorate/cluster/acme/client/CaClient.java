@@ -49,15 +49,14 @@ public final class CaClient {
   }
 
   public AcmeMetadata metadata() throws IOException, InterruptedException {
-    return converse(
-        session -> {
-          Metadata meta = session.getMetadata();
-          return new AcmeMetadata(
-              meta.getTermsOfService().map(URI::toString).orElse(null),
-              meta.getWebsite().map(URL::toString).orElse(null),
-              List.copyOf(meta.getCaaIdentities()),
-              meta.isExternalAccountRequired());
-        });
+    return converse(session -> {
+      Metadata meta = session.getMetadata();
+      return new AcmeMetadata(
+          meta.getTermsOfService().map(URI::toString).orElse(null),
+          meta.getWebsite().map(URL::toString).orElse(null),
+          List.copyOf(meta.getCaaIdentities()),
+          meta.isExternalAccountRequired());
+    });
   }
 
   public AcmeAccount register(Registration request) throws IOException, InterruptedException {
@@ -78,49 +77,44 @@ public final class CaClient {
               "the CA requires an external account binding: set 'eab-kid' and 'eab-hmac-key'"));
     }
     KeyPair key = KeyPairs.rsa(KeyPairs.AUTHORITY_BITS);
-    return converse(
-        session -> {
-          AccountBuilder builder = new AccountBuilder().useKeyPair(key);
-          request.contacts().forEach(builder::addEmail);
-          request.terms().ifPresent(_ -> builder.agreeToTermsOfService());
-          // acme4j would choose by the key's length, but some CAs accept only HS256.
-          request
-              .binding()
-              .ifPresent(
-                  binding ->
-                      builder
-                          .withKeyIdentifier(
-                              binding.keyId(),
-                              new SecretKeySpec(binding.key().revealBytes(), "HMAC"))
-                          .withMacAlgorithm("HS256"));
-          Account account = builder.create(session);
-          return AcmeAccount.of(directory, account.getLocation().toString(), request.terms(), key)
-              .withDetails(account.getJSON().toString());
-        });
+    return converse(session -> {
+      AccountBuilder builder = new AccountBuilder().useKeyPair(key);
+      request.contacts().forEach(builder::addEmail);
+      request.terms().ifPresent(_ -> builder.agreeToTermsOfService());
+      // acme4j would choose by the key's length, but some CAs accept only HS256.
+      request
+          .binding()
+          .ifPresent(binding ->
+              builder
+                  .withKeyIdentifier(
+                      binding.keyId(), new SecretKeySpec(binding.key().revealBytes(), "HMAC"))
+                  .withMacAlgorithm("HS256"));
+      Account account = builder.create(session);
+      return AcmeAccount.of(directory, account.getLocation().toString(), request.terms(), key)
+          .withDetails(account.getJSON().toString());
+    });
   }
 
   /** Replaces the contacts if there are any, and returns the account as the CA has it. */
   public AcmeAccount update(AcmeAccount stored, List<String> contacts)
       throws IOException, InterruptedException {
-    return converse(
-        session -> {
-          Account account = login(session, stored).getAccount();
-          if (!contacts.isEmpty()) {
-            Account.EditableAccount change = account.modify();
-            change.getContacts().clear();
-            contacts.forEach(change::addEmail);
-            change.commit();
-          }
-          return stored.withDetails(account.getJSON().toString());
-        });
+    return converse(session -> {
+      Account account = login(session, stored).getAccount();
+      if (!contacts.isEmpty()) {
+        Account.EditableAccount change = account.modify();
+        change.getContacts().clear();
+        contacts.forEach(change::addEmail);
+        change.commit();
+      }
+      return stored.withDetails(account.getJSON().toString());
+    });
   }
 
   public void deactivate(AcmeAccount account) throws IOException, InterruptedException {
-    converse(
-        session -> {
-          login(session, account).getAccount().deactivate();
-          return true;
-        });
+    converse(session -> {
+      login(session, account).getAccount().deactivate();
+      return true;
+    });
   }
 
   /** Validates the domains, and returns the chain of a new certificate for the key. */
@@ -134,17 +128,16 @@ public final class CaClient {
   /** Also succeeds if the certificate was revoked before. */
   public void revoke(AcmeAccount account, X509Certificate certificate)
       throws IOException, InterruptedException {
-    converse(
-        session -> {
-          try {
-            Certificate.revoke(login(session, account), certificate, null);
-          } catch (AcmeServerException refused) {
-            if (!refused.getType().equals(ALREADY_REVOKED)) {
-              throw refused;
-            }
-          }
-          return true;
-        });
+    converse(session -> {
+      try {
+        Certificate.revoke(login(session, account), certificate, null);
+      } catch (AcmeServerException refused) {
+        if (!refused.getType().equals(ALREADY_REVOKED)) {
+          throw refused;
+        }
+      }
+      return true;
+    });
   }
 
   private static Login login(Session session, AcmeAccount account) throws IOException {
@@ -183,13 +176,12 @@ public final class CaClient {
   private static Message withInstructions(Message why, Problem problem) {
     return problem
         .getInstance()
-        .map(
-            url ->
-                Message.of(
-                    "acme.action-required",
-                    "{cause}; follow the CA's instructions at {url}",
-                    why,
-                    CaOrder.quoted(url.toString())))
+        .map(url ->
+            Message.of(
+                "acme.action-required",
+                "{cause}; follow the CA's instructions at {url}",
+                why,
+                CaOrder.quoted(url.toString())))
         .orElse(why);
   }
 }

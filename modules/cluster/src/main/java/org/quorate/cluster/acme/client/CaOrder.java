@@ -125,26 +125,24 @@ record CaOrder(OrderPlan plan, Supplier<ChallengeResponse> responses, Progress l
         plan.domains().entrySet().stream()
             .filter(entry -> entry.getKey().name().equals(name))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new ExplainedIOException(
-                        Message.of(
-                            "acme.foreign-domain",
-                            "the CA asks to validate '{name}', which was not ordered",
-                            quoted(name))));
+            .orElseThrow(() ->
+                new ExplainedIOException(
+                    Message.of(
+                        "acme.foreign-domain",
+                        "the CA asks to validate '{name}', which was not ordered",
+                        quoted(name))));
     String type = domain.getValue().dns().isPresent() ? Dns01Challenge.TYPE : Http01Challenge.TYPE;
     Challenge challenge =
         authorization
             .findChallenge(type)
-            .orElseThrow(
-                () ->
-                    new ExplainedIOException(
-                        Message.of(
-                            "acme.no-challenge",
-                            "the CA does not offer {type} for '{name}': use a plugin of the other"
-                                + " type",
-                            type,
-                            name)));
+            .orElseThrow(() ->
+                new ExplainedIOException(
+                    Message.of(
+                        "acme.no-challenge",
+                        "the CA does not offer {type} for '{name}': use a plugin of the other"
+                            + " type",
+                        type,
+                        name)));
     log.line("validating " + name + " with " + type);
     try (ChallengeResponse response = responses.get()) {
       if (challenge instanceof Dns01Challenge dns) {
@@ -173,12 +171,11 @@ record CaOrder(OrderPlan plan, Supplier<ChallengeResponse> responses, Progress l
   private static Message reason(Optional<Problem> problem, Status status) {
     return problem
         .map(found -> Message.verbatim(quoted(found.toString())))
-        .orElseGet(
-            () ->
-                Message.of(
-                    "acme.last-status",
-                    "its last status was '{status}'",
-                    status.name().toLowerCase(Locale.ROOT)));
+        .orElseGet(() ->
+            Message.of(
+                "acme.last-status",
+                "its last status was '{status}'",
+                status.name().toLowerCase(Locale.ROOT)));
   }
 
   private static Status waitWhile(PollableResource resource, Set<Status> unfinished)

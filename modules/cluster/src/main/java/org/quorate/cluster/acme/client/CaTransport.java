@@ -142,21 +142,19 @@ record CaTransport(SSLContext tls, Optional<HttpProxy> proxy, Duration limit) {
             .disableAutomaticRetries()
             .disableCookieManagement()
             .disableContentCompression();
-    proxy.ifPresent(
-        via -> {
-          HttpHost host = new HttpHost(via.host(), via.port());
-          builder.setProxy(host);
-          via.login()
-              .ifPresent(
-                  login ->
-                      builder.setDefaultCredentialsProvider(
-                          CredentialsProviderBuilder.create()
-                              .add(
-                                  new AuthScope(host),
-                                  login.user(),
-                                  login.password().reveal().toCharArray())
-                              .build()));
-        });
+    proxy.ifPresent(via -> {
+      HttpHost host = new HttpHost(via.host(), via.port());
+      builder.setProxy(host);
+      via.login()
+          .ifPresent(login ->
+              builder.setDefaultCredentialsProvider(
+                  CredentialsProviderBuilder.create()
+                      .add(
+                          new AuthScope(host),
+                          login.user(),
+                          login.password().reveal().toCharArray())
+                      .build()));
+    });
     return builder.build();
   }
 

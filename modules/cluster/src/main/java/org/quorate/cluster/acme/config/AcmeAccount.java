@@ -48,15 +48,14 @@ public final class AcmeAccount {
   public static AcmeAccount read(Tree tree, String name) throws IOException {
     String text = tree.read(pathOf(name)).orElseThrow(() -> ObjectKind.ACME_ACCOUNT.missing(name));
     return parse(text)
-        .orElseThrow(
-            () ->
-                new Refused(
-                    Message.of(
-                        "acme.account-invalid",
-                        "the file of ACME account '{name}' is not JSON with a directory, a location"
-                            + " and an RSA key: deactivate the account with --force, and register"
-                            + " it again",
-                        name)));
+        .orElseThrow(() ->
+            new Refused(
+                Message.of(
+                    "acme.account-invalid",
+                    "the file of ACME account '{name}' is not JSON with a directory, a location"
+                        + " and an RSA key: deactivate the account with --force, and register"
+                        + " it again",
+                    name)));
   }
 
   /** Proxmox VE does not document which member has the key, so it is found by its PEM form. */

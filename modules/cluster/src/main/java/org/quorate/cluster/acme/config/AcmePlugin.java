@@ -50,12 +50,11 @@ public record AcmePlugin(String id, Optional<Dns> dns, List<String> nodes, boole
     String api =
         section
             .get("api")
-            .orElseThrow(
-                () ->
-                    new InvalidInput(
-                        Message.of(
-                            "acme.api-missing",
-                            "a DNS plugin needs 'api': set it to nsupdate or the name of a hook")));
+            .orElseThrow(() ->
+                new InvalidInput(
+                    Message.of(
+                        "acme.api-missing",
+                        "a DNS plugin needs 'api': set it to nsupdate or the name of a hook")));
     String delay = section.get(DELAY).orElse(DELAY_DEFAULT_SECONDS);
     if (!delay.matches("[0-9]{1,9}") || Integer.parseInt(delay) > DELAY_MAX_SECONDS) {
       throw new InvalidInput(

@@ -87,14 +87,13 @@ public final class PluginFile {
     config.problems().forEach(problem -> notices.add(problem.unquoted().in(PATH)));
     config.sections().stream()
         .filter(section -> !isPlugin(section))
-        .forEach(
-            section ->
-                notices.add(
-                    section.notice(
-                        PATH,
-                        Message.of(
-                            "acme.plugin-type",
-                            "this section has no effect: use the type dns or standalone"))));
+        .forEach(section ->
+            notices.add(
+                section.notice(
+                    PATH,
+                    Message.of(
+                        "acme.plugin-type",
+                        "this section has no effect: use the type dns or standalone"))));
     for (Section section : sections()) {
       notices.addAll(KnownOptions.of(optionsOf(section)).discreetNotices(PATH, section));
       try {

@@ -75,13 +75,12 @@ class CaNetworkTest {
   void anUnknownAuthorityIsRefused() throws IOException {
     NodeName other = new NodeName("other");
     keys.ensure(other, List.of(), Instant.now());
-    assertThatThrownBy(
-            () ->
-                ask(
-                    client -> respond(client, JSON + "{}").close(),
-                    "",
-                    keys.certificate(other),
-                    Patience.LIMIT))
+    assertThatThrownBy(() ->
+            ask(
+                client -> respond(client, JSON + "{}").close(),
+                "",
+                keys.certificate(other),
+                Patience.LIMIT))
         .hasMessageContaining("update-ca-certificates");
   }
 
@@ -99,13 +98,12 @@ class CaNetworkTest {
 
   @Test
   void aServerThatIsNoCaIsNamed() {
-    assertThatThrownBy(
-            () ->
-                ask(
-                    client -> respond(client, JSON + "<html>").close(),
-                    "",
-                    keys.caCertificate(),
-                    Patience.LIMIT))
+    assertThatThrownBy(() ->
+            ask(
+                client -> respond(client, JSON + "<html>").close(),
+                "",
+                keys.caCertificate(),
+                Patience.LIMIT))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("/dir failed");
   }
@@ -126,16 +124,15 @@ class CaNetworkTest {
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         Tree tree = new Tree(etcPve, Patience.LIMIT)) {
       Thread.ofVirtual()
-          .start(
-              () -> {
-                while (!server.isClosed()) {
-                  try (Socket client = server.accept()) {
-                    peer.serve(client);
-                  } catch (Exception closed) {
-                    // The client has given up.
-                  }
-                }
-              });
+          .start(() -> {
+            while (!server.isClosed()) {
+              try (Socket client = server.accept()) {
+                peer.serve(client);
+              } catch (Exception closed) {
+                // The client has given up.
+              }
+            }
+          });
       String address = "127.0.0.1:" + server.getLocalPort();
       tree.write(
           "datacenter.cfg", login.isEmpty() ? "" : "http_proxy: http://" + login + "@" + address);

@@ -72,13 +72,12 @@ class AcmeFilesTest {
       tree.write(
           PluginFile.PATH,
           "dns: off\n\tapi cf\n\tdisable\n\ndns: others\n\tapi cf\n\tnodes n2,n11\n\ndns: bare\n");
-      assertThatThrownBy(
-              () ->
-                  OrderPlan.read(
-                      tree,
-                      new NodeName("n1"),
-                      AcmeOptions.of(
-                          Map.of("acme", "account=own,domains=first.test", "acmedomain3", domain))))
+      assertThatThrownBy(() ->
+              OrderPlan.read(
+                  tree,
+                  new NodeName("n1"),
+                  AcmeOptions.of(
+                      Map.of("acme", "account=own,domains=first.test", "acmedomain3", domain))))
           .hasMessageContaining(reason);
     }
   }
@@ -94,13 +93,9 @@ class AcmeFilesTest {
       String shown = editor.read().row("own", false).data();
       assertThat(shown).isEqualTo("CF_Token=" + Secret.MASK + "\n");
       editor.update("own", Map.of("data", base64(shown)), List.of(), Optional.empty());
-      assertThatThrownBy(
-              () ->
-                  editor.update(
-                      "own",
-                      Map.of("data", base64(shown + "URL=other")),
-                      List.of(),
-                      Optional.empty()))
+      assertThatThrownBy(() ->
+              editor.update(
+                  "own", Map.of("data", base64(shown + "URL=other")), List.of(), Optional.empty()))
           .isInstanceOf(Refused.class);
       assertThat(editor.read().plugin("own").dns().orElseThrow().data().variables())
           .isEqualTo(Map.of("CF_Token", "hunter2"));

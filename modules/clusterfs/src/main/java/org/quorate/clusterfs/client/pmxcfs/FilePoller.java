@@ -155,12 +155,11 @@ final class FilePoller {
       return List.of();
     }
     List<String> changed = new ArrayList<>();
-    now.forEach(
-        (path, state) -> {
-          if (!state.equals(before.get(path)) && !path.equals("clinfo")) {
-            changed.add(path.equals(STARTED) || path.equals(GUESTS) ? "" : path);
-          }
-        });
+    now.forEach((path, state) -> {
+      if (!state.equals(before.get(path)) && !path.equals("clinfo")) {
+        changed.add(path.equals(STARTED) || path.equals(GUESTS) ? "" : path);
+      }
+    });
     return changed.contains("") ? List.of("") : changed;
   }
 }

@@ -70,14 +70,13 @@ record Members(
   ClusterInfo with(boolean quorate, Set<Integer> present) {
     List<ClusterNode> seen =
         nodes.stream()
-            .map(
-                node ->
-                    new ClusterNode(
-                        node.name(),
-                        node.nodeid(),
-                        present.contains(node.nodeid()),
-                        node.online() && present.contains(node.nodeid()),
-                        node.ip()))
+            .map(node ->
+                new ClusterNode(
+                    node.name(),
+                    node.nodeid(),
+                    present.contains(node.nodeid()),
+                    node.online() && present.contains(node.nodeid()),
+                    node.ip()))
             .toList();
     var own = seen.stream().filter(node -> node.name().equals(self)).findFirst();
     return new ClusterInfo(

@@ -46,11 +46,10 @@ public final class CompressedJson {
   public static <T> Optional<T> read(byte[] value, Class<T> type) {
     try {
       return inflated(value)
-          .map(
-              json ->
-                  type.isRecord()
-                      ? StoredJson.read(new String(json, StandardCharsets.UTF_8), type)
-                      : JsonMapper.shared().readValue(json, type));
+          .map(json ->
+              type.isRecord()
+                  ? StoredJson.read(new String(json, StandardCharsets.UTF_8), type)
+                  : JsonMapper.shared().readValue(json, type));
     } catch (JacksonException unreadable) {
       return Optional.empty();
     }

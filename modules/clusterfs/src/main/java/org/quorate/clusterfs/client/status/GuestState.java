@@ -34,9 +34,8 @@ public record GuestState(
         status.toString(),
         published.getOrDefault(QMP_STATUS, status).toString(),
         Optional.ofNullable(published.get(REASON))
-            .map(
-                text ->
-                    CodedText.message(text.toString(), published.get(REASON + CodedText.SUFFIX))),
+            .map(text ->
+                CodedText.message(text.toString(), published.get(REASON + CodedText.SUFFIX))),
         Optional.ofNullable(published.get(LOCK_TASK)).map(Object::toString));
   }
 

@@ -91,9 +91,8 @@ public final class PublishedStatus {
     ClusterInfo info = view.info();
     return info.nodes().stream()
         .filter(node -> !node.name().equals(info.node()))
-        .filter(
-            node ->
-                view.published(node.name(), NODE).isPresent() || (info.foreign() && node.online()))
+        .filter(node ->
+            view.published(node.name(), NODE).isPresent() || (info.foreign() && node.online()))
         .map(ClusterNode::name)
         .filter(node -> !NodeFeature.FIREWALL.isOn(view, node))
         .toList();
@@ -164,12 +163,11 @@ public final class PublishedStatus {
   private static Map<String, Map<String, Object>> guests(Object json) {
     Map<String, Map<String, Object>> out = new HashMap<>();
     if (json instanceof Map<?, ?> all) {
-      all.forEach(
-          (id, state) -> {
-            if (state instanceof Map<?, ?> map) {
-              out.put(String.valueOf(id), Collections.unmodifiableMap(keyed(map)));
-            }
-          });
+      all.forEach((id, state) -> {
+        if (state instanceof Map<?, ?> map) {
+          out.put(String.valueOf(id), Collections.unmodifiableMap(keyed(map)));
+        }
+      });
     }
     return Collections.unmodifiableMap(out);
   }
@@ -190,13 +188,9 @@ public final class PublishedStatus {
   private List<Map<String, Object>> rows(NodeName node, String key) {
     return read(node, key)
         .filter(List.class::isInstance)
-        .map(
-            list ->
-                ((List<?>) list)
-                    .stream()
-                        .filter(Map.class::isInstance)
-                        .map(row -> keyed((Map<?, ?>) row))
-                        .toList())
+        .map(list ->
+            ((List<?>) list)
+                .stream().filter(Map.class::isInstance).map(row -> keyed((Map<?, ?>) row)).toList())
         .orElse(List.of());
   }
 
@@ -222,12 +216,11 @@ public final class PublishedStatus {
 
   private static Map<String, Object> keyed(Map<?, ?> map) {
     Map<String, Object> out = new HashMap<>();
-    map.forEach(
-        (key, value) -> {
-          if (value != null) {
-            out.put(String.valueOf(key), value);
-          }
-        });
+    map.forEach((key, value) -> {
+      if (value != null) {
+        out.put(String.valueOf(key), value);
+      }
+    });
     return out;
   }
 }

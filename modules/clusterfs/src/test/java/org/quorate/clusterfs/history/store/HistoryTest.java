@@ -181,10 +181,9 @@ class HistoryTest {
   private static boolean recorderIsStoring() {
     return Thread.getAllStackTraces().values().stream()
         .flatMap(Arrays::stream)
-        .anyMatch(
-            frame ->
-                frame.getClassName().equals(HistoryStore.class.getName())
-                    && frame.getMethodName().equals("add"));
+        .anyMatch(frame ->
+            frame.getClassName().equals(HistoryStore.class.getName())
+                && frame.getMethodName().equals("add"));
   }
 
   @Test

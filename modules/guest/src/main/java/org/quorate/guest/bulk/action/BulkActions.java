@@ -271,9 +271,8 @@ public final class BulkActions {
     }
     running
         .values()
-        .removeIf(
-            guest ->
-                !selection.has(guest.vmid()) || (selection.everything() && isLeftToHa(guest, log)));
+        .removeIf(guest ->
+            !selection.has(guest.vmid()) || (selection.everything() && isLeftToHa(guest, log)));
     sayWhichDoNotRun(selection, running.keySet(), log);
     return running;
   }

@@ -88,14 +88,13 @@ public final class ClusterShutdown {
     List<NodeName> members = new ArrayList<>();
     cluster
         .online()
-        .forEach(
-            (node, online) -> {
-              if (online) {
-                members.add(node);
-              } else {
-                log.line("node '" + node + "' is offline: skipped");
-              }
-            });
+        .forEach((node, online) -> {
+          if (online) {
+            members.add(node);
+          } else {
+            log.line("node '" + node + "' is offline: skipped");
+          }
+        });
     return members;
   }
 
@@ -158,13 +157,11 @@ public final class ClusterShutdown {
       }
       byNode.values().removeIf(List::isEmpty);
       List<Callable<Boolean>> works = new ArrayList<>();
-      byNode.forEach(
-          (node, guests) ->
-              works.add(
-                  () -> {
-                    nodes.shutDownGuests(node, guests, log);
-                    return true;
-                  }));
+      byNode.forEach((node, guests) ->
+          works.add(() -> {
+            nodes.shutDownGuests(node, guests, log);
+            return true;
+          }));
       try (ExecutorService each = Executors.newVirtualThreadPerTaskExecutor()) {
         var unused = each.invokeAll(works);
       }

@@ -25,16 +25,15 @@ class BulkOutcomeTest {
           """)
   void aTaskFailsIfItWarnsAndSucceedsForNoGuest(String line, String warning, boolean fails) {
     Throwable failure =
-        catchThrowable(
-            () ->
-                BulkOutcome.judged(
-                        log -> {
-                          log.line(line);
-                          if (!warning.isEmpty()) {
-                            log.warn(warning);
-                          }
-                        })
-                    .run(Progress.SILENT));
+        catchThrowable(() ->
+            BulkOutcome.judged(
+                    log -> {
+                      log.line(line);
+                      if (!warning.isEmpty()) {
+                        log.warn(warning);
+                      }
+                    })
+                .run(Progress.SILENT));
     assertThat(failure != null).isEqualTo(fails);
   }
 }

@@ -101,17 +101,16 @@ public final class DeviceQueue {
     AtomicBoolean cancelled = new AtomicBoolean();
     Thread.ofVirtual()
         .name("queued " + device.name() + " " + action)
-        .start(
-            () -> {
-              AgentResult result = CANCELLED;
-              try {
-                result = run(device, action, timeout, started, cancelled::get);
-              } catch (InterruptedException stop) {
-                Thread.currentThread().interrupt();
-              } finally {
-                end.accept(result);
-              }
-            });
+        .start(() -> {
+          AgentResult result = CANCELLED;
+          try {
+            result = run(device, action, timeout, started, cancelled::get);
+          } catch (InterruptedException stop) {
+            Thread.currentThread().interrupt();
+          } finally {
+            end.accept(result);
+          }
+        });
     return () -> cancelled.set(true);
   }
 

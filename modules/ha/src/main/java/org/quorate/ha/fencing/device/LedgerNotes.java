@@ -54,10 +54,9 @@ public final class LedgerNotes {
             .info()
             .flatMap(info -> info.node(node))
             .map(ClusterNode::nodeid)
-            .orElseThrow(
-                () ->
-                    new IOException(
-                        "node " + node + " is not in the member list of the cluster file system"));
+            .orElseThrow(() ->
+                new IOException(
+                    "node " + node + " is not in the member list of the cluster file system"));
     Set<String> digests = new HashSet<>();
     for (LockName lock : List.of(LockName.agent(node), LockName.MANAGER)) {
       locks

@@ -238,9 +238,8 @@ public final class Fencer implements AutoCloseable {
     FenceStates states = read.states();
     agents.expect(
         nodes.stream()
-            .flatMap(
-                node ->
-                    states.config().firstOf(node).stream().filter(states.usable(node)::contains))
+            .flatMap(node ->
+                states.config().firstOf(node).stream().filter(states.usable(node)::contains))
             .collect(Collectors.toUnmodifiableSet()));
   }
 
@@ -341,10 +340,9 @@ public final class Fencer implements AutoCloseable {
     ledgers.keySet().stream().toList().forEach(node -> step(node, new LedgerInput.Tick(), now));
     probes.follow(
         ledgers.values().stream()
-            .filter(
-                one ->
-                    !duty.provenBefore().containsKey(one.node())
-                        || duty.wholeHost().contains(one.node()))
+            .filter(one ->
+                !duty.provenBefore().containsKey(one.node())
+                    || duty.wholeHost().contains(one.node()))
             .toList(),
         reading.devices());
     run(reading.devices());

@@ -90,15 +90,14 @@ public final class GuardedDisks {
         sections.stream()
             .filter(section -> section.id().equals(id))
             .findFirst()
-            .map(
-                section ->
-                    StorageTrait.DIRECT_LUNS.appliesTo(section.type())
-                        ? Message.of(
-                            "ha.reservation-direct",
-                            "whose LUNs QEMU opens directly, so the host cannot reserve them: use type iscsi with open-iscsi, or a fence device")
-                        : Message.of(
-                            "ha.reservation-not-san",
-                            "which is not a shared SAN storage: use storages of type lvm with 'shared 1', or iscsi"))
+            .map(section ->
+                StorageTrait.DIRECT_LUNS.appliesTo(section.type())
+                    ? Message.of(
+                        "ha.reservation-direct",
+                        "whose LUNs QEMU opens directly, so the host cannot reserve them: use type iscsi with open-iscsi, or a fence device")
+                    : Message.of(
+                        "ha.reservation-not-san",
+                        "which is not a shared SAN storage: use storages of type lvm with 'shared 1', or iscsi"))
             .orElse(Message.of("ha.reservation-undefined", "which is not defined in storage.cfg"));
     return new InvalidInput(
         Message.of(

@@ -87,11 +87,10 @@ final class LedgerWriter implements AutoCloseable {
   }
 
   private void later(NodeName node, UnaryOperator<LedgerFile> change) {
-    thread.execute(
-        () -> {
-          note(node, change);
-          write(node);
-        });
+    thread.execute(() -> {
+      note(node, change);
+      write(node);
+    });
   }
 
   private void note(NodeName node, UnaryOperator<LedgerFile> change) {

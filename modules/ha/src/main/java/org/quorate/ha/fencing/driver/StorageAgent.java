@@ -68,14 +68,10 @@ public final class StorageAgent {
     disks.forEach(
         disk -> names.computeIfAbsent(disk.fence(), same -> new TreeSet<>()).add(disk.name()));
     List<FenceSwitch> switches = new ArrayList<>();
-    names.forEach(
-        (fence, its) ->
-            switches.add(
-                new FenceSwitch(
-                    fence,
-                    AGENT,
-                    Map.of(NODE, node.value(), "disks", String.join(" ", its)),
-                    LAST)));
+    names.forEach((fence, its) ->
+        switches.add(
+            new FenceSwitch(
+                fence, AGENT, Map.of(NODE, node.value(), "disks", String.join(" ", its)), LAST)));
     return switches;
   }
 

@@ -86,19 +86,17 @@ final class HostTasks {
     String type = type(TASKS.getOrDefault(sid.type(), "qm"), work);
     return called(words, program(sid), work.word(), sid.name())
         || words.stream()
-            .anyMatch(
-                word ->
-                    word.contains("UPID:") && word.contains(":" + type + ":" + sid.name() + ":"));
+            .anyMatch(word ->
+                word.contains("UPID:") && word.contains(":" + type + ":" + sid.name() + ":"));
   }
 
   private static boolean doesToAny(List<String> words, Work work) {
     return PROGRAMS.values().stream().anyMatch(program -> called(words, program, work.word(), ""))
         || words.stream()
             .filter(word -> word.contains("UPID:"))
-            .anyMatch(
-                word ->
-                    TASKS.values().stream()
-                        .anyMatch(kind -> word.contains(":" + type(kind, work) + ":")));
+            .anyMatch(word ->
+                TASKS.values().stream()
+                    .anyMatch(kind -> word.contains(":" + type(kind, work) + ":")));
   }
 
   private static String type(String kind, Work work) {

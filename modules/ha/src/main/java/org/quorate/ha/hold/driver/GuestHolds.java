@@ -214,9 +214,8 @@ public final class GuestHolds {
 
   /** The guests that the LRM leaves alone, and for which it needs its lock. */
   public Set<ServiceId> guests() {
-    return select(
-        (sid, guest) ->
-            !shuttingDown && (endedWithoutLease.contains(sid) || !isOverdue(sid, guest)));
+    return select((sid, guest) ->
+        !shuttingDown && (endedWithoutLease.contains(sid) || !isOverdue(sid, guest)));
   }
 
   private boolean isOverdue(ServiceId sid, HeldGuest guest) {
@@ -479,10 +478,9 @@ public final class GuestHolds {
                 + ErrorText.describe(failed));
       }
     }
-    return select(
-            (sid, guest) ->
-                guest.hasQueuedWrites()
-                    && nowMs - discardedMs.getOrDefault(sid, nowMs) >= DISCARD_MAX_MS)
+    return select((sid, guest) ->
+            guest.hasQueuedWrites()
+                && nowMs - discardedMs.getOrDefault(sid, nowMs) >= DISCARD_MAX_MS)
         .stream()
         .findFirst()
         .map(sid -> "writes of " + sid + " are still queued, and it may have run on another node");

@@ -47,16 +47,15 @@ public final class OwnerStamps {
     held.forEach(guest -> next.compute(guest, (_, _) -> stamps.get(guest)));
     if (!next.equals(stamps)) {
       List<String> lines = new ArrayList<>();
-      next.forEach(
-          (guest, stamp) ->
-              lines.add(
-                  "%s %s %s %s %s"
-                      .formatted(
-                          guest,
-                          stamp.inode(),
-                          stamp.version(),
-                          stamp.byThisNode(),
-                          stamp.lockInode())));
+      next.forEach((guest, stamp) ->
+          lines.add(
+              "%s %s %s %s %s"
+                  .formatted(
+                      guest,
+                      stamp.inode(),
+                      stamp.version(),
+                      stamp.byThisNode(),
+                      stamp.lockInode())));
       DurableFile.writeUnsynced(file, lines);
       stamps = next;
     }

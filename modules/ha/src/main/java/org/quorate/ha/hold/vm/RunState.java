@@ -79,10 +79,9 @@ record RunState(Path run, VmId vmid, Path state) {
     return monitor
         .execute("query-blockstats", Map.of("query-nodes", true))
         .valueStream()
-        .allMatch(
-            node ->
-                node.has("parent")
-                    || node.at("/driver-specific/driver").asString("").matches("file|host_device"));
+        .allMatch(node ->
+            node.has("parent")
+                || node.at("/driver-specific/driver").asString("").matches("file|host_device"));
   }
 
   /** Continues the VM if the hold has paused it, and announces its addresses if it runs. */

@@ -402,13 +402,12 @@ public final class CrmCommands implements HaRequests {
         error =
             replicas
                 .migrationError(follower, target)
-                .map(
-                    why ->
-                        Message.of(
-                            "ha.follower-stays",
-                            "a positive affinity rule ties it to {follower}, which cannot be migrated with it: {why}",
-                            follower,
-                            why));
+                .map(why ->
+                    Message.of(
+                        "ha.follower-stays",
+                        "a positive affinity rule ties it to {follower}, which cannot be migrated with it: {why}",
+                        follower,
+                        why));
       }
     }
     if (error.isPresent()) {

@@ -180,9 +180,8 @@ record RequestProgress(Outcome outcome, String text, Duration after) {
     return seen.node()
         .startOrder()
         .map(others -> deferred("its start waits for " + others, PUBLICATION))
-        .or(
-            () ->
-                seen.node().obstacle().map(why -> deferred("it cannot start yet: " + why, ROUND)));
+        .or(() ->
+            seen.node().obstacle().map(why -> deferred("it cannot start yet: " + why, ROUND)));
   }
 
   private static RequestProgress job(ServiceRecord record, ServiceObservation seen, String text) {

@@ -68,24 +68,23 @@ public final class HaConfigEditor {
    * Also edits the priorities. A resource that is added or removed loses its former entry there.
    */
   void placement(Optional<String> digest, Edit<Placement> edit, Edit<PriorityFile> prioritize) {
-    locked(
-        () -> {
-          Tree tree = files.tree();
-          SectionConfig resources = SectionConfig.parse(tree.read(HaFiles.RESOURCES).orElse(""));
-          RulesFile rules = new PlacementFiles(files).rules();
-          PriorityFile priorities = files.priorities();
-          TextDigest.require(digest, resources.text() + priorities.text());
-          Placement after = edit.of(new Placement(resources, rules));
-          Set<String> had = ids(resources);
-          Set<String> has = ids(after.resources());
-          PriorityFile kept = priorities.without(sid -> had.contains(sid) != has.contains(sid));
-          write(PriorityFile.PATH, priorities.text(), prioritize.of(kept).text());
-          new PlacementFiles(files).keepEmptied(rules, after.rules());
-          writeRules(rules, after.rules());
-          announceReturns(resources, after.resources());
-          write(HaFiles.RESOURCES, resources.text(), after.resources().text());
-          return after;
-        });
+    locked(() -> {
+      Tree tree = files.tree();
+      SectionConfig resources = SectionConfig.parse(tree.read(HaFiles.RESOURCES).orElse(""));
+      RulesFile rules = new PlacementFiles(files).rules();
+      PriorityFile priorities = files.priorities();
+      TextDigest.require(digest, resources.text() + priorities.text());
+      Placement after = edit.of(new Placement(resources, rules));
+      Set<String> had = ids(resources);
+      Set<String> has = ids(after.resources());
+      PriorityFile kept = priorities.without(sid -> had.contains(sid) != has.contains(sid));
+      write(PriorityFile.PATH, priorities.text(), prioritize.of(kept).text());
+      new PlacementFiles(files).keepEmptied(rules, after.rules());
+      writeRules(rules, after.rules());
+      announceReturns(resources, after.resources());
+      write(HaFiles.RESOURCES, resources.text(), after.resources().text());
+      return after;
+    });
   }
 
   /**
@@ -140,14 +139,13 @@ public final class HaConfigEditor {
   }
 
   void rules(Optional<String> digest, Edit<RulesFile> edit) {
-    locked(
-        () -> {
-          RulesFile before = new PlacementFiles(files).rules();
-          TextDigest.require(digest, before.combinedText());
-          RulesFile after = edit.of(before);
-          writeRules(before, after);
-          return after;
-        });
+    locked(() -> {
+      RulesFile before = new PlacementFiles(files).rules();
+      TextDigest.require(digest, before.combinedText());
+      RulesFile after = edit.of(before);
+      writeRules(before, after);
+      return after;
+    });
   }
 
   /** A rule that changes its strictness enters the new file before it leaves the old one. */
@@ -185,11 +183,10 @@ public final class HaConfigEditor {
 
   /** Puts a line into the master's queue. */
   public void queue(String line) {
-    locked(
-        () -> {
-          files.queueCommand(line);
-          return line;
-        });
+    locked(() -> {
+      files.queueCommand(line);
+      return line;
+    });
   }
 
   private <T> void edit(
@@ -198,14 +195,13 @@ public final class HaConfigEditor {
       Function<String, T> parse,
       Function<T, String> text,
       Edit<T> edit) {
-    locked(
-        () -> {
-          T before = parse.apply(files.tree().read(path).orElse(""));
-          TextDigest.require(digest, text.apply(before));
-          T after = edit.of(before);
-          write(path, text.apply(before), text.apply(after));
-          return after;
-        });
+    locked(() -> {
+      T before = parse.apply(files.tree().read(path).orElse(""));
+      TextDigest.require(digest, text.apply(before));
+      T after = edit.of(before);
+      write(path, text.apply(before), text.apply(after));
+      return after;
+    });
   }
 
   void write(String path, String before, String after) throws IOException {

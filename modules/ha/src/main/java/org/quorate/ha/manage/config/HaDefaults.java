@@ -50,28 +50,26 @@ public final class HaDefaults {
       resources.remove(sid, true);
       return;
     }
-    edit(
-        () -> {
-          if (resources.configured(sid)) {
-            throw new Refused(
-                Message.of(
-                    "enrolment.exclude-resource",
-                    "cannot exclude '{sid}': it is an HA resource. Remove it with 'ha-manager remove {sid}'",
-                    sid));
-          }
-          mark(List.of(sid.name()), Mark.EXCLUDED);
-        });
+    edit(() -> {
+      if (resources.configured(sid)) {
+        throw new Refused(
+            Message.of(
+                "enrolment.exclude-resource",
+                "cannot exclude '{sid}': it is an HA resource. Remove it with 'ha-manager remove {sid}'",
+                sid));
+      }
+      mark(List.of(sid.name()), Mark.EXCLUDED);
+    });
   }
 
   /** Withdraws an opt-out. */
   public void include(ServiceId sid) throws IOException {
     requireGuest(sid);
-    edit(
-        () -> {
-          if (!isEnrolled(sid)) {
-            mark(List.of(sid.name()), Mark.NONE);
-          }
-        });
+    edit(() -> {
+      if (!isEnrolled(sid)) {
+        mark(List.of(sid.name()), Mark.NONE);
+      }
+    });
   }
 
   private void requireGuest(ServiceId sid) throws IOException {
@@ -95,27 +93,26 @@ public final class HaDefaults {
    */
   public List<ServiceId> enrol(Callable<Map<ServiceId, RequestedState>> choice) {
     List<ServiceId> added = new ArrayList<>();
-    edit(
-        () -> {
-          SectionConfig config = resources.files().resourcesConfig();
-          for (Map.Entry<ServiceId, RequestedState> guest : choice.call().entrySet()) {
-            ServiceId sid = guest.getKey();
-            if (config.section(sid.name()).isEmpty()
-                && !ServiceLimit.isReached(config, resources.members())) {
-              config =
-                  config.with(
-                      Section.of(sid.type(), sid.name()).with("state", guest.getValue().text()));
-              added.add(sid);
-            }
-          }
-          if (!added.isEmpty()) {
-            List<String> vmids = added.stream().map(ServiceId::name).toList();
-            dropPriorities(added);
-            mark(vmids, Mark.PENDING);
-            resources.files().write(config);
-            mark(vmids, Mark.ENROLLED);
-          }
-        });
+    edit(() -> {
+      SectionConfig config = resources.files().resourcesConfig();
+      for (Map.Entry<ServiceId, RequestedState> guest : choice.call().entrySet()) {
+        ServiceId sid = guest.getKey();
+        if (config.section(sid.name()).isEmpty()
+            && !ServiceLimit.isReached(config, resources.members())) {
+          config =
+              config.with(
+                  Section.of(sid.type(), sid.name()).with("state", guest.getValue().text()));
+          added.add(sid);
+        }
+      }
+      if (!added.isEmpty()) {
+        List<String> vmids = added.stream().map(ServiceId::name).toList();
+        dropPriorities(added);
+        mark(vmids, Mark.PENDING);
+        resources.files().write(config);
+        mark(vmids, Mark.ENROLLED);
+      }
+    });
     return added;
   }
 
@@ -128,12 +125,11 @@ public final class HaDefaults {
 
   /** Completes an enrolment that was interrupted after its resource was written. */
   public void confirm(ServiceId sid) {
-    edit(
-        () -> {
-          if (isEnrolled(sid)) {
-            mark(List.of(sid.name()), Mark.ENROLLED);
-          }
-        });
+    edit(() -> {
+      if (isEnrolled(sid)) {
+        mark(List.of(sid.name()), Mark.ENROLLED);
+      }
+    });
   }
 
   /** As {@link HaResources#forget}, without leaving an opt-out. */
@@ -181,10 +177,9 @@ public final class HaDefaults {
   private void edit(Change change) {
     resources
         .edits()
-        .locked(
-            () -> {
-              change.run();
-              return true;
-            });
+        .locked(() -> {
+          change.run();
+          return true;
+        });
   }
 }

@@ -49,10 +49,9 @@ public final class HaGroups {
     Map<String, OptionValue> settings = new LinkedHashMap<>();
     section
         .properties()
-        .forEach(
-            (key, value) ->
-                settings.put(
-                    key, OptionValue.of(FLAGS.contains(key) ? section.flag(key, false) : value)));
+        .forEach((key, value) ->
+            settings.put(
+                key, OptionValue.of(FLAGS.contains(key) ? section.flag(key, false) : value)));
     settings.keySet().removeAll(Set.of("group", "type", "digest"));
     return new HaGroupRow(section.id(), section.type(), settings, digest);
   }

@@ -47,15 +47,14 @@ public record HaImpairmentOptions(HaResources resources, ClusterView cluster) {
     ImpairmentSettings recommended = ImpairmentSettings.parse(ImpairmentSettings.RECOMMENDED);
     return new ImpairmentOptionList(
         Stream.of(ImpairmentOption.values())
-            .map(
-                one ->
-                    new ImpairmentOptionRow(
-                        one.key(),
-                        settings.get(one),
-                        one.fallback(),
-                        recommended.get(one),
-                        one.words(),
-                        one.description()))
+            .map(one ->
+                new ImpairmentOptionRow(
+                    one.key(),
+                    settings.get(one),
+                    one.fallback(),
+                    recommended.get(one),
+                    one.words(),
+                    one.description()))
             .toList(),
         settings.problems(),
         new LiveImpairments(resources.files(), cluster).limits(),
@@ -72,19 +71,17 @@ public record HaImpairmentOptions(HaResources resources, ClusterView cluster) {
       Map<ImpairmentOption, String> values,
       List<String> deleted,
       Optional<String> digest) {
-    values.forEach(
-        (option, value) -> {
-          Optional<Message> problem = option.problem(value);
-          if (problem.isPresent()) {
-            throw Refused.parameter(option.key(), problem.get());
-          }
-          if (deleted.contains(option.key())) {
-            throw Refused.parameter(
-                "delete",
-                Message.of(
-                    "ha.set-and-delete", "cannot both set and delete '{key}'", option.key()));
-          }
-        });
+    values.forEach((option, value) -> {
+      Optional<Message> problem = option.problem(value);
+      if (problem.isPresent()) {
+        throw Refused.parameter(option.key(), problem.get());
+      }
+      if (deleted.contains(option.key())) {
+        throw Refused.parameter(
+            "delete",
+            Message.of("ha.set-and-delete", "cannot both set and delete '{key}'", option.key()));
+      }
+    });
     resources
         .edits()
         .impairments(

@@ -69,12 +69,11 @@ public final class HaProbes {
     Map<String, OptionValue> settings = new LinkedHashMap<>();
     section
         .properties()
-        .forEach(
-            (key, value) ->
-                settings.put(
-                    key,
-                    OptionValue.of(
-                        value.matches("[0-9]{1,9}") ? Integer.valueOf(value) : mask.apply(value))));
+        .forEach((key, value) ->
+            settings.put(
+                key,
+                OptionValue.of(
+                    value.matches("[0-9]{1,9}") ? Integer.valueOf(value) : mask.apply(value))));
     settings.keySet().removeAll(Set.of("sid", "type", "problem", "node", "health", "digest"));
     ProbeResults.Observation result = seen.get(section.id());
     return new HaProbeConfig(
@@ -169,12 +168,11 @@ public final class HaProbes {
 
   private static Section find(ProbesFile file, ServiceId sid) {
     return file.section(sid)
-        .orElseThrow(
-            () ->
-                Refused.missing(
-                    Message.of(
-                        "probe.unknown",
-                        "probe '{sid}' does not exist: the guest has no probe. Add one with 'ha-manager probe add {sid}'",
-                        sid)));
+        .orElseThrow(() ->
+            Refused.missing(
+                Message.of(
+                    "probe.unknown",
+                    "probe '{sid}' does not exist: the guest has no probe. Add one with 'ha-manager probe add {sid}'",
+                    sid)));
   }
 }

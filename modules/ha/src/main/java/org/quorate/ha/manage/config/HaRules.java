@@ -76,9 +76,8 @@ public final class HaRules {
   private Map<String, Message> problems(RulesFile file) {
     Map<String, Message> problems = new LinkedHashMap<>();
     file.sections()
-        .forEach(
-            section ->
-                file.problem(section.id()).ifPresent(why -> problems.put(section.id(), why)));
+        .forEach(section ->
+            file.problem(section.id()).ifPresent(why -> problems.put(section.id(), why)));
     infeasible(file, resources.members())
         .forEach((rule, why) -> problems.merge(rule, why, (one, more) -> one.then("; ", more)));
     CompiledRules strict = Compilation.of(file.rules(), resources.members()).compiled();
@@ -95,13 +94,12 @@ public final class HaRules {
 
     section
         .properties()
-        .forEach(
-            (key, value) ->
-                settings.put(
-                    key,
-                    FLAGS.contains(key) && Flag.parse(value).isPresent()
-                        ? (Object) (Flag.isOn(value) ? 1 : 0)
-                        : value));
+        .forEach((key, value) ->
+            settings.put(
+                key,
+                FLAGS.contains(key) && Flag.parse(value).isPresent()
+                    ? (Object) (Flag.isOn(value) ? 1 : 0)
+                    : value));
     if (settings.containsKey("disable")) {
       settings.put("disable", 1); // any value disables the rule
     }
@@ -191,9 +189,8 @@ public final class HaRules {
   private static List<Section> sections(RulesFile file) {
     return Stream.concat(
             file.sections().stream()
-                .map(
-                    one ->
-                        one.type().equals(ResourceAffinityRule.TYPE) ? one.without("strict") : one),
+                .map(one ->
+                    one.type().equals(ResourceAffinityRule.TYPE) ? one.without("strict") : one),
             file.nonStrict().sections().stream().map(one -> one.with("strict", "0")))
         .toList();
   }
@@ -251,13 +248,12 @@ public final class HaRules {
     <T> T required(String key, java.util.function.Function<String, T> read) {
       String text =
           get(key)
-              .orElseThrow(
-                  () ->
-                      Refused.parameter(
-                          key,
-                          Message.of(
-                              "ha-rule.missing-property",
-                              "property is missing and it is not optional")));
+              .orElseThrow(() ->
+                  Refused.parameter(
+                      key,
+                      Message.of(
+                          "ha-rule.missing-property",
+                          "property is missing and it is not optional")));
       try {
         return read.apply(text);
       } catch (InvalidInput bad) {

@@ -33,11 +33,10 @@ public final class HaSites {
     List<HaSiteRow> rows = new ArrayList<>();
     sites
         .all()
-        .forEach(
-            (site, nodes) -> {
-              String names = nodes.stream().map(NodeName::value).collect(Collectors.joining(","));
-              rows.add(new HaSiteRow(site, names, null));
-            });
+        .forEach((site, nodes) -> {
+          String names = nodes.stream().map(NodeName::value).collect(Collectors.joining(","));
+          rows.add(new HaSiteRow(site, names, null));
+        });
     for (FileNotice problem : sites.problems()) {
       rows.add(new HaSiteRow(null, null, problem.located()));
     }
@@ -72,30 +71,28 @@ public final class HaSites {
     }
     resources
         .edits()
-        .sites(
-            sites -> {
-              if (sites.has(site) == fresh) {
-                throw new Refused(
-                    fresh
-                        ? Message.of(
-                            "ha.site-exists",
-                            "site '{site}' already exists: change it with 'ha-manager site set'",
-                            site)
-                        : Message.of("ha.unknown-site", "site '{site}' does not exist", site));
-              }
-              return sites.with(site, nodes);
-            });
+        .sites(sites -> {
+          if (sites.has(site) == fresh) {
+            throw new Refused(
+                fresh
+                    ? Message.of(
+                        "ha.site-exists",
+                        "site '{site}' already exists: change it with 'ha-manager site set'",
+                        site)
+                    : Message.of("ha.unknown-site", "site '{site}' does not exist", site));
+          }
+          return sites.with(site, nodes);
+        });
   }
 
   public void remove(String site) {
     resources
         .edits()
-        .sites(
-            sites -> {
-              if (!sites.has(site)) {
-                throw ObjectKind.SITE.missing(site);
-              }
-              return sites.without(site);
-            });
+        .sites(sites -> {
+          if (!sites.has(site)) {
+            throw ObjectKind.SITE.missing(site);
+          }
+          return sites.without(site);
+        });
   }
 }

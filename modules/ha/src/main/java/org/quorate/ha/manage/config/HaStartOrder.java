@@ -80,45 +80,42 @@ public final class HaStartOrder {
   public void change(String id, UnaryOperator<OrderRule> change) {
     resources
         .edits()
-        .order(
-            file -> {
-              OrderRule rule =
-                  file.all().stream()
-                      .filter(other -> other.id().equals(id))
-                      .findFirst()
-                      .map(change)
-                      .orElseThrow(() -> ObjectKind.START_ORDER.missing(id));
-              check(rule);
-              return file.with(rule);
-            });
+        .order(file -> {
+          OrderRule rule =
+              file.all().stream()
+                  .filter(other -> other.id().equals(id))
+                  .findFirst()
+                  .map(change)
+                  .orElseThrow(() -> ObjectKind.START_ORDER.missing(id));
+          check(rule);
+          return file.with(rule);
+        });
   }
 
   public void add(OrderRule rule) {
     check(rule);
     resources
         .edits()
-        .order(
-            file -> {
-              if (file.all().stream().anyMatch(other -> other.id().equals(rule.id()))) {
-                throw new Refused(
-                    Message.of(
-                        "start-order.exists",
-                        "start order rule '{id}' already exists: remove it first",
-                        rule.id()));
-              }
-              return file.with(rule);
-            });
+        .order(file -> {
+          if (file.all().stream().anyMatch(other -> other.id().equals(rule.id()))) {
+            throw new Refused(
+                Message.of(
+                    "start-order.exists",
+                    "start order rule '{id}' already exists: remove it first",
+                    rule.id()));
+          }
+          return file.with(rule);
+        });
   }
 
   public void remove(String id) {
     resources
         .edits()
-        .order(
-            file -> {
-              if (!file.has(id)) {
-                throw ObjectKind.START_ORDER.missing(id);
-              }
-              return file.without(id);
-            });
+        .order(file -> {
+          if (!file.has(id)) {
+            throw ObjectKind.START_ORDER.missing(id);
+          }
+          return file.without(id);
+        });
   }
 }

@@ -228,11 +228,10 @@ public final class Enrolment {
       if (idle.size() < BATCH_MAX && defaults.gate().close(sid)) {
         local
             .lockIfIdle(sid)
-            .ifPresent(
-                lock -> {
-                  locks.add(lock);
-                  idle.put(sid, self);
-                });
+            .ifPresent(lock -> {
+              locks.add(lock);
+              idle.put(sid, self);
+            });
       }
     }
     Map<ServiceId, RequestedState> chosen = new TreeMap<>();

@@ -86,31 +86,26 @@ public final class EnrolmentSurvey {
   public List<Standing> of(Map<ServiceId, NodeName> guests) throws IOException {
     List<Standing> all = new ArrayList<>();
     Map<ServiceId, ServiceConfig> open = new HashMap<>();
-    guests.forEach(
-        (sid, node) -> {
-          Mark mark = defaults.mark(sid);
-          boolean covered = defaults.covers(Optional.ofNullable(pools.get(sid.name())));
-          if (sid.type().equals(resourceTypes.get(sid.name()))) {
-            if (covered || mark.isAutomatic()) {
-              all.add(
-                  new Standing(
-                      sid,
-                      node,
-                      mark.isAutomatic() ? State.ENROLLED : State.MANUAL,
-                      Message.EMPTY));
-            }
-          } else if (mark == Mark.EXCLUDED || mark == Mark.ENROLLED) {
-            all.add(
-                new Standing(
-                    sid,
-                    node,
-                    State.EXCLUDED,
-                    Message.of(
-                        "enrolment.excluded", "it was excluded, or its resource was removed")));
-          } else if (covered) {
-            open.put(sid, ServiceConfig.of(RequestedState.STOPPED, node));
-          }
-        });
+    guests.forEach((sid, node) -> {
+      Mark mark = defaults.mark(sid);
+      boolean covered = defaults.covers(Optional.ofNullable(pools.get(sid.name())));
+      if (sid.type().equals(resourceTypes.get(sid.name()))) {
+        if (covered || mark.isAutomatic()) {
+          all.add(
+              new Standing(
+                  sid, node, mark.isAutomatic() ? State.ENROLLED : State.MANUAL, Message.EMPTY));
+        }
+      } else if (mark == Mark.EXCLUDED || mark == Mark.ENROLLED) {
+        all.add(
+            new Standing(
+                sid,
+                node,
+                State.EXCLUDED,
+                Message.of("enrolment.excluded", "it was excluded, or its resource was removed")));
+      } else if (covered) {
+        open.put(sid, ServiceConfig.of(RequestedState.STOPPED, node));
+      }
+    });
     if (!open.isEmpty()) {
       all.addAll(unmanaged(open));
     }
@@ -174,16 +169,13 @@ public final class EnrolmentSurvey {
         : lookup
             .of(vmid, ties.home())
             .filter(GuestReplicas::needsReplica)
-            .filter(
-                replicas ->
-                    targets.stream()
-                        .flatMap(node -> replicas.on(node).stream())
-                        .noneMatch(ReplicaState::canStart))
-            .map(
-                _ ->
-                    Message.of(
-                        "enrolment.no-replica",
-                        "no other node has a complete replica of its disks"));
+            .filter(replicas ->
+                targets.stream()
+                    .flatMap(node -> replicas.on(node).stream())
+                    .noneMatch(ReplicaState::canStart))
+            .map(_ ->
+                Message.of(
+                    "enrolment.no-replica", "no other node has a complete replica of its disks"));
   }
 
   /** An HA guest on a node without a working LRM would get that node fenced. */

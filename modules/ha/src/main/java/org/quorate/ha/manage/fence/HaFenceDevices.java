@@ -94,19 +94,15 @@ public final class HaFenceDevices {
     String username = others.remove("username");
     List<Integer> priorities =
         entry.connections().stream()
-            .map(
-                connection ->
-                    connection
-                        .priority()
-                        .orElse(entry.priority().orElse(FenceEntry.PRIORITY_DEFAULT)))
+            .map(connection ->
+                connection.priority().orElse(entry.priority().orElse(FenceEntry.PRIORITY_DEFAULT)))
             .distinct()
             .toList();
 
     boolean used =
         entry.connections().stream()
-            .allMatch(
-                connection ->
-                    config.of(connection.node()).stream().anyMatch(each -> isOf(each, entry)));
+            .allMatch(connection ->
+                config.of(connection.node()).stream().anyMatch(each -> isOf(each, entry)));
     Message problem =
         entry.connections().isEmpty()
             ? Message.of("fence.not-connected", "it is not connected to any node")
@@ -139,15 +135,14 @@ public final class HaFenceDevices {
   public void add(String name, Update update) {
     resources
         .edits()
-        .fence(
-            file -> {
-              if (find(file, name).isPresent()) {
-                throw Refused.parameter(
-                    "device", Message.of("fence.exists", "'{name}' already exists", name));
-              }
-              return with(
-                  file, new FenceEntry(name, OptionalInt.empty(), "", Map.of(), List.of()), update);
-            });
+        .fence(file -> {
+          if (find(file, name).isPresent()) {
+            throw Refused.parameter(
+                "device", Message.of("fence.exists", "'{name}' already exists", name));
+          }
+          return with(
+              file, new FenceEntry(name, OptionalInt.empty(), "", Map.of(), List.of()), update);
+        });
   }
 
   public void change(String name, Update update) {
@@ -165,23 +160,21 @@ public final class HaFenceDevices {
     if (others != null) {
       options
           .keySet()
-          .removeIf(
-              key ->
-                  !FenceEntry.isSecret(key)
-                      && !masking.isSecretName(key)
-                      && !Set.of("ip", "username").contains(key));
+          .removeIf(key ->
+              !FenceEntry.isSecret(key)
+                  && !masking.isSecretName(key)
+                  && !Set.of("ip", "username").contains(key));
       read("options", () -> FenceEntry.options(others))
-          .forEach(
-              (key, sent) -> {
-                String value = toStore(entry, key, sent);
-                Optional<SecretOption> secret = SecretOption.of(key);
-                secret.ifPresent(replaced -> replaced.removeFrom(options));
-                if (secret.isPresent() && secret.get().isValue(key)) {
-                  secrets.put(secret.get(), Secret.of(value));
-                } else {
-                  options.put(key, value);
-                }
-              });
+          .forEach((key, sent) -> {
+            String value = toStore(entry, key, sent);
+            Optional<SecretOption> secret = SecretOption.of(key);
+            secret.ifPresent(replaced -> replaced.removeFrom(options));
+            if (secret.isPresent() && secret.get().isValue(key)) {
+              secrets.put(secret.get(), Secret.of(value));
+            } else {
+              options.put(key, value);
+            }
+          });
     }
     String ip = update.ip();
     put(options, "ip", ip == null ? null : toStore(entry, "ip", ip));
@@ -264,17 +257,16 @@ public final class HaFenceDevices {
   public void remove(String name) {
     resources
         .edits()
-        .fence(
-            file -> {
-              FenceEntry entry = existing(file, name);
-              for (SecretOption secret : SecretOption.values()) {
-                String own = secretFile(name, secret);
-                if (secret.file(entry.options()).filter(own::equals).isPresent()) {
-                  resources.files().tree().remove("priv/" + own);
-                }
-              }
-              return file.without(name);
-            });
+        .fence(file -> {
+          FenceEntry entry = existing(file, name);
+          for (SecretOption secret : SecretOption.values()) {
+            String own = secretFile(name, secret);
+            if (secret.file(entry.options()).filter(own::equals).isPresent()) {
+              resources.files().tree().remove("priv/" + own);
+            }
+          }
+          return file.without(name);
+        });
   }
 
   private static Optional<FenceEntry> find(FenceFile file, String name) {

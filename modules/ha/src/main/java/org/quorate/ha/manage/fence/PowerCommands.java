@@ -110,18 +110,17 @@ public final class PowerCommands {
               Message.joined(
                   "; ",
                   answers.stream()
-                      .map(
-                          one ->
-                              Message.of(
-                                  "fence.switch",
-                                  "'{device}' {result}",
-                                  one.device().name(),
-                                  one.result().said() == AgentOutcome.ON
-                                      ? Message.of("fence.switch-on", "is on")
-                                      : Message.of(
-                                          "fence.switch-failed",
-                                          "failed: {detail}",
-                                          one.result().detail())))
+                      .map(one ->
+                          Message.of(
+                              "fence.switch",
+                              "'{device}' {result}",
+                              one.device().name(),
+                              one.result().said() == AgentOutcome.ON
+                                  ? Message.of("fence.switch-on", "is on")
+                                  : Message.of(
+                                      "fence.switch-failed",
+                                      "failed: {detail}",
+                                      one.result().detail())))
                       .toList())));
     }
     if (control.membership().isAbsent(node)) {
@@ -253,13 +252,12 @@ public final class PowerCommands {
         .membership()
         .info()
         .filter(ClusterInfo::quorate)
-        .orElseThrow(
-            () ->
-                new Refused(
-                    Message.of(
-                        "fence.no-quorum",
-                        "cannot {what}: this node has no quorum; see 'pvecm status'",
-                        what)));
+        .orElseThrow(() ->
+            new Refused(
+                Message.of(
+                    "fence.no-quorum",
+                    "cannot {what}: this node has no quorum; see 'pvecm status'",
+                    what)));
   }
 
   public FenceConfirmation confirm(NodeName node, UserId user)
@@ -343,11 +341,10 @@ public final class PowerCommands {
             .filter(
                 all -> device.isEmpty() || all.stream().anyMatch(one -> isNamed(one, device.get())))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    Refused.parameter(
-                        "device",
-                        Message.of("fence.not-its-device", "not a fence device of {node}", node)));
+            .orElseThrow(() ->
+                Refused.parameter(
+                    "device",
+                    Message.of("fence.not-its-device", "not a fence device of {node}", node)));
     for (FenceSwitch one : level) {
       DeviceChecker.Outcome outcome = control.checker().check(node, one);
       if (outcome.answer().said() != AgentOutcome.ON) {

@@ -70,12 +70,11 @@ final class PowerOffRules {
     if (reports) {
       PublishedStatus.current(cluster)
           .guests(node)
-          .forEach(
-              (vmid, state) -> {
-                if (!"stopped".equals(state.get("status"))) {
-                  running.add(vmid);
-                }
-              });
+          .forEach((vmid, state) -> {
+            if (!"stopped".equals(state.get("status"))) {
+              running.add(vmid);
+            }
+          });
     }
     for (Map.Entry<ServiceId, NodeName> home : files.homes().entrySet()) {
       if (home.getValue().equals(node) && !reports) {

@@ -121,21 +121,17 @@ public final class LiveImpairments {
     CompiledRules noRules = Compilation.of(List.of(), Set.of()).compiled();
     boolean avoided =
         new Eligibility(StartConstraints.NONE, its).objection(sid, target, noRules).isPresent();
-    return loss.or(
-            () ->
-                its.of(sid, target)
-                    .filter(one -> one.kind() != ImpairmentKind.PRESSURE)
-                    .findFirst())
-        .map(
-            one ->
-                new Objection(
-                    Message.of(
-                        "impairment.of-node",
-                        "node {node} {fault}",
-                        target,
-                        one.isActive() ? one.faultMessage() : one.phrase()),
-                    loss.isPresent(),
-                    avoided));
+    return loss.or(() ->
+            its.of(sid, target).filter(one -> one.kind() != ImpairmentKind.PRESSURE).findFirst())
+        .map(one ->
+            new Objection(
+                Message.of(
+                    "impairment.of-node",
+                    "node {node} {fault}",
+                    target,
+                    one.isActive() ? one.faultMessage() : one.phrase()),
+                loss.isPresent(),
+                avoided));
   }
 
   /** Why settings have no effect, or not on all nodes. */
@@ -156,16 +152,15 @@ public final class LiveImpairments {
     }
     ImpairmentText.olderMaster(impairments, status).ifPresent(notes::add);
     new TreeMap<>(impairments.reports())
-        .forEach(
-            (node, report) -> {
-              if (report.storagesOnly()) {
-                notes.add(
-                    Message.of(
-                        "impairment.older-node",
-                        "node {node} runs Quorate 0.3.0 or older, which ignores these settings",
-                        node));
-              }
-            });
+        .forEach((node, report) -> {
+          if (report.storagesOnly()) {
+            notes.add(
+                Message.of(
+                    "impairment.older-node",
+                    "node {node} runs Quorate 0.3.0 or older, which ignores these settings",
+                    node));
+          }
+        });
     return notes;
   }
 

@@ -81,15 +81,14 @@ public final class Downtimes {
             state.map(guest -> guest.status().equals("running")),
             state
                 .filter(guest -> !guest.executes())
-                .map(
-                    guest ->
-                        guest
-                            .reason()
-                            .orElse(
-                                Message.of(
-                                    "downtime.qemu-state",
-                                    "QEMU reports '{state}'",
-                                    guest.qmpStatus()))));
+                .map(guest ->
+                    guest
+                        .reason()
+                        .orElse(
+                            Message.of(
+                                "downtime.qemu-state",
+                                "QEMU reports '{state}'",
+                                guest.qmpStatus()))));
     return Downtime.ofUncovered(
             sid, node, config, observed.online() ? Set.of() : status.uncovered())
         .or(() -> Downtime.of(sid, record, config, new StartConstraints(ties, reports), observed))

@@ -303,13 +303,12 @@ public final class HaStatus {
         .filter(text -> cluster.quorate()) // nothing is published without quorum
         .filter(text -> node.member() && !cluster.unresponsive().contains(node.name()))
         .map(text -> new String(text, StandardCharsets.UTF_8).replaceAll("\\p{Cntrl}", " "))
-        .map(
-            text ->
-                new HaLine(
-                    "watchdog",
-                    "watchdog:" + node.name(),
-                    node.name(),
-                    WatchdogState.line(node.name(), text)));
+        .map(text ->
+            new HaLine(
+                "watchdog",
+                "watchdog:" + node.name(),
+                node.name(),
+                WatchdogState.line(node.name(), text)));
   }
 
   private String word(NodeName node, LrmStatus lrm, ManagerStatus status) {
@@ -469,10 +468,8 @@ public final class HaStatus {
     }
     List<String> entries =
         file.open().stream()
-            .map(
-                entry ->
-                    String.format(
-                        Locale.ROOT, "%s %.1f s", entry.kind(), entry.sinceLossMs() / 1000.0))
+            .map(entry ->
+                String.format(Locale.ROOT, "%s %.1f s", entry.kind(), entry.sinceLossMs() / 1000.0))
             .toList();
     LedgerFile.Proven proven = file.proven();
     boolean held =

@@ -44,10 +44,8 @@ public record LedgerRow(
 
   private static List<LedgerEvidence> rows(List<LedgerFile.Entry> entries) {
     return entries.stream()
-        .map(
-            one ->
-                new LedgerEvidence(
-                    one.kind(), one.wallMs(), one.sinceLossMs(), one.by(), one.detail()))
+        .map(one ->
+            new LedgerEvidence(one.kind(), one.wallMs(), one.sinceLossMs(), one.by(), one.detail()))
         .toList();
   }
 }

@@ -43,10 +43,8 @@ public record PlacementReport(
         why.because(),
         why.rules(),
         why.nodes().stream()
-            .map(
-                line ->
-                    new PlacementCandidate(
-                        line.node(), line.current(), line.sentence(), line.score()))
+            .map(line ->
+                new PlacementCandidate(line.node(), line.current(), line.sentence(), line.score()))
             .toList(),
         why.probe(),
         why.waitsFor(),

@@ -34,11 +34,10 @@ class LedgerWriterTest {
         LedgerWriter writer = new LedgerWriter(new HaFiles(tree), SELF)) {
       writer.gather(OPEN, Set.of());
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(new HaFiles(tree).ledger(LOST).open())
-                      .extracting(LedgerFile.Entry::kind)
-                      .containsExactly("membership-lost"));
+          .untilAsserted(() ->
+              assertThat(new HaFiles(tree).ledger(LOST).open())
+                  .extracting(LedgerFile.Entry::kind)
+                  .containsExactly("membership-lost"));
     }
   }
 

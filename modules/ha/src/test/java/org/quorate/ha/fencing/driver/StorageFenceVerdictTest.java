@@ -39,10 +39,9 @@ class StorageFenceVerdictTest {
 
   @Test
   void aMissingDiskIsNamed() {
-    assertThatThrownBy(
-            () ->
-                FencingPrograms.run(
-                    List.of("sg_persist", "--no-inquiry", "--in", "--read-keys", dir + "/absent")))
+    assertThatThrownBy(() ->
+            FencingPrograms.run(
+                List.of("sg_persist", "--no-inquiry", "--in", "--read-keys", dir + "/absent")))
         .hasMessageContaining("No such file");
   }
 

@@ -198,11 +198,10 @@ class GuestHoldsTest {
   }
 
   private HoldRecords.Ended end(OwnerStamp now) throws IOException {
-    until(
-        () -> {
-          round(now, true);
-          return holds.isEmpty();
-        });
+    until(() -> {
+      round(now, true);
+      return holds.isEmpty();
+    });
     assertThat(records.isHeld(VM)).isFalse();
     return records.ended().getFirst();
   }
@@ -242,11 +241,10 @@ class GuestHoldsTest {
     holdBlocked();
     round(STAMP, false);
     assertThat(host.blocked && host.suspended).isTrue();
-    until(
-        () -> {
-          round(STAMP, true);
-          return !host.blocked;
-        });
+    until(() -> {
+      round(STAMP, true);
+      return !host.blocked;
+    });
     host.storage.countDown();
     assertThat(end(STAMP).resumed()).isTrue();
   }
@@ -262,11 +260,10 @@ class GuestHoldsTest {
     round(STAMP, true);
     assertThat(host.runs).isFalse();
 
-    until(
-        () -> {
-          round(STAMP, true);
-          return !host.blocked;
-        });
+    until(() -> {
+      round(STAMP, true);
+      return !host.blocked;
+    });
     nowMs.addAndGet(GuestHolds.DISCARD_MAX_MS);
     assertThat(holds.verify()).isEmpty();
     host.storage.countDown();
@@ -294,11 +291,10 @@ class GuestHoldsTest {
   @Test
   void aDrainFromBeforeTheReleaseProvesNothing() {
     holdBlocked();
-    until(
-        () -> {
-          round(STAMP, true);
-          return !host.suspended;
-        });
+    until(() -> {
+      round(STAMP, true);
+      return !host.suspended;
+    });
     until(() -> !hold(0).complete() && host.suspended);
     CountDownLatch first = host.storage;
     host.storage = new CountDownLatch(1);
@@ -484,11 +480,10 @@ class GuestHoldsTest {
   void aGuestWithQueuedWritesIsTakenOverButNotAbandoned() throws Exception {
     holdBlocked();
     assertThat(holds.disturbances().barrierMs()).isEqualTo(nowMs.get());
-    until(
-        () -> {
-          round(STAMP, true);
-          return !host.blocked;
-        });
+    until(() -> {
+      round(STAMP, true);
+      return !host.blocked;
+    });
     outlastTheDeadline(STAMP);
     assertThat(holds.guests()).isEmpty();
     assertThat(obstacle()).contains(HoldObstacle.STORAGE);
@@ -501,11 +496,10 @@ class GuestHoldsTest {
     holdDrained();
     host.resumes = false;
     outlastTheDeadline(STAMP);
-    until(
-        () -> {
-          round(STAMP, true);
-          return obstacle().equals(Optional.of(HoldObstacle.FAILURE));
-        });
+    until(() -> {
+      round(STAMP, true);
+      return obstacle().equals(Optional.of(HoldObstacle.FAILURE));
+    });
     assertThat(holds.guests()).isEmpty();
   }
 
@@ -540,11 +534,10 @@ class GuestHoldsTest {
   private void drainSlowlyAt(long overdueMs) {
     int before = host.looks.get();
     until(() -> !hold(overdueMs).complete() && host.looks.get() > before);
-    until(
-        () ->
-            Thread.getAllStackTraces().keySet().stream()
-                .filter(thread -> thread.getName().equals("hold " + VM))
-                .allMatch(thread -> thread.getState() == Thread.State.WAITING));
+    until(() ->
+        Thread.getAllStackTraces().keySet().stream()
+            .filter(thread -> thread.getName().equals("hold " + VM))
+            .allMatch(thread -> thread.getState() == Thread.State.WAITING));
   }
 
   private void drainSlowlyUntil(long overdueMs) {

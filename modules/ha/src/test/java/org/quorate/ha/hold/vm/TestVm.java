@@ -143,14 +143,13 @@ final class TestVm {
   void submit(String command) {
     Thread.ofPlatform()
         .daemon()
-        .start(
-            () -> {
-              try {
-                io(command);
-              } catch (IOException ended) {
-                // The test checks the disk.
-              }
-            });
+        .start(() -> {
+          try {
+            io(command);
+          } catch (IOException ended) {
+            // The test checks the disk.
+          }
+        });
     awaitRequest();
   }
 

@@ -117,11 +117,10 @@ class VmHoldTest {
     suspendAndDrain(LIMIT);
     VmHold daemon = hold();
     assertThat(daemon.disks(ID)).isEqualTo(DiskEvidence.UNCHANGED);
-    repeat(
-        () -> {
-          daemon.suspend(ID, Duration.ZERO);
-          assertThat(vm.isLocked()).isFalse();
-        });
+    repeat(() -> {
+      daemon.suspend(ID, Duration.ZERO);
+      assertThat(vm.isLocked()).isFalse();
+    });
     daemon.release(ID);
     repeat(() -> daemon.finish(ID));
     assertThat(vm.isLocked()).isTrue();
@@ -216,11 +215,10 @@ class VmHoldTest {
     hold().suspend(ID, BRIEF);
     assertThat(hold().routes(ID)).singleElement().isInstanceOf(WriteRoute.FileSystem.class);
     var drain =
-        new FutureTask<>(
-            () -> {
-              repeat(() -> hold().drain(ID));
-              return vm.firstByte();
-            });
+        new FutureTask<>(() -> {
+          repeat(() -> hold().drain(ID));
+          return vm.firstByte();
+        });
     assertThat(Thread.ofPlatform().daemon().start(drain).join(BRIEF.multipliedBy(3))).isFalse();
     vm.signal("CONT", "server");
     assertThat(drain.get()).isEqualTo(7);
@@ -275,9 +273,8 @@ class VmHoldTest {
     vm.signal("STOP", "nbd");
     vm.io("aio_write -P 7 0 16M");
     hold().suspend(ID, BRIEF);
-    repeat(
-        () ->
-            assertThatThrownBy(() -> hold().drain(ID)).hasMessageContaining("unacknowledged data"));
+    repeat(() ->
+        assertThatThrownBy(() -> hold().drain(ID)).hasMessageContaining("unacknowledged data"));
     assertThat(hold().routes(ID))
         .extracting(route -> ((WriteRoute.Connection) route).peer())
         .containsExactly(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
@@ -293,10 +290,9 @@ class VmHoldTest {
       target.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
       vm.qmp("migrate-set-parameters", Map.of("max-bandwidth", 10_000, "downtime-limit", 0));
       vm.qmp("migrate", Map.of("uri", "tcp:127.0.0.1:" + target.getLocalPort()));
-      repeat(
-          () ->
-              assertThat(vm.qmp("query-migrate", Map.of()).at("/ram/transferred").asLong(0))
-                  .isGreaterThan(4000));
+      repeat(() ->
+          assertThat(vm.qmp("query-migrate", Map.of()).at("/ram/transferred").asLong(0))
+              .isGreaterThan(4000));
       suspendAndDrain(LIMIT);
       assertThat(hold().disks(ID)).isEqualTo(DiskEvidence.UNCHANGED);
       assertThat(resume()).isEqualTo("running");

@@ -355,10 +355,9 @@ class RequestFollowerTest implements Progress {
   void stoppingTheTaskSaysThatTheRequestStays() {
     timeline.put(0L, in(STARTED));
     RequestFollower follower =
-        follower(
-            _ -> {
-              throw new InterruptedException();
-            });
+        follower(_ -> {
+          throw new InterruptedException();
+        });
 
     assertThatThrownBy(() -> follower.await(VM, START, this))
         .isInstanceOf(InterruptedException.class);
@@ -371,15 +370,14 @@ class RequestFollowerTest implements Progress {
     AtomicReference<RequestFollower> follower = new AtomicReference<>();
     // Each wait begins another one, until one is turned away.
     follower.set(
-        follower(
-            _ -> {
-              try {
-                follower.get().await(VM, START, this);
-              } catch (IOException failed) {
-                throw new AssertionError(failed);
-              }
-              timeline.put(0L, running(NODE1));
-            }));
+        follower(_ -> {
+          try {
+            follower.get().await(VM, START, this);
+          } catch (IOException failed) {
+            throw new AssertionError(failed);
+          }
+          timeline.put(0L, running(NODE1));
+        }));
 
     follower.get().await(VM, START, this);
 

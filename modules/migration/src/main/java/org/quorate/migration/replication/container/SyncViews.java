@@ -82,15 +82,14 @@ public record SyncViews(
     @Override
     public void close() throws IOException {
       try (operation) {
-        Uninterruptible.run(
-            () -> {
-              for (Closeable snapshot : snapshots) {
-                snapshot.close();
-              }
-              thaw(operation.operation());
-              remove(operation.operation());
-              operation.finish();
-            });
+        Uninterruptible.run(() -> {
+          for (Closeable snapshot : snapshots) {
+            snapshot.close();
+          }
+          thaw(operation.operation());
+          remove(operation.operation());
+          operation.finish();
+        });
       }
     }
   }

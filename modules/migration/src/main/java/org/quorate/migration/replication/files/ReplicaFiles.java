@@ -228,16 +228,15 @@ final class ReplicaFiles implements ReplicaStore {
         .lines()
         .map(line -> EMPTY.matcher(line.replaceFirst("^\\[", "")))
         .filter(Matcher::matches)
-        .forEach(
-            hole -> {
-              long end = Long.parseLong(hole.group(1)) + Long.parseLong(hole.group(2));
-              for (long at = Long.parseLong(hole.group(1)); at < end; at += MOST_AT_ONCE) {
-                long length = Math.min(MOST_AT_ONCE, end - at);
-                if (length >= LEAST_HOLE) {
-                  commands.append("discard ").append(at).append(' ').append(length).append('\n');
-                }
-              }
-            });
+        .forEach(hole -> {
+          long end = Long.parseLong(hole.group(1)) + Long.parseLong(hole.group(2));
+          for (long at = Long.parseLong(hole.group(1)); at < end; at += MOST_AT_ONCE) {
+            long length = Math.min(MOST_AT_ONCE, end - at);
+            if (length >= LEAST_HOLE) {
+              commands.append("discard ").append(at).append(' ').append(length).append('\n');
+            }
+          }
+        });
     if (!commands.isEmpty()) {
       run(List.of("qemu-io", "-f", "raw", "--discard=unmap", file.toString()), commands.toString());
     }

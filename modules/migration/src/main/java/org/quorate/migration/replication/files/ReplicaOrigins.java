@@ -49,22 +49,20 @@ public record ReplicaOrigins(Path directory) {
           .lines()
           .map(LINE::matcher)
           .filter(Matcher::matches)
-          .forEach(
-              line ->
-                  origins.put(
-                      new Copy(line.group(1), line.group(2)),
-                      new Origin(line.group(3), Path.of(line.group(4)))));
+          .forEach(line ->
+              origins.put(
+                  new Copy(line.group(1), line.group(2)),
+                  new Origin(line.group(3), Path.of(line.group(4)))));
     }
     return origins;
   }
 
   public void write(Map<Copy, Origin> origins) throws IOException {
     StringBuilder text = new StringBuilder();
-    origins.forEach(
-        (copy, origin) ->
-            text.append(
-                String.join(
-                    " ", copy.point(), copy.volume(), origin.identity(), origin.mount() + "\n")));
+    origins.forEach((copy, origin) ->
+        text.append(
+            String.join(
+                " ", copy.point(), copy.volume(), origin.identity(), origin.mount() + "\n")));
     DurableFile.write(directory, FILE, text.toString());
   }
 }

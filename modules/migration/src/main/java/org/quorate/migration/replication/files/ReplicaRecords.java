@@ -132,14 +132,13 @@ public final class ReplicaRecords {
     holding.disks().forEach(disk -> text.append("disk ").append(disk).append('\n'));
     replica
         .arriving()
-        .ifPresent(
-            point ->
-                text.append("arriving ")
-                    .append(text(point))
-                    .append(' ')
-                    .append(replica.phase().name())
-                    .append(holding.legacySync() ? "" : " " + ReplicaVolumes.PREVIOUS)
-                    .append('\n'));
+        .ifPresent(point ->
+            text.append("arriving ")
+                .append(text(point))
+                .append(' ')
+                .append(replica.phase().name())
+                .append(holding.legacySync() ? "" : " " + ReplicaVolumes.PREVIOUS)
+                .append('\n'));
     holding.arriving().forEach(disk -> text.append("next ").append(disk).append('\n'));
     DurableFile.write(directory, guest.toString(), text.toString());
   }

@@ -52,10 +52,9 @@ final class ReplicaVolumes implements ReplicaStore {
   private VolumeSnapshots snapshots(VolumeId volume) throws IOException {
     return storages
         .snapshots(volume)
-        .orElseThrow(
-            () ->
-                new IOException(
-                    "'" + volume + "' does not support the snapshots that replication needs"));
+        .orElseThrow(() ->
+            new IOException(
+                "'" + volume + "' does not support the snapshots that replication needs"));
   }
 
   /**
@@ -95,11 +94,10 @@ final class ReplicaVolumes implements ReplicaStore {
                   volume.storage(),
                   volume
                       .owner()
-                      .orElseThrow(
-                          () ->
-                              new InvalidInput(
-                                  Message.of(
-                                      "replica.not-a-disk", "'{volume}' is not a disk", volume))),
+                      .orElseThrow(() ->
+                          new InvalidInput(
+                              Message.of(
+                                  "replica.not-a-disk", "'{volume}' is not a disk", volume))),
                   arriving.name(),
                   DiskFormat.RAW,
                   size)

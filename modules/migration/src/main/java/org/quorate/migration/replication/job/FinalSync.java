@@ -132,12 +132,11 @@ public record FinalSync(
   private String recoveryPoint(Section job) throws IOException {
     return status(job)
         .replica()
-        .map(
-            replica ->
-                replica.current()
-                    ? "its replica is current"
-                    : "a failover to node %s loses the writes since %s"
-                        .formatted(replica.node(), Instant.ofEpochSecond(replica.seconds())))
+        .map(replica ->
+            replica.current()
+                ? "its replica is current"
+                : "a failover to node %s loses the writes since %s"
+                    .formatted(replica.node(), Instant.ofEpochSecond(replica.seconds())))
         .orElse("it has no replica");
   }
 

@@ -18,14 +18,13 @@ public final class JobSlots {
     }
     Thread.ofVirtual()
         .name("replication-" + job)
-        .start(
-            () -> {
-              try {
-                sync.run();
-              } finally {
-                release(guest);
-              }
-            });
+        .start(() -> {
+          try {
+            sync.run();
+          } finally {
+            release(guest);
+          }
+        });
     return true;
   }
 

@@ -92,11 +92,10 @@ public record JobStatus(
   private Optional<Message> gaps(boolean outdated) {
     return replica()
         .filter(replica -> !replica.canStart() && replica.isOutdated() == outdated)
-        .map(
-            replica ->
-                Message.of(
-                    "replica.no-failover",
-                    "HA cannot fail over to this replica: {gaps}",
-                    replica.gapsMessage()));
+        .map(replica ->
+            Message.of(
+                "replica.no-failover",
+                "HA cannot fail over to this replica: {gaps}",
+                replica.gapsMessage()));
   }
 }

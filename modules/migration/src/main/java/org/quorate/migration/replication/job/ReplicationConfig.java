@@ -59,10 +59,9 @@ public final class ReplicationConfig {
     NodeName node =
         locations
             .of(guest)
-            .orElseThrow(
-                () ->
-                    new Refused(
-                        Message.of("replication.vm-missing", "VM {guest} does not exist", guest)));
+            .orElseThrow(() ->
+                new Refused(
+                    Message.of("replication.vm-missing", "VM {guest} does not exist", guest)));
     if (!locations.isNode(target)) {
       throw Refused.parameter(
           "target",

@@ -46,9 +46,8 @@ record ExpectedVolumes(
         settings.node(),
         guest,
         config
-            .filter(
-                one ->
-                    !records.has(guest) && !one.get("lock").equals(Optional.of(ConfigLock.REPLICA)))
+            .filter(one ->
+                !records.has(guest) && !one.get("lock").equals(Optional.of(ConfigLock.REPLICA)))
             .map(one -> lookup.disks(one.text())),
         store.catalogs().read(guest),
         records.read(guest),
@@ -93,20 +92,18 @@ record ExpectedVolumes(
         String identity = identities.getOrDefault(disk.volume(), LocalData.UNKNOWN);
         disks.add(
             known.stream()
-                .filter(
-                    one ->
-                        one.volume().equals(disk.volume())
-                            && one.identity().equals(identity)
-                            && isReplicated(one))
+                .filter(one ->
+                    one.volume().equals(disk.volume())
+                        && one.identity().equals(identity)
+                        && isReplicated(one))
                 .findFirst()
-                .orElseGet(
-                    () ->
-                        new LocalData.Disk(
-                            guest,
-                            disk.volume(),
-                            identity,
-                            LocalData.UNKNOWN,
-                            LocalData.State.PRESENT)));
+                .orElseGet(() ->
+                    new LocalData.Disk(
+                        guest,
+                        disk.volume(),
+                        identity,
+                        LocalData.UNKNOWN,
+                        LocalData.State.PRESENT)));
       }
     }
     return disks;
@@ -152,12 +149,10 @@ record ExpectedVolumes(
   Optional<ReplicaOrigins.Copy> copy(String volume) {
     return held.replica()
         .whole()
-        .filter(
-            whole ->
-                catalog
-                    .flatMap(
-                        all -> all.point(node, all.listedId(node, whole.id(), whole.seconds())))
-                    .isPresent())
+        .filter(whole ->
+            catalog
+                .flatMap(all -> all.point(node, all.listedId(node, whole.id(), whole.seconds())))
+                .isPresent())
         .filter(
             _ -> held.disks().stream().anyMatch(disk -> disk.volume().toString().equals(volume)))
         .map(whole -> new ReplicaOrigins.Copy(whole.id(), volume));

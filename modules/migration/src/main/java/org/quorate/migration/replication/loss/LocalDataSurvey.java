@@ -198,9 +198,8 @@ public final class LocalDataSurvey {
       }
       local =
           storages.config().storages().stream()
-              .filter(
-                  one ->
-                      !one.shared() && one.holdsVolumes() && one.refusal(settings.node()).isEmpty())
+              .filter(one ->
+                  !one.shared() && one.holdsVolumes() && one.refusal(settings.node()).isEmpty())
               .map(StorageDefinition::id)
               .toList();
       reading =
@@ -231,9 +230,8 @@ public final class LocalDataSurvey {
       SortedMap<String, String> identities = new TreeMap<>(before.storages());
       reading
           .storages()
-          .forEach(
-              (id, there) ->
-                  identities.put(id.value(), there.identity().orElse(LocalData.UNKNOWN)));
+          .forEach((id, there) ->
+              identities.put(id.value(), there.identity().orElse(LocalData.UNKNOWN)));
       identities.keySet().retainAll(local.stream().map(StorageId::value).toList());
       return new LocalData(installation, reinstalledSeconds, identities, disks, gaps);
     }
@@ -250,13 +248,11 @@ public final class LocalDataSurvey {
     private List<LocalData.Disk> disks(ExpectedVolumes one) {
       return Stream.concat(
               one.disks(before).stream()
-                  .map(
-                      disk ->
-                          reading.isAwaited(disk.volume()) ? disk : reading.update(disk, before))
-                  .filter(
-                      disk ->
-                          one.isReplicated(disk)
-                              || (disk.state() == LocalData.State.MISSING && one.isRequired(disk))),
+                  .map(disk ->
+                      reading.isAwaited(disk.volume()) ? disk : reading.update(disk, before))
+                  .filter(disk ->
+                      one.isReplicated(disk)
+                          || (disk.state() == LocalData.State.MISSING && one.isRequired(disk))),
               one.lostFormerDisks(before, reading).stream())
           .toList();
     }

@@ -119,11 +119,9 @@ public record ReplicaRecovery(
     GuestConfig config =
         store
             .read(owner, guest)
-            .orElseThrow(
-                () ->
-                    refusal(
-                        guest,
-                        Message.of("replica.recover.moved", "it has just moved: try again")));
+            .orElseThrow(() ->
+                refusal(
+                    guest, Message.of("replica.recover.moved", "it has just moved: try again")));
     ReplicaLookup lookup = store.catalogs().lookup();
     LocalDisks disks = lookup.disks(config.text());
     List<ReplicaState> usable = new ArrayList<>();
@@ -159,12 +157,11 @@ public record ReplicaRecovery(
       reasons.add(
           request
               .target()
-              .map(
-                  node ->
-                      Message.of(
-                          "replica.recover.not-on-target",
-                          "node '{node}' has no replica of it: omit --target",
-                          node))
+              .map(node ->
+                  Message.of(
+                      "replica.recover.not-on-target",
+                      "node '{node}' has no replica of it: omit --target",
+                      node))
               .orElse(
                   Message.of(
                       "replica.recover.none", "it has no replica: restore it from a backup")));

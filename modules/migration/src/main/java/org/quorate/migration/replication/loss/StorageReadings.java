@@ -108,12 +108,11 @@ final class StorageReadings {
           .ifPresent(id -> wanted.computeIfAbsent(id.storage(), _ -> new HashSet<>()).add(id));
     }
     Map<Query, BoundedQueries.Pending<Optional<StorageContents>>> started = new HashMap<>();
-    wanted.forEach(
-        (storage, ids) -> {
-          Query query = new Query(storage, ids);
-          queries.forget(query);
-          started.put(query, queries.start(storage, query, limit, () -> ask(query)));
-        });
+    wanted.forEach((storage, ids) -> {
+      Query query = new Query(storage, ids);
+      queries.forget(query);
+      started.put(query, queries.start(storage, query, limit, () -> ask(query)));
+    });
     Map<StorageId, StorageContents> found = new HashMap<>();
     Map<VolumeId, Integer> silent = new HashMap<>();
     for (var pending : started.entrySet()) {

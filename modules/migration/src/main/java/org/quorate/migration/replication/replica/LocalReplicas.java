@@ -335,21 +335,20 @@ public final class LocalReplicas implements NodeReplicas {
       Thread.ofPlatform()
           .daemon()
           .name("replica-" + guest)
-          .start(
-              () -> {
-                ReentrantLock turn = turn(guest);
-                try {
-                  applyNow(guest, sent);
-                } catch (IOException | RuntimeException resists) {
-                  losses.put(guest, ErrorText.message(resists));
-                  log.warn("replica of VM {}: {}", guest, ErrorText.describe(resists));
-                } catch (InterruptedException stopped) {
-                  Thread.currentThread().interrupt();
-                } finally {
-                  completing.remove(guest);
-                  turn.unlock();
-                }
-              });
+          .start(() -> {
+            ReentrantLock turn = turn(guest);
+            try {
+              applyNow(guest, sent);
+            } catch (IOException | RuntimeException resists) {
+              losses.put(guest, ErrorText.message(resists));
+              log.warn("replica of VM {}: {}", guest, ErrorText.describe(resists));
+            } catch (InterruptedException stopped) {
+              Thread.currentThread().interrupt();
+            } finally {
+              completing.remove(guest);
+              turn.unlock();
+            }
+          });
     }
   }
 

@@ -224,13 +224,12 @@ public final class ReplicaHandOver {
 
   private int job() throws IOException {
     return ReplicatedDisks.job(store.vms(), vmid, target)
-        .orElseThrow(
-            () ->
-                new Refused(
-                    Message.of(
-                        "replication.job-removed",
-                        "the replication job of {guest} was removed",
-                        store.label(vmid))));
+        .orElseThrow(() ->
+            new Refused(
+                Message.of(
+                    "replication.job-removed",
+                    "the replication job of {guest} was removed",
+                    store.label(vmid))));
   }
 
   private static Replica shows(SyncPoint point) {

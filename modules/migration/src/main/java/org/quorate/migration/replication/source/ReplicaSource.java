@@ -137,14 +137,13 @@ public final class ReplicaSource {
   /** Runs to completion. */
   SyncRound run() throws IOException, InterruptedException {
     try {
-      return SyncStages.run(
-          stage -> {
-            Answer answer = carryOut(stage);
-            if (answer == Answer.DONE) {
-              polling = Deadline.never();
-            }
-            return answer;
-          });
+      return SyncStages.run(stage -> {
+        Answer answer = carryOut(stage);
+        if (answer == Answer.DONE) {
+          polling = Deadline.never();
+        }
+        return answer;
+      });
     } finally {
       close();
     }
@@ -192,13 +191,12 @@ public final class ReplicaSource {
     return store
         .catalogs()
         .change(vmid, change)
-        .orElseThrow(
-            () ->
-                new Refused(
-                    Message.of(
-                        "replication.guest-left",
-                        "{guest} is no longer on this node",
-                        store.label(vmid))));
+        .orElseThrow(() ->
+            new Refused(
+                Message.of(
+                    "replication.guest-left",
+                    "{guest} is no longer on this node",
+                    store.label(vmid))));
   }
 
   /** From now on the replica counts only as far as its node still has it. */
@@ -206,20 +204,19 @@ public final class ReplicaSource {
     NodeName target = request.target();
     Set<String> present = volumes(there.disks());
     var unused =
-        change(
-            catalog -> {
-              Optional<String> id =
-                  there.replica().whole().map(p -> catalog.listedId(target, p.id(), p.seconds()));
-              for (String volume :
-                  catalog.replica(target).map(p -> p.disks().keySet()).orElse(Set.of())) {
-                if (!present.contains(volume) && catalog.disks().containsKey(volume)) {
-                  progress.warn(
-                      "node '%s' no longer has an intact replica of '%s': running a full sync"
-                          .formatted(target, volume));
-                }
-              }
-              return catalog.reported(target, id, present);
-            });
+        change(catalog -> {
+          Optional<String> id =
+              there.replica().whole().map(p -> catalog.listedId(target, p.id(), p.seconds()));
+          for (String volume :
+              catalog.replica(target).map(p -> p.disks().keySet()).orElse(Set.of())) {
+            if (!present.contains(volume) && catalog.disks().containsKey(volume)) {
+              progress.warn(
+                  "node '%s' no longer has an intact replica of '%s': running a full sync"
+                      .formatted(target, volume));
+            }
+          }
+          return catalog.reported(target, id, present);
+        });
   }
 
   private static Set<String> volumes(List<ReplicaDisk> disks) {
@@ -246,12 +243,11 @@ public final class ReplicaSource {
     List<String> volumes = wanted.disks().stream().map(LocalDisks.Disk::volume).toList();
     // A point that skips a disk may lack writes, so it is never current.
     ReplicaCatalog catalog =
-        change(
-            now ->
-                (absent.disks().isEmpty() ? now : now.inUse())
-                    .identifying(volumes, ReplicaCatalogs::random)
-                    .without(node)
-                    .ownedBy(node));
+        change(now ->
+            (absent.disks().isEmpty() ? now : now.inUse())
+                .identifying(volumes, ReplicaCatalogs::random)
+                .without(node)
+                .ownedBy(node));
     point = SyncPoint.of(RANDOM.nextLong(), System.currentTimeMillis() / 1000);
     kept = absent.keptCopies(there, catalog, request.target());
     absent.disks().forEach(disk -> progress.warn("skipping an unused disk: " + disk.problem()));
@@ -263,9 +259,8 @@ public final class ReplicaSource {
         .disks()
         .forEach(d -> bytes.computeIfPresent(d.volume(), (v, b) -> Math.max(b, d.bytes())));
     var listed =
-        change(
-            now ->
-                now.sending(request.target(), request.job(), point.id(), point.seconds(), bytes));
+        change(now ->
+            now.sending(request.target(), request.job(), point.id(), point.seconds(), bytes));
     announce(new SyncRequest(vmid, settings.node(), request.job(), point, listed()));
   }
 

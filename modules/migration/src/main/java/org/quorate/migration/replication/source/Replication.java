@@ -210,9 +210,8 @@ public final class Replication {
               ? store.label(vmid) + " is held: replication waits until it has resumed"
               : locker
                   .holder(vmid)
-                  .map(
-                      task ->
-                          store.label(vmid) + " is locked: replication waits for " + task.phrase())
+                  .map(task ->
+                      store.label(vmid) + " is locked: replication waits for " + task.phrase())
                   .orElse(passed(vmid)));
       return null;
     }
@@ -338,11 +337,10 @@ public final class Replication {
         .lookup()
         .of(vmid, settings.node())
         .flatMap(replicas -> GuestReplicas.snapshotObstacle(replicas.disks()))
-        .map(
-            why ->
-                store.label(vmid)
-                    + " cannot be migrated now, and a failover would lose its snapshots: "
-                    + why);
+        .map(why ->
+            store.label(vmid)
+                + " cannot be migrated now, and a failover would lose its snapshots: "
+                + why);
   }
 
   /** The identities and recovery points of replicated guests. */

@@ -132,10 +132,8 @@ public final class VmDisks implements SourceDisks {
       Optional<Volume> volume = ReplicatedDisks.find(shared.storages, disk);
       boolean seen = !Drive.isFirmwareKey(disk.key());
       String key = disk.use() == LocalDisks.Use.PENDING ? PENDING + disk.key() : disk.key();
-      volume.ifPresent(
-          found ->
-              (disk.use() == LocalDisks.Use.DRIVE ? drives : detached)
-                  .add(new Disk(key, found, seen)));
+      volume.ifPresent(found ->
+          (disk.use() == LocalDisks.Use.DRIVE ? drives : detached).add(new Disk(key, found, seen)));
     }
     if (drives.isEmpty() && detached.isEmpty()) {
       throw new Refused(

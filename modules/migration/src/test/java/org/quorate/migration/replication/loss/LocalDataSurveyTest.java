@@ -232,7 +232,8 @@ scsi0: tank:100/vm-100-disk-0.raw
 scsi1: tank:100/vm-100-disk-1.raw
 scsi2: /dev/absent
 unused0: tank:100/vm-100-disk-2.raw
-vmstate: tank:100/vm-100-state-suspend.raw""");
+vmstate: tank:100/vm-100-state-suspend.raw\
+""");
     assertThat(owner.survey().disks())
         .extracting(disk -> disk.problem().text())
         .containsExactly(

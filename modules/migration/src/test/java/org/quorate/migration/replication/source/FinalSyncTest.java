@@ -53,11 +53,8 @@ class FinalSyncTest extends ReplicaScenario {
   /** Returns when the shutdown waits for the guest. */
   private FutureTask<Boolean> beginShutdown() {
     FutureTask<Boolean> shutdown =
-        new FutureTask<>(
-            () ->
-                source
-                    .driver()
-                    .shutdown(VM, new ShutdownOptions(LIMIT, true, false, false), progress));
+        new FutureTask<>(() ->
+            source.driver().shutdown(VM, new ShutdownOptions(LIMIT, true, false, false), progress));
     Thread.ofPlatform().daemon().start(shutdown);
     await()
         .atMost(LIMIT)
@@ -116,12 +113,8 @@ class FinalSyncTest extends ReplicaScenario {
     BlockLayer qemu = source.recovery().reattach().processes().blocks(VM);
     await()
         .atMost(LIMIT)
-        .until(
-            () ->
-                qemu.execute("query-status", Map.of())
-                    .path("status")
-                    .asString()
-                    .equals("shutdown"));
+        .until(() ->
+            qemu.execute("query-status", Map.of()).path("status").asString().equals("shutdown"));
     assertThat(state(source)).as("HA would restart a halted guest").isEqualTo("running");
     NextDaemon.start(source);
     await().atMost(LIMIT).until(() -> !source.driver().running(VM));
@@ -134,11 +127,8 @@ class FinalSyncTest extends ReplicaScenario {
     Path config = dir.resolve("pve/nodes/node1/qemu-server/100.conf");
     String unlocked = Files.readString(config);
     Files.writeString(config, "lock: backup\n" + unlocked);
-    assertThatThrownBy(
-            () ->
-                source
-                    .driver()
-                    .shutdown(VM, new ShutdownOptions(LIMIT, true, false, false), progress))
+    assertThatThrownBy(() ->
+            source.driver().shutdown(VM, new ShutdownOptions(LIMIT, true, false, false), progress))
         .hasMessageContaining("locked");
     Files.writeString(config, unlocked);
     powerOff();

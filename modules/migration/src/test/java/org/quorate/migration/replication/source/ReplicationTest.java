@@ -180,9 +180,8 @@ class ReplicationTest extends ReplicatedGuest {
       jobs.schedule(scheduler);
       await()
           .atMost(LIMIT)
-          .until(
-              () ->
-                  destination.replication().holding(VM).replica().phase() == Replica.Phase.WRITING);
+          .until(() ->
+              destination.replication().holding(VM).replica().phase() == Replica.Phase.WRITING);
       jobs.finalSync().run(VM, progress);
     }
 

@@ -168,10 +168,8 @@ public final class Appender implements Closeable {
           disk.key(),
           key ->
               take(free, log -> log.key().equals(key))
-                  .orElseGet(
-                      () ->
-                          new DiskLog(
-                              ReplicaCatalogs.random(), key, "", 0, false, List.of(), null)));
+                  .orElseGet(() ->
+                      new DiskLog(ReplicaCatalogs.random(), key, "", 0, false, List.of(), null)));
     }
     return logs;
   }

@@ -185,10 +185,9 @@ public final class PlanRuns {
             .collect(Collectors.joining(","));
     try (PointChecks checks =
         new PointChecks(context.replicas(), plan.bridges(), PointChecks.LIMIT)) {
-      used.forEach(
-          (guest, point) ->
-              Optional.ofNullable(replicas.get(guest))
-                  .ifPresent(replica -> checks.start(replica, point)));
+      used.forEach((guest, point) ->
+          Optional.ofNullable(replicas.get(guest))
+              .ifPresent(replica -> checks.start(replica, point)));
       return new RecoveryPoints(
           plan.remote().value(),
           chosen,
@@ -477,9 +476,8 @@ public final class PlanRuns {
       boolean beforeSync = !handover.stopped() && released.point().isEmpty();
       PlanContext.Member member =
           members.stream()
-              .filter(
-                  one ->
-                      one.identity().equals(released.identity()) && (beforeSync || !one.isHere()))
+              .filter(one ->
+                  one.identity().equals(released.identity()) && (beforeSync || !one.isHere()))
               .findAny()
               .orElseThrow(() -> notExpected(plan, released.identity(), members));
       if (handover.stopped()) {
@@ -541,18 +539,16 @@ public final class PlanRuns {
         members.stream()
             .filter(one -> one.identity().equals(guest))
             .findAny()
-            .map(
-                one ->
-                    Message.of(
-                        "recovery.already-owned",
-                        "the target owns guest {vmid} of recovery plan '{plan}' already",
-                        one.vmid(),
-                        plan.name()))
-            .orElseGet(
-                () ->
-                    Message.of(
-                        "recovery.not-expected",
-                        "the target has no replica of a guest of recovery plan '{plan}': see 'quorate remote jobs' for the sync that has failed",
-                        plan.name())));
+            .map(one ->
+                Message.of(
+                    "recovery.already-owned",
+                    "the target owns guest {vmid} of recovery plan '{plan}' already",
+                    one.vmid(),
+                    plan.name()))
+            .orElseGet(() ->
+                Message.of(
+                    "recovery.not-expected",
+                    "the target has no replica of a guest of recovery plan '{plan}': see 'quorate remote jobs' for the sync that has failed",
+                    plan.name())));
   }
 }

@@ -58,13 +58,12 @@ public record PointChoice(Map<VmId, String> named, Optional<Instant> before) {
         points.stream()
             .filter(point -> point.id().equals(id))
             .findAny()
-            .orElseThrow(
-                () ->
-                    new Refused(
-                        Message.of(
-                            "recovery.no-such-point",
-                            "guest {vmid} has no recovery point '{point}': list them with 'quorate remote points'",
-                            guest,
-                            Quoted.of(id)))));
+            .orElseThrow(() ->
+                new Refused(
+                    Message.of(
+                        "recovery.no-such-point",
+                        "guest {vmid} has no recovery point '{point}': list them with 'quorate remote points'",
+                        guest,
+                        Quoted.of(id)))));
   }
 }

@@ -94,16 +94,15 @@ record Run(
     Semaphore turns = new Semaphore(parallel, true);
     List<Callable<Boolean>> steps = new ArrayList<>();
     for (RunGuest guest : guests) {
-      steps.add(
-          () -> {
-            turns.acquire();
-            try {
-              step.run(guest);
-              return true;
-            } finally {
-              turns.release();
-            }
-          });
+      steps.add(() -> {
+        turns.acquire();
+        try {
+          step.run(guest);
+          return true;
+        } finally {
+          turns.release();
+        }
+      });
     }
     // Platform threads, because a step may wait for a storage.
     try (ExecutorService threads =

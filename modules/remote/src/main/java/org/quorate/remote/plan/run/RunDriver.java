@@ -319,21 +319,19 @@ final class RunDriver {
         throw new ExplainedIOException(
             result
                 .error()
-                .map(
-                    why ->
-                        Message.of(
-                            "recovery.run-failed",
-                            "the {kind} of recovery plan '{plan}' failed: {reason}",
-                            result.kind(),
-                            run.state().plan,
-                            why))
-                .orElseGet(
-                    () ->
-                        Message.of(
-                            "recovery.run-unknown",
-                            "remote '{remote}' has accepted the guests, but has not reported whether they run: see 'quorate recovery show {plan}' there",
-                            run.plan().remote(),
-                            run.state().plan)));
+                .map(why ->
+                    Message.of(
+                        "recovery.run-failed",
+                        "the {kind} of recovery plan '{plan}' failed: {reason}",
+                        result.kind(),
+                        run.state().plan,
+                        why))
+                .orElseGet(() ->
+                    Message.of(
+                        "recovery.run-unknown",
+                        "remote '{remote}' has accepted the guests, but has not reported whether they run: see 'quorate recovery show {plan}' there",
+                        run.plan().remote(),
+                        run.state().plan)));
       }
     }
   }

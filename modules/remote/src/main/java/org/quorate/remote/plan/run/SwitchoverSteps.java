@@ -121,10 +121,9 @@ final class SwitchoverSteps {
         stopped,
         state.allowUnfiltered,
         state.guests.stream()
-            .map(
-                guest ->
-                    new PlanLink.Released(
-                        guest.identity, guest.point, guest.generation, starts.test(guest)))
+            .map(guest ->
+                new PlanLink.Released(
+                    guest.identity, guest.point, guest.generation, starts.test(guest)))
             .toList());
   }
 
@@ -212,11 +211,10 @@ final class SwitchoverSteps {
     List<ReleasedDisks.Release> releases = new ArrayList<>();
     for (RunGuest guest : state.guests) {
       configured(guest)
-          .ifPresent(
-              found ->
-                  releases.add(
-                      new ReleasedDisks.Release(
-                          guest.identity, guest.point, run.nowMs(), found.node())));
+          .ifPresent(found ->
+              releases.add(
+                  new ReleasedDisks.Release(
+                      guest.identity, guest.point, run.nowMs(), found.node())));
     }
     context.released().add(releases);
     run.requireAll(
@@ -288,21 +286,18 @@ final class SwitchoverSteps {
     } finally {
       guests.stream()
           .filter(guest -> !guest.pending())
-          .forEach(
-              guest ->
-                  guest.fail(
-                      Objects.requireNonNullElse(
-                          guest.error,
-                          Message.of("recovery.stays-here", "it was not handed over"))));
+          .forEach(guest ->
+              guest.fail(
+                  Objects.requireNonNullElse(
+                      guest.error, Message.of("recovery.stays-here", "it was not handed over"))));
     }
     run.retry(errors);
-    errors.forEach(
-        (guest, why) ->
-            guest.fail(
-                Message.of(
-                    "recovery.not-restarted",
-                    "it was not handed over, and cannot be started again: {reason}",
-                    why)));
+    errors.forEach((guest, why) ->
+        guest.fail(
+            Message.of(
+                "recovery.not-restarted",
+                "it was not handed over, and cannot be started again: {reason}",
+                why)));
   }
 
   void await() throws IOException, InterruptedException {

@@ -172,15 +172,14 @@ final class TakeoverSteps {
                   + "': run 'quorate remote token' there and 'quorate remote add' here");
     }
     run.retry(errors);
-    errors.forEach(
-        (guest, why) ->
-            guest.error =
-                Objects.requireNonNullElse(
-                    guest.error,
-                    Message.of(
-                            "recovery.not-protected",
-                            "it could not be added to HA or to the reverse replication: {reason}",
-                            why)
-                        .shortened(PlanExchange.ERROR_CHARS_MAX)));
+    errors.forEach((guest, why) ->
+        guest.error =
+            Objects.requireNonNullElse(
+                guest.error,
+                Message.of(
+                        "recovery.not-protected",
+                        "it could not be added to HA or to the reverse replication: {reason}",
+                        why)
+                    .shortened(PlanExchange.ERROR_CHARS_MAX)));
   }
 }

@@ -30,20 +30,18 @@ class ClaimTransitionsTest {
     var made = new TreeSet<String>();
     for (Role role : Role.values()) {
       inputs()
-          .forEach(
-              (name, input) -> {
-                ClaimState before = ClaimState.first(role, 5);
-                if (name.endsWith("answers")) {
-                  before = before.with(Status.PENDING, CHALLENGE);
-                }
-                ClaimMachine.Step step = ClaimMachine.step(before, input, 1);
-                ClaimState after = step.state();
-                boolean moved = after.role() != role || after.generation() != 5;
-                if (step.refusal().isEmpty() && (moved || !name.startsWith("Heard"))) {
-                  made.add(
-                      "%s | %s | %s %d".formatted(role, name, after.role(), after.generation()));
-                }
-              });
+          .forEach((name, input) -> {
+            ClaimState before = ClaimState.first(role, 5);
+            if (name.endsWith("answers")) {
+              before = before.with(Status.PENDING, CHALLENGE);
+            }
+            ClaimMachine.Step step = ClaimMachine.step(before, input, 1);
+            ClaimState after = step.state();
+            boolean moved = after.role() != role || after.generation() != 5;
+            if (step.refusal().isEmpty() && (moved || !name.startsWith("Heard"))) {
+              made.add("%s | %s | %s %d".formatted(role, name, after.role(), after.generation()));
+            }
+          });
     }
     assertThat(made).containsExactlyElementsOf(documented);
   }

@@ -23,12 +23,11 @@ class RunMachineTest {
     assertThat(rows)
         .containsExactlyElementsOf(
             Stream.of(RunMachine.Phase.values())
-                .map(
-                    phase ->
-                        phase
-                            + Stream.of(RunMachine.Event.values())
-                                .map(event -> "|" + RunMachine.next(phase, event))
-                                .collect(Collectors.joining()))
+                .map(phase ->
+                    phase
+                        + Stream.of(RunMachine.Event.values())
+                            .map(event -> "|" + RunMachine.next(phase, event))
+                            .collect(Collectors.joining()))
                 .toList());
   }
 }

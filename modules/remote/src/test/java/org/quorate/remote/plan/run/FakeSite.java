@@ -406,19 +406,18 @@ final class FakeSite {
   final class Syncs {
     List<RemoteSyncs.Status> statuses() {
       return machines.keySet().stream()
-          .map(
-              vmid ->
-                  new RemoteSyncs.Status(
-                      vmid,
-                      other.name,
-                      "job",
-                      true,
-                      Duration.ofMinutes(1),
-                      Optional.of(Instant.EPOCH),
-                      Optional.empty(),
-                      Optional.empty(),
-                      List.of(),
-                      Optional.empty()))
+          .map(vmid ->
+              new RemoteSyncs.Status(
+                  vmid,
+                  other.name,
+                  "job",
+                  true,
+                  Duration.ofMinutes(1),
+                  Optional.of(Instant.EPOCH),
+                  Optional.empty(),
+                  Optional.empty(),
+                  List.of(),
+                  Optional.empty()))
           .toList();
     }
 
@@ -444,19 +443,18 @@ final class FakeSite {
   final class Replicas {
     List<RemoteReplicas.Replica> all() {
       return points.entrySet().stream()
-          .map(
-              one ->
-                  new RemoteReplicas.Replica(
-                      one.getKey(),
-                      other.name,
-                      GuestType.VM,
-                      other.claims.get(one.getKey()).vmid(),
-                      claims.get(one.getKey()).vmid(),
-                      "replica",
-                      keeper,
-                      one.getValue().stream().map(Copy::point).toList(),
-                      behind,
-                      List.of()))
+          .map(one ->
+              new RemoteReplicas.Replica(
+                  one.getKey(),
+                  other.name,
+                  GuestType.VM,
+                  other.claims.get(one.getKey()).vmid(),
+                  claims.get(one.getKey()).vmid(),
+                  "replica",
+                  keeper,
+                  one.getValue().stream().map(Copy::point).toList(),
+                  behind,
+                  List.of()))
           .toList();
     }
 
@@ -491,9 +489,8 @@ final class FakeSite {
       machine.options.remove("lock");
       PropertyString net = PropertyString.parse(copy.options().get("net0"), "model");
       net.get("bridge")
-          .ifPresent(
-              bridge ->
-                  machine.options.put("net0", net.with("bridge", bridges.of(bridge)).toString()));
+          .ifPresent(bridge ->
+              machine.options.put("net0", net.with("bridge", bridges.of(bridge)).toString()));
     }
 
     GuestDefinition activate(
@@ -526,12 +523,11 @@ final class FakeSite {
   final class Guests {
     Map<VmId, PlanGuests.Guest> all() {
       Map<VmId, PlanGuests.Guest> all = new TreeMap<>();
-      machines.forEach(
-          (vmid, machine) ->
-              all.put(
-                  vmid,
-                  new PlanGuests.Guest(
-                      vmid, GuestType.VM, NODE, new GuestSummary(Map.copyOf(machine.options)))));
+      machines.forEach((vmid, machine) ->
+          all.put(
+              vmid,
+              new PlanGuests.Guest(
+                  vmid, GuestType.VM, NODE, new GuestSummary(Map.copyOf(machine.options)))));
       return all;
     }
 

@@ -78,11 +78,10 @@ class RunFaultsTest {
     var pending = site.context.activations().all();
     return GUESTS.stream()
         .filter(guest -> owns(site, guest) && pending.contains(FakeSite.identity(guest)))
-        .map(
-            guest ->
-                site.id(guest)
-                    + "="
-                    + site.points.get(FakeSite.identity(guest)).getFirst().point().id())
+        .map(guest ->
+            site.id(guest)
+                + "="
+                + site.points.get(FakeSite.identity(guest)).getFirst().point().id())
         .toList();
   }
 
@@ -145,11 +144,10 @@ class RunFaultsTest {
           }
         };
     var crash =
-        catchThrowable(
-            () -> {
-              sites.test(0);
-              Sites.handOver(sites.east(), RunKind.SWITCHOVER);
-            });
+        catchThrowable(() -> {
+          sites.test(0);
+          Sites.handOver(sites.east(), RunKind.SWITCHOVER);
+        });
     assertThat(interrupted).as("ended with %s", crash).hasSize(1);
     site.faults = (_, _, _) -> {};
 
@@ -211,9 +209,8 @@ class RunFaultsTest {
 
     assertThat(sites.west().taskError).isEmpty();
     assertThat(GUESTS)
-        .allMatch(
-            guest ->
-                sites.west().machine(guest).running && sites.west().machine(guest).writes == 1);
+        .allMatch(guest ->
+            sites.west().machine(guest).running && sites.west().machine(guest).writes == 1);
     assertThat(sites.west().machine(101).ha).contains(true);
   }
 
@@ -234,17 +231,16 @@ class RunFaultsTest {
     }
     AtomicInteger calls = new AtomicInteger();
     List<FakeSite> both = List.of(sites.east(), sites.west());
-    both.forEach(
-        site ->
-            site.faults =
-                (_, _, _) -> {
-                  switch (isPointCheck() ? -1 : faults.getOrDefault(calls.getAndIncrement(), -1)) {
-                    case 0 -> throw new IOException("injected");
-                    case 1 -> throw new FakeSite.Crash();
-                    case 2 -> throw new InterruptedException();
-                    default -> {}
-                  }
-                });
+    both.forEach(site ->
+        site.faults =
+            (_, _, _) -> {
+              switch (isPointCheck() ? -1 : faults.getOrDefault(calls.getAndIncrement(), -1)) {
+                case 0 -> throw new IOException("injected");
+                case 1 -> throw new FakeSite.Crash();
+                case 2 -> throw new InterruptedException();
+                default -> {}
+              }
+            });
     try {
       request.send();
     } catch (FakeSite.Crash | IOException | InterruptedException | Refused failed) {

@@ -129,15 +129,14 @@ final class GuestCluster {
 
   /** Powers on the nodes that are off, and waits until all are ready for another fault. */
   void rejoin() {
-    await(
-        () -> {
-          for (LabNode node : nodes()) {
-            if (!shell.on(node)) {
-              var unused = new SupervisorClient(paths).power(Operation.ON, node);
-            }
-          }
-          return nodes().stream().map(this::problem).flatMap(Optional::stream).findFirst();
-        });
+    await(() -> {
+      for (LabNode node : nodes()) {
+        if (!shell.on(node)) {
+          var unused = new SupervisorClient(paths).power(Operation.ON, node);
+        }
+      }
+      return nodes().stream().map(this::problem).flatMap(Optional::stream).findFirst();
+    });
     if (setup.fenceDevices()) {
       new FenceDevices(plan, paths).awaitVerified();
     }
@@ -175,12 +174,11 @@ final class GuestCluster {
       if (!guest.host().equals(Optional.of(node))) {
         var unused = run(node, "ha-manager", "migrate", guest.service(), node.name());
         String started = "service " + guest.service() + " (" + node.name() + ", started)";
-        await(
-            () ->
-                run(node, "ha-manager", "status").contains(started)
-                        && guest.host().equals(Optional.of(node))
-                    ? Optional.empty()
-                    : Optional.of(guest.service() + " has not migrated to " + node.name()));
+        await(() ->
+            run(node, "ha-manager", "status").contains(started)
+                    && guest.host().equals(Optional.of(node))
+                ? Optional.empty()
+                : Optional.of(guest.service() + " has not migrated to " + node.name()));
       }
     }
   }

@@ -133,14 +133,13 @@ final class Observer implements AutoCloseable {
 
   private static DiskRecord lastRecord(HeartbeatGuest guest) {
     return new Waiting("a valid record of " + guest.service(), "its disk", RECORD_LIMIT)
-        .forValue(
-            () -> {
-              try {
-                return DiskRecord.read(guest.disk());
-              } catch (IOException e) {
-                throw new UncheckedIOException(e);
-              }
-            });
+        .forValue(() -> {
+          try {
+            return DiskRecord.read(guest.disk());
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        });
   }
 
   @Override

@@ -159,11 +159,10 @@ final class Round {
 
   /** Waits until all guests run, or one has been down for too long. */
   private static void awaitGuests(Observer observer, long downtimeMaxMs) {
-    await(
-        () -> {
-          Timeline timeline = observer.timeline();
-          return timeline.allGuestsRun() || timeline.downtimeMs() > downtimeMaxMs;
-        });
+    await(() -> {
+      Timeline timeline = observer.timeline();
+      return timeline.allGuestsRun() || timeline.downtimeMs() > downtimeMaxMs;
+    });
   }
 
   private static void await(BooleanSupplier condition) {

@@ -95,11 +95,10 @@ public record Timeline(List<Sample> samples) {
           .map(sample -> sample.guest(service))
           .filter(guest -> !guest.boot().equals(boot) && !guest.nodes().isEmpty())
           .findFirst()
-          .ifPresent(
-              guest ->
-                  effects.add(
-                      "%s restarted on %s, downtime %s"
-                          .formatted(service, names(guest), seconds(downtimeMs(service)))));
+          .ifPresent(guest ->
+              effects.add(
+                  "%s restarted on %s, downtime %s"
+                      .formatted(service, names(guest), seconds(downtimeMs(service)))));
     }
     return effects;
   }

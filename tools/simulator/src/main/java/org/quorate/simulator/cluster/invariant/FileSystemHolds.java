@@ -23,11 +23,10 @@ public final class FileSystemHolds extends Invariant {
     }
     if (checks != seen) {
       seen = checks;
-      parts.forEach(
-          part ->
-              check(
-                  part.violation().isEmpty(),
-                  () -> part.name() + ": " + part.violation().orElseThrow()));
+      parts.forEach(part ->
+          check(
+              part.violation().isEmpty(),
+              () -> part.name() + ": " + part.violation().orElseThrow()));
     }
   }
 }

@@ -45,12 +45,11 @@ public final class MinorityPreventsNoFailover extends Invariant {
     long nowMs = world.schedule.nowMs();
     world
         .services()
-        .forEach(
-            (sid, config) -> {
-              if (config.requested() == RequestedState.IGNORED) {
-                wasOutsideHa.add(sid);
-              }
-            });
+        .forEach((sid, config) -> {
+          if (config.requested() == RequestedState.IGNORED) {
+            wasOutsideHa.add(sid);
+          }
+        });
     if (nowMs - lookedMs < LOOK_EVERY_MS) {
       return;
     }
@@ -60,23 +59,22 @@ public final class MinorityPreventsNoFailover extends Invariant {
     world
         .managerStatus()
         .services()
-        .forEach(
-            (sid, record) -> {
-              if (nodes.isEmpty()
-                  || !isDown(world, sid)
-                  || mayRunUnprotected(world, sid, record)
-                  || world.node(record.node()).api.holds(sid)) {
-                downSinceMs.remove(sid);
-                return;
-              }
-              long sinceMs =
-                  Math.max(downSinceMs.computeIfAbsent(sid, _ -> nowMs), faulty.changedMs(nowMs));
-              check(
-                  nowMs - sinceMs <= patienceMs,
-                  () ->
-                      "%s is down for %d s, although the faults are confined to %s: %s"
-                          .formatted(sid, (nowMs - sinceMs) / 1000, nodes.orElseThrow(), record));
-            });
+        .forEach((sid, record) -> {
+          if (nodes.isEmpty()
+              || !isDown(world, sid)
+              || mayRunUnprotected(world, sid, record)
+              || world.node(record.node()).api.holds(sid)) {
+            downSinceMs.remove(sid);
+            return;
+          }
+          long sinceMs =
+              Math.max(downSinceMs.computeIfAbsent(sid, _ -> nowMs), faulty.changedMs(nowMs));
+          check(
+              nowMs - sinceMs <= patienceMs,
+              () ->
+                  "%s is down for %d s, although the faults are confined to %s: %s"
+                      .formatted(sid, (nowMs - sinceMs) / 1000, nodes.orElseThrow(), record));
+        });
   }
 
   private boolean mayRunUnprotected(World world, ServiceId sid, ServiceRecord record) {

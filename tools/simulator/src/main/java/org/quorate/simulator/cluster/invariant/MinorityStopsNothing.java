@@ -49,10 +49,9 @@ public final class MinorityStopsNothing extends Invariant {
   private void requireFaulty(SimNode node, String what) {
     faulty
         .confinedTo(node.nowMs())
-        .ifPresent(
-            nodes ->
-                check(
-                    nodes.contains(node.name),
-                    () -> what + ", although the faults were confined to " + nodes));
+        .ifPresent(nodes ->
+            check(
+                nodes.contains(node.name),
+                () -> what + ", although the faults were confined to " + nodes));
   }
 }

@@ -211,9 +211,8 @@ public final class RealCluster implements Cluster {
             .map(EntryVersion::inode)
             .orElse(0L);
     return entry(node, TreeFiles.config(guest, node.name))
-        .map(
-            file ->
-                new OwnerStamp(file.inode(), file.version(), file.writer() == node.id, lockInode));
+        .map(file ->
+            new OwnerStamp(file.inode(), file.version(), file.writer() == node.id, lockInode));
   }
 
   private Optional<EntryVersion> entry(SimNode node, String path) {

@@ -198,21 +198,19 @@ final class TreeFiles {
 
   private Map<ServiceId, ServiceConfig> services(View view) {
     Map<ServiceId, ServiceConfig> all = new TreeMap<>();
-    services.forEach(
-        (sid, first) -> {
-          ServiceConfig config =
-              request(view, sid)
-                  .map(
-                      write ->
-                          write instanceof Tree.Write.SetRequested set
-                              ? set.state()
-                              : RequestedState.IGNORED)
-                  .map(first::withRequested)
-                  .orElse(first);
-          nodes.stream()
-              .filter(node -> bytes(view, config(sid, node)).isPresent())
-              .forEach(node -> all.put(sid, config.withHome(node)));
-        });
+    services.forEach((sid, first) -> {
+      ServiceConfig config =
+          request(view, sid)
+              .map(write ->
+                  write instanceof Tree.Write.SetRequested set
+                      ? set.state()
+                      : RequestedState.IGNORED)
+              .map(first::withRequested)
+              .orElse(first);
+      nodes.stream()
+          .filter(node -> bytes(view, config(sid, node)).isPresent())
+          .forEach(node -> all.put(sid, config.withHome(node)));
+    });
     return all;
   }
 

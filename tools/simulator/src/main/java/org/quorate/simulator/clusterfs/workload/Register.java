@@ -56,14 +56,13 @@ final class Register {
       return Optional.of(name + " contains " + value + ", whose write was reported as failed");
     }
     List<String> lost = new ArrayList<>();
-    writes.forEach(
-        (other, write) -> {
-          boolean after = held == null || write.invokedMs() > held.answeredMs();
-          boolean overtakes = held == null || held.answer().equals(Optional.of(Answer.DONE));
-          if (write.isDoneBefore(horizonMs) && after && overtakes) {
-            lost.add(other);
-          }
-        });
+    writes.forEach((other, write) -> {
+      boolean after = held == null || write.invokedMs() > held.answeredMs();
+      boolean overtakes = held == null || held.answer().equals(Optional.of(Answer.DONE));
+      if (write.isDoneBefore(horizonMs) && after && overtakes) {
+        lost.add(other);
+      }
+    });
     return lost.isEmpty()
         ? Optional.empty()
         : Optional.of(

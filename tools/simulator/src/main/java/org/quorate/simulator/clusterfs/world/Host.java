@@ -302,14 +302,13 @@ public final class Host {
             process = started;
             started.pause(paused || stalled);
             started.quorum(standing);
-            world.trace(
-                () ->
-                    "host "
-                        + id
-                        + ": process "
-                        + started.member().pid()
-                        + " starts with "
-                        + disk.rows());
+            world.trace(() ->
+                "host "
+                    + id
+                    + ": process "
+                    + started.member().pid()
+                    + " starts with "
+                    + disk.rows());
           }
         });
   }

@@ -327,18 +327,17 @@ public final class Totem {
     }
     movers.forEach(this::deliverTails);
     Map<Group, SortedSet<Member>> all = new LinkedHashMap<>();
-    movers.forEach(
-        (old, survivors) -> {
-          for (Group group : Group.values()) {
-            for (int host : survivors) {
-              world.corosync(host).keepOnly(group, survivors);
-            }
-            all.computeIfAbsent(group, g -> new TreeSet<>())
-                .addAll(world.corosync(survivors.first()).members(group));
-          }
-          old.broken = true;
-          old.lastHolder = Ring.NOBODY;
-        });
+    movers.forEach((old, survivors) -> {
+      for (Group group : Group.values()) {
+        for (int host : survivors) {
+          world.corosync(host).keepOnly(group, survivors);
+        }
+        all.computeIfAbsent(group, g -> new TreeSet<>())
+            .addAll(world.corosync(survivors.first()).members(group));
+      }
+      old.broken = true;
+      old.lastHolder = Ring.NOBODY;
+    });
     boolean together = world.chance(50);
     for (int host : hosts) {
       Corosync corosync = world.corosync(host);

@@ -36,11 +36,10 @@ public record NetworkOutage(Map<NodeName, Long> downMs, Set<Part> also) implemen
 
   @Override
   public void strike(World world) {
-    downMs.forEach(
-        (node, ms) -> {
-          disconnect(world, node);
-          world.schedule.after(ms, () -> connect(world, node, ms));
-        });
+    downMs.forEach((node, ms) -> {
+      disconnect(world, node);
+      world.schedule.after(ms, () -> connect(world, node, ms));
+    });
   }
 
   private void disconnect(World world, NodeName node) {
@@ -56,27 +55,25 @@ public record NetworkOutage(Map<NodeName, Long> downMs, Set<Part> also) implemen
   private void connect(World world, NodeName node, long afterMs) {
     world.tell(() -> node + " is connected again");
     world.stirred();
-    downMs.forEach(
-        (other, ms) -> {
-          if (ms <= afterMs && !other.equals(node)) {
-            world.cluster.join(node, other);
-            world.cluster.join(other, node);
-          }
-        });
+    downMs.forEach((other, ms) -> {
+      if (ms <= afterMs && !other.equals(node)) {
+        world.cluster.join(node, other);
+        world.cluster.join(other, node);
+      }
+    });
     world.secondNetwork.join(node);
     parts(node).forEach(part -> part.heal(world));
   }
 
   private Stream<Fault> parts(NodeName node) {
     return also.stream()
-        .flatMap(
-            part ->
-                switch (part) {
-                  case STORAGE -> Stream.of(new QueuedWrites(node));
-                  case BMC -> Stream.of(new DeadBmc(node));
-                  case QDEVICE -> Stream.of(new WitnessLoss(Set.of(node)));
-                  case SECOND_NETWORK -> Stream.empty();
-                });
+        .flatMap(part ->
+            switch (part) {
+              case STORAGE -> Stream.of(new QueuedWrites(node));
+              case BMC -> Stream.of(new DeadBmc(node));
+              case QDEVICE -> Stream.of(new WitnessLoss(Set.of(node)));
+              case SECOND_NETWORK -> Stream.empty();
+            });
   }
 
   @Override

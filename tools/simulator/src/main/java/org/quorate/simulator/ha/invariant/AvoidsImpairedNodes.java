@@ -97,14 +97,13 @@ public final class AvoidsImpairedNodes extends Invariant {
         && rules.negative(guest).isEmpty()
         && !failures.mayBackOff(world, guest)
         && world.nodes().stream()
-            .anyMatch(
-                other ->
-                    other != move.from()
-                        && other != move.to()
-                        && (move.kind() != Move.Kind.EVACUATION
-                            || other.facilities.isSteady(Facilities.LAG_MS))
-                        && rules.allows(guest, other.name)
-                        && Placements.serves(world, round.after(), guest, other)
-                        && !Placements.mayBeAvoided(world, round.before(), guest, other));
+            .anyMatch(other ->
+                other != move.from()
+                    && other != move.to()
+                    && (move.kind() != Move.Kind.EVACUATION
+                        || other.facilities.isSteady(Facilities.LAG_MS))
+                    && rules.allows(guest, other.name)
+                    && Placements.serves(world, round.after(), guest, other)
+                    && !Placements.mayBeAvoided(world, round.before(), guest, other));
   }
 }

@@ -32,12 +32,11 @@ public final class ExactlyOnceCommand extends Invariant {
     if (unsettled.isEmpty()) {
       world
           .orders()
-          .forEach(
-              (order, queued) -> {
-                if (queued) {
-                  check(done.containsKey(order), () -> "command " + order + " was lost");
-                }
-              });
+          .forEach((order, queued) -> {
+            if (queued) {
+              check(done.containsKey(order), () -> "command " + order + " was lost");
+            }
+          });
     }
   }
 }

@@ -89,9 +89,8 @@ public final class GuestsKeepMemory extends Invariant {
 
   private boolean hasStaleWrites(SimNode node) {
     return taken.stream()
-        .anyMatch(
-            guest ->
-                guest.getKey().equals(node.name) && node.held.hasQueuedWrites(guest.getValue()));
+        .anyMatch(guest ->
+            guest.getKey().equals(node.name) && node.held.hasQueuedWrites(guest.getValue()));
   }
 
   @Override

@@ -139,10 +139,9 @@ public final class MovesWhenItHelps extends Invariant {
   private static long patienceMs(World world, ServiceId guest, Due due) {
     boolean waitsItsTurn =
         world.nodes().stream()
-            .anyMatch(
-                other ->
-                    other != due.node()
-                        && other.facilities.of(Facilities.STORAGE).occurredWithin(TURN_MS));
+            .anyMatch(other ->
+                other != due.node()
+                    && other.facilities.of(Facilities.STORAGE).occurredWithin(TURN_MS));
     return world.demands.monitoring().graceMs(due.cause())
         + (restarts(guest, due.cause()) ? RESTART_MS : MIGRATION_MS)
         + (due.held() ? HELD_MS : 0)
@@ -159,11 +158,10 @@ public final class MovesWhenItHelps extends Invariant {
         && !isLimitReached(world, due.node())
         && bundle.stream().allMatch(member -> canLeave(world, member, due))
         && world.nodes().stream()
-            .anyMatch(
-                target ->
-                    target != due.node()
-                        && bundle.stream()
-                            .allMatch(member -> accepts(world, target, member, due.cause())));
+            .anyMatch(target ->
+                target != due.node()
+                    && bundle.stream()
+                        .allMatch(member -> accepts(world, target, member, due.cause())));
   }
 
   private static boolean isUndisturbed(World world) {
@@ -171,10 +169,9 @@ public final class MovesWhenItHelps extends Invariant {
         && world.nodes().stream().anyMatch(SimNode::isMaster)
         && world.nodes().stream()
             .filter(SimNode::on)
-            .allMatch(
-                node ->
-                    node.facilities.isSteady(Facilities.LAG_MS)
-                        && world.managerStatus().node(node.name).isOperational());
+            .allMatch(node ->
+                node.facilities.isSteady(Facilities.LAG_MS)
+                    && world.managerStatus().node(node.name).isOperational());
   }
 
   private static boolean isLimitReached(World world, SimNode own) {

@@ -41,13 +41,12 @@ public final class NoEndlessHold extends Invariant {
       }
     }
     sinceMs = waits;
-    waits.forEach(
-        (wait, atMs) ->
-            check(
-                lookedMs - atMs <= PATIENCE_MS,
-                () ->
-                    "%s is held on %s, which has had a lease for %d s, and nobody acts on it"
-                        .formatted(wait.guest(), wait.node().name, (lookedMs - atMs) / 1000)));
+    waits.forEach((wait, atMs) ->
+        check(
+            lookedMs - atMs <= PATIENCE_MS,
+            () ->
+                "%s is held on %s, which has had a lease for %d s, and nobody acts on it"
+                    .formatted(wait.guest(), wait.node().name, (lookedMs - atMs) / 1000)));
   }
 
   private static boolean canDecide(SimNode node) {

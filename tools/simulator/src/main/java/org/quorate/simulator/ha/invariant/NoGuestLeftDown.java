@@ -73,25 +73,23 @@ public final class NoGuestLeftDown extends Invariant {
     ManagerStatus status = world.managerStatus();
     world
         .services()
-        .forEach(
-            (sid, config) -> {
-              noteSuspect(world, sid);
-              ServiceRecord record = status.services().get(sid);
-              if (record != null
-                  && config.requested() == RequestedState.STARTED
-                  && isDown(world, sid)
-                  && !isExempt(world, status, sid, record)
-                  && couldRun(world, status, sid, record)) {
-                long downMs = nowMs - downSinceMs.computeIfAbsent(sid, same -> nowMs);
-                check(
-                    downMs <= patienceMs,
-                    () ->
-                        "%s could run and is down for %d s: %s"
-                            .formatted(sid, downMs / 1000, record));
-              } else {
-                downSinceMs.remove(sid);
-              }
-            });
+        .forEach((sid, config) -> {
+          noteSuspect(world, sid);
+          ServiceRecord record = status.services().get(sid);
+          if (record != null
+              && config.requested() == RequestedState.STARTED
+              && isDown(world, sid)
+              && !isExempt(world, status, sid, record)
+              && couldRun(world, status, sid, record)) {
+            long downMs = nowMs - downSinceMs.computeIfAbsent(sid, same -> nowMs);
+            check(
+                downMs <= patienceMs,
+                () ->
+                    "%s could run and is down for %d s: %s".formatted(sid, downMs / 1000, record));
+          } else {
+            downSinceMs.remove(sid);
+          }
+        });
   }
 
   /**
@@ -149,12 +147,11 @@ public final class NoGuestLeftDown extends Invariant {
       return false; // where it may run depends on where the others are
     }
     return world.cluster.majority().stream()
-        .anyMatch(
-            node ->
-                node.isSound()
-                    && node.isStartable(sid)
-                    && rules.allows(sid, node.name)
-                    && !status.maintenanceRequests().contains(node.name)
-                    && (node.name.equals(record.node()) || !node.refusesMigrations()));
+        .anyMatch(node ->
+            node.isSound()
+                && node.isStartable(sid)
+                && rules.allows(sid, node.name)
+                && !status.maintenanceRequests().contains(node.name)
+                && (node.name.equals(record.node()) || !node.refusesMigrations()));
   }
 }

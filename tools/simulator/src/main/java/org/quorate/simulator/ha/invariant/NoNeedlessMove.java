@@ -41,10 +41,9 @@ public final class NoNeedlessMove extends Invariant {
         for (ServiceId member : Placements.bundle(Placements.rules(world), move.guest())) {
           world.demands.monitoring().concerns(member).stream()
               .filter(cause -> !cause.equals(Facilities.STORAGE))
-              .forEach(
-                  cause ->
-                      objections.add(
-                          decision.objection(member, cause).map(why -> cause.name() + ": " + why)));
+              .forEach(cause ->
+                  objections.add(
+                      decision.objection(member, cause).map(why -> cause.name() + ": " + why)));
         }
         check(
             objections.contains(Optional.<String>empty()),

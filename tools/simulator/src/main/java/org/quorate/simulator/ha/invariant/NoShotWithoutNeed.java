@@ -29,22 +29,20 @@ public final class NoShotWithoutNeed extends Invariant {
         waiting(known).anyMatch(guest -> concerns(guest, lost.name))
             || managed
                 && waiting(known)
-                    .anyMatch(
-                        guest ->
-                            guest.state() == ServiceState.RECOVERY
-                                || world.nodes().stream()
-                                    .filter(node -> !by.hears(node, 0))
-                                    .anyMatch(node -> concerns(guest, node.name)));
+                    .anyMatch(guest ->
+                        guest.state() == ServiceState.RECOVERY
+                            || world.nodes().stream()
+                                .filter(node -> !by.hears(node, 0))
+                                .anyMatch(node -> concerns(guest, node.name)));
     check(needed, () -> by.name + " powered off " + lost.name + " although no guest required it");
   }
 
   /** Guests that should run and are not in an error state. */
   private static Stream<ServiceRecord> waiting(Tree known) {
     return known.managerStatus().services().entrySet().stream()
-        .filter(
-            guest ->
-                known.services().get(guest.getKey()) != null
-                    && known.services().get(guest.getKey()).requested() == RequestedState.STARTED)
+        .filter(guest ->
+            known.services().get(guest.getKey()) != null
+                && known.services().get(guest.getKey()).requested() == RequestedState.STARTED)
         .map(Map.Entry::getValue)
         .filter(
             guest -> guest.state() != ServiceState.ERROR && guest.state() != ServiceState.FREEZE);

@@ -45,10 +45,9 @@ final class Placements {
     return (demands.enables(ImpairmentAction.AVOID, guest, ImpairmentKind.QUARANTINE)
             && Impairments.quarantined(status).contains(node.name))
         || demands.monitoring().concerns(guest).stream()
-            .anyMatch(
-                facility ->
-                    demands.enables(ImpairmentAction.AVOID, guest, facility.kind())
-                        && node.facilities.mayBeImpaired(facility));
+            .anyMatch(facility ->
+                demands.enables(ImpairmentAction.AVOID, guest, facility.kind())
+                    && node.facilities.mayBeImpaired(facility));
   }
 
   /** Whether the node is in service, and has provided all that the guest needs for long enough. */

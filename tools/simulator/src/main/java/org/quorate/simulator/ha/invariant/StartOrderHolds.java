@@ -66,19 +66,18 @@ public final class StartOrderHolds extends Invariant {
     round
         .after()
         .services()
-        .forEach(
-            (sid, service) -> {
-              Wanted before = wanted.get(sid);
-              long now = world.schedule.nowMs();
-              boolean started = service.state() == ServiceState.STARTED;
-              if (started && (before == null || !before.is(service))) {
-                Wanted none = new Wanted(service.node(), now, now);
-                SimNode there = world.node(service.node());
-                wanted.put(sid, (before == null ? none : before).again(there, now));
-              } else if (!started && before != null && before.untilMs() == Life.OPEN) {
-                wanted.put(sid, new Wanted(before.node(), before.sinceMs(), now));
-              }
-            });
+        .forEach((sid, service) -> {
+          Wanted before = wanted.get(sid);
+          long now = world.schedule.nowMs();
+          boolean started = service.state() == ServiceState.STARTED;
+          if (started && (before == null || !before.is(service))) {
+            Wanted none = new Wanted(service.node(), now, now);
+            SimNode there = world.node(service.node());
+            wanted.put(sid, (before == null ? none : before).again(there, now));
+          } else if (!started && before != null && before.untilMs() == Life.OPEN) {
+            wanted.put(sid, new Wanted(before.node(), before.sinceMs(), now));
+          }
+        });
   }
 
   @Override

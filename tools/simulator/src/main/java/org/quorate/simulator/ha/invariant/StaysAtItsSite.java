@@ -45,10 +45,9 @@ public final class StaysAtItsSite extends Invariant {
             .map(Map.Entry::getKey)
             .filter(node -> sites.together(from, node))
             .filter(node -> node.equals(to) || !world.node(node).mayLackStorage())
-            .filter(
-                node ->
-                    node.equals(to)
-                        || !Placements.mayBeAvoided(world, round.before(), guest, world.node(node)))
+            .filter(node ->
+                node.equals(to)
+                    || !Placements.mayBeAvoided(world, round.before(), guest, world.node(node)))
             .toList();
     if (!near.isEmpty()) {
       check(

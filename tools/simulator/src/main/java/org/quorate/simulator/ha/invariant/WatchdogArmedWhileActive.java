@@ -20,19 +20,17 @@ public final class WatchdogArmedWhileActive extends Invariant {
     for (SimNode node : world.nodes()) {
       node.lrm()
           .filter(lrm -> lrm.state() == LrmState.ACTIVE)
-          .ifPresent(
-              lrm ->
-                  check(
-                      node.watchdog.armedBy(Watchdog.Client.LRM) || !node.runsGuests(),
-                      () -> node.name + "'s LRM is active without a watchdog"));
+          .ifPresent(lrm ->
+              check(
+                  node.watchdog.armedBy(Watchdog.Client.LRM) || !node.runsGuests(),
+                  () -> node.name + "'s LRM is active without a watchdog"));
       node.crm()
           .filter(
               crm -> crm.state() == CrmState.MASTER && !crm.disarmed() && node.managesUnchecked())
-          .ifPresent(
-              crm ->
-                  check(
-                      node.watchdog.armedBy(Watchdog.Client.CRM),
-                      () -> node.name + " is master without a watchdog"));
+          .ifPresent(crm ->
+              check(
+                  node.watchdog.armedBy(Watchdog.Client.CRM),
+                  () -> node.name + " is master without a watchdog"));
     }
   }
 

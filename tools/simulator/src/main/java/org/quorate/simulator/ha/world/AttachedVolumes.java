@@ -72,9 +72,8 @@ final class AttachedVolumes {
 
   void processesEnded(ServiceId guest) {
     String writer = GuestType.CONTAINER.matches(guest) ? "page cache" : "request queue";
-    world.tell(
-        () ->
-            "%s has no processes on %s, but its %s writes on".formatted(guest, node.name, writer));
+    world.tell(() ->
+        "%s has no processes on %s, but its %s writes on".formatted(guest, node.name, writer));
     guests.add(guest);
     releaseAfter(world.between(RELEASE_MIN_MS, RELEASE_MAX_MS), guest, node.boots());
   }

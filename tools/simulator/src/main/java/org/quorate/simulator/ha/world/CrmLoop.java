@@ -105,10 +105,9 @@ final class CrmLoop {
     Map<NodeName, Object> results = new TreeMap<>();
     self.tree
         .lrmStatuses()
-        .forEach(
-            (node, lrm) ->
-                results.put(
-                    node, List.of(lrm.results(), lrm.mode() == LrmMode.ACTIVE ? "" : lrm.mode())));
+        .forEach((node, lrm) ->
+            results.put(
+                node, List.of(lrm.results(), lrm.mode() == LrmMode.ACTIVE ? "" : lrm.mode())));
     return results;
   }
 

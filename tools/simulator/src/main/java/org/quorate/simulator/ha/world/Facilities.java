@@ -175,16 +175,15 @@ public final class Facilities {
     Map<Facility, String> faults = new HashMap<>();
     Set<Facility> working = new HashSet<>();
     long measuredMs = self.nowMs() - readingAgeMs();
-    outages.forEach(
-        (facility, its) -> {
-          if (facility.equals(STORAGE)
-              ? its.wasPresentAt(measuredMs) || self.held.barriers.wasPresentAt(measuredMs)
-              : its.isPresent()) {
-            faults.put(facility, "");
-          } else if (!facility.kind().concernsAllGuests()) {
-            working.add(facility);
-          }
-        });
+    outages.forEach((facility, its) -> {
+      if (facility.equals(STORAGE)
+          ? its.wasPresentAt(measuredMs) || self.held.barriers.wasPresentAt(measuredMs)
+          : its.isPresent()) {
+        faults.put(facility, "");
+      } else if (!facility.kind().concernsAllGuests()) {
+        working.add(facility);
+      }
+    });
     return new SensorReading(faults, working, Set.of(), reloads.isPresent(), List.of());
   }
 

@@ -80,11 +80,10 @@ final class FencingLoop {
 
   Map<NodeName, ProofScope> provenOff() {
     Map<NodeName, ProofScope> proven = new TreeMap<>(provenBefore);
-    ledgers.forEach(
-        (node, ledger) ->
-            ledger
-                .provenOff()
-                .ifPresent(proof -> proven.merge(node, proof.scope(), ProofScope::wider)));
+    ledgers.forEach((node, ledger) ->
+        ledger
+            .provenOff()
+            .ifPresent(proof -> proven.merge(node, proof.scope(), ProofScope::wider)));
     return proven;
   }
 
@@ -208,12 +207,11 @@ final class FencingLoop {
       self.tree
           .managerStatus()
           .services()
-          .forEach(
-              (guest, service) -> {
-                if (service.node().equals(node.name) || node.name.equals(service.target())) {
-                  checked.add(guest);
-                }
-              });
+          .forEach((guest, service) -> {
+            if (service.node().equals(node.name) || node.name.equals(service.target())) {
+              checked.add(guest);
+            }
+          });
       devices.add(new FenceDevice(STORAGE, 2, true, true).fencing(checked));
     }
     return devices;
@@ -284,13 +282,12 @@ final class FencingLoop {
     Map<LockName, String> locks = new TreeMap<>();
     self.tree
         .locks()
-        .forEach(
-            (lock, held) -> {
-              boolean own = lock.equals(LockName.MANAGER) || lock.equals(LockName.agent(holder));
-              if (own && held.holder().equals(holder)) {
-                locks.put(lock, Long.toString(held.digest()));
-              }
-            });
+        .forEach((lock, held) -> {
+          boolean own = lock.equals(LockName.MANAGER) || lock.equals(LockName.agent(holder));
+          if (own && held.holder().equals(holder)) {
+            locks.put(lock, Long.toString(held.digest()));
+          }
+        });
     return locks;
   }
 
@@ -332,15 +329,14 @@ final class FencingLoop {
         }
         case LedgerCommand.CancelAgent ignored -> {}
         case LedgerCommand.Record(var evidence) -> {
-          world.tell(
-              () ->
-                  self.name
-                      + " ledger of "
-                      + node
-                      + ": "
-                      + evidence.kind().label()
-                      + " "
-                      + evidence.detail());
+          world.tell(() ->
+              self.name
+                  + " ledger of "
+                  + node
+                  + ": "
+                  + evidence.kind().label()
+                  + " "
+                  + evidence.detail());
           if (evidence.kind() == Evidence.Kind.RETURNED && self.tree.proofs().containsKey(node)) {
             process.write(new Tree.Write.CloseLoss(node), ignored -> {});
           }

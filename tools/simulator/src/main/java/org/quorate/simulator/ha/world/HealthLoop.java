@@ -118,9 +118,8 @@ final class HealthLoop {
 
   private Map<ServiceId, HealthReading.Limits> peaceful() {
     return lrm.lastRound()
-        .map(
-            last ->
-                SteadyServices.of(world.demands.probes().keySet(), last.reading(), last.after()))
+        .map(last ->
+            SteadyServices.of(world.demands.probes().keySet(), last.reading(), last.after()))
         .orElse(Map.of());
   }
 

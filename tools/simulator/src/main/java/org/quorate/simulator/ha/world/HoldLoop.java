@@ -88,11 +88,10 @@ final class HoldLoop {
       return Set.of();
     }
     Set<ServiceId> guests = new TreeSet<>(held.guests());
-    guests.removeIf(
-        guest ->
-            waits.get(guest) instanceof HoldWait wait
-                && !stopped.contains(guest)
-                && world.brokenRules.holdIsOverdue(wait.isOverdue(self.clock.monotonicMs())));
+    guests.removeIf(guest ->
+        waits.get(guest) instanceof HoldWait wait
+            && !stopped.contains(guest)
+            && world.brokenRules.holdIsOverdue(wait.isOverdue(self.clock.monotonicMs())));
     return guests;
   }
 
@@ -127,15 +126,11 @@ final class HoldLoop {
     if (!self.seesForeigners()) {
       self.tree
           .services()
-          .forEach(
-              (guest, config) -> {
-                if (config.home().equals(self.name) && !held.guests().contains(guest)) {
-                  world
-                      .cluster
-                      .stamp(self, guest)
-                      .ifPresent(stamp -> held.stamps.put(guest, stamp));
-                }
-              });
+          .forEach((guest, config) -> {
+            if (config.home().equals(self.name) && !held.guests().contains(guest)) {
+              world.cluster.stamp(self, guest).ifPresent(stamp -> held.stamps.put(guest, stamp));
+            }
+          });
     }
   }
 
@@ -268,20 +263,18 @@ final class HoldLoop {
             world.brokenRules.leasedForResume(
                 self.watchdog.mayStart() && self.watchdog.lease().equals(lease));
     boolean leased = fresh.getAsBoolean();
-    read(
-        () -> {
-          ManagerStatus status = self.tree.managerStatus();
-          read(
-              () -> {
-                if (self.hasOpenEpoch()) {
-                  for (ServiceId guest : guests) {
-                    ResumeRule.Facts facts = facts(guest, leased, status);
-                    process.later(0, () -> apply(guest, facts, lease, fresh));
-                  }
-                }
-                process.later(0, () -> deciding = false);
-              });
-        });
+    read(() -> {
+      ManagerStatus status = self.tree.managerStatus();
+      read(() -> {
+        if (self.hasOpenEpoch()) {
+          for (ServiceId guest : guests) {
+            ResumeRule.Facts facts = facts(guest, leased, status);
+            process.later(0, () -> apply(guest, facts, lease, fresh));
+          }
+        }
+        process.later(0, () -> deciding = false);
+      });
+    });
   }
 
   private void read(Runnable then) {

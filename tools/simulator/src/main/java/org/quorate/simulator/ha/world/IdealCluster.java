@@ -233,12 +233,11 @@ final class IdealCluster implements Cluster {
     group.forEach(node -> names.add(node.name));
     boolean same =
         group.stream()
-            .allMatch(
-                node ->
-                    rings.get(node) instanceof Ring its
-                        && its.quorate() == quorate
-                        && its.members().equals(names)
-                        && its == rings.get(group.iterator().next()));
+            .allMatch(node ->
+                rings.get(node) instanceof Ring its
+                    && its.quorate() == quorate
+                    && its.members().equals(names)
+                    && its == rings.get(group.iterator().next()));
     if (same) {
       return;
     }
@@ -329,10 +328,8 @@ final class IdealCluster implements Cluster {
     List<SimNode> members = ring.members().stream().map(world::node).toList();
     boolean whole =
         members.stream()
-            .allMatch(
-                a ->
-                    members.stream()
-                        .allMatch(b -> a == b || isLinked(a, b) && rings.get(b) == ring));
+            .allMatch(a ->
+                members.stream().allMatch(b -> a == b || isLinked(a, b) && rings.get(b) == ring));
     if (!whole) {
       held.add(message); // the token is lost, so the write waits for the next membership
       return;

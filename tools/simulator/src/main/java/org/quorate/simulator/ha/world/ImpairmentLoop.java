@@ -84,9 +84,8 @@ final class ImpairmentLoop {
         .impairments(Impairments.NONE.with(Map.of(self.name, own)))
         .of(self.name)
         .stream()
-        .anyMatch(
-            one ->
-                one.kind() == ImpairmentKind.STORAGE && one.stage() == Impairment.Stage.CONFIRMED);
+        .anyMatch(one ->
+            one.kind() == ImpairmentKind.STORAGE && one.stage() == Impairment.Stage.CONFIRMED);
   }
 
   /** The impairments, as that node knows them. */

@@ -423,15 +423,14 @@ final class LrmLoop {
     process.later(
         delayMs,
         () -> {
-          world.trace(
-              () ->
-                  self.name
-                      + " job "
-                      + job.service()
-                      + " "
-                      + job.command()
-                      + " "
-                      + (end.deferred() ? "deferred" : end.ok()));
+          world.trace(() ->
+              self.name
+                  + " job "
+                  + job.service()
+                  + " "
+                  + job.command()
+                  + " "
+                  + (end.deferred() ? "deferred" : end.ok()));
           running.remove(job);
           finished.add(end);
           nextRound();

@@ -124,16 +124,14 @@ final class NodeLocks {
 
   private void inTurn(LockName lock, Consumer<Boolean> answer, Consumer<Consumer<Boolean>> work) {
     Deque<Runnable> turn = turns.computeIfAbsent(lock, _ -> new ArrayDeque<>());
-    turn.add(
-        () ->
-            work.accept(
-                done -> {
-                  turn.remove();
-                  if (!turn.isEmpty()) {
-                    process.later(0, turn.element());
-                  }
-                  answer.accept(done);
-                }));
+    turn.add(() ->
+        work.accept(done -> {
+          turn.remove();
+          if (!turn.isEmpty()) {
+            process.later(0, turn.element());
+          }
+          answer.accept(done);
+        }));
     if (turn.size() == 1) {
       turn.element().run();
     }

@@ -592,12 +592,11 @@ public final class SimNode {
     Map<ServiceId, Boolean> waited = Map.copyOf(stuck);
     stuck.clear();
     new TreeMap<>(waited)
-        .forEach(
-            (guest, killed) -> {
-              if (killed) {
-                closed(guest);
-              }
-            });
+        .forEach((guest, killed) -> {
+          if (killed) {
+            closed(guest);
+          }
+        });
   }
 
   boolean lacksStorage() {
@@ -776,15 +775,14 @@ public final class SimNode {
   /** Its copy of the tree has changed. */
   public void setTree(Tree next) {
     next.locks()
-        .forEach(
-            (lock, held) -> {
-              Tree.Lock before = tree.locks().get(lock);
-              if (before == null || before.digest() != held.digest()) {
-                lockSeenMs.put(lock, clock.monotonicMs());
-              } else {
-                lockSeenMs.putIfAbsent(lock, clock.monotonicMs());
-              }
-            });
+        .forEach((lock, held) -> {
+          Tree.Lock before = tree.locks().get(lock);
+          if (before == null || before.digest() != held.digest()) {
+            lockSeenMs.put(lock, clock.monotonicMs());
+          } else {
+            lockSeenMs.putIfAbsent(lock, clock.monotonicMs());
+          }
+        });
     Tree before = tree;
     tree = next;
     HaProcess now = process;

@@ -94,14 +94,13 @@ final class SimulatedStartOrder {
   private Map<NodeName, StartOrder.Word> words(Tree tree) {
     Map<NodeName, StartOrder.Word> words = new HashMap<>();
     tree.lrmStatuses()
-        .forEach(
-            (node, status) -> {
-              boolean member = self.members().contains(node);
-              if (member && !node.equals(self.name)) {
-                long said = world.brokenRules.saidSeconds(status.timestampSeconds());
-                words.put(node, new StartOrder.Word(said, status.ready()));
-              }
-            });
+        .forEach((node, status) -> {
+          boolean member = self.members().contains(node);
+          if (member && !node.equals(self.name)) {
+            long said = world.brokenRules.saidSeconds(status.timestampSeconds());
+            words.put(node, new StartOrder.Word(said, status.ready()));
+          }
+        });
     return words;
   }
 

@@ -70,10 +70,8 @@ final class WatchLoop {
     Map<LockName, NodeWatch.HeldLock> locks = new HashMap<>();
     self.tree
         .locks()
-        .forEach(
-            (name, lock) ->
-                locks.put(
-                    name, new NodeWatch.HeldLock(lock.holder(), Long.toString(lock.digest()))));
+        .forEach((name, lock) ->
+            locks.put(name, new NodeWatch.HeldLock(lock.holder(), Long.toString(lock.digest()))));
     Map<NodeName, LrmStatus> lrms = new HashMap<>(self.tree.lrmStatuses());
     lrms.replaceAll((node, lrm) -> world.brokenRules.promiseOfAMember(lrm));
     long nowMs = self.clock.monotonicMs();
