@@ -138,10 +138,13 @@ class CheckScriptTest {
 
     assertThat(gate.output()).contains("of a budget of 15 min").doesNotContain("a slow test");
     assertThat(merge.output()).contains("of a budget of 50 min", "a slow test", "a scenario");
-    assertThat(Files.readAllLines(checkout.tree.resolve("target/builds")))
-        .containsExactly(
-            "--lint -Dlint.excluded=.*/(?!Committed.java|Edited.java)[^/]*",
-            "--lint -Dlint.excluded=.*/(?![^/]*\\.java)[^/]*");
+    List<String> builds = Files.readAllLines(checkout.tree.resolve("target/builds"));
+    String option = "--lint -Dlint.excluded=";
+    assertThat(builds).hasSize(2).endsWith(option + "none");
+    String excluded = builds.getFirst().substring(option.length());
+    assertThat(List.of("Committed", "Edited", "Commit", "EditedTest", "NotEdited", "Other"))
+        .filteredOn(name -> !("/src/a/" + name + ".java").matches(excluded))
+        .containsExactly("Committed", "Edited");
     assertThat(checkout.tree.resolve("tools/testing/verified.tsv")).doesNotExist();
   }
 
