@@ -77,7 +77,11 @@ class CorosyncLabTest {
     boolean ended = process.waitFor(90, TimeUnit.SECONDS);
     process.destroyForcibly().waitFor();
     String lines = Files.readString(output, StandardCharsets.UTF_8);
-    System.out.println(lines);
+    try (var logs = Files.newDirectoryStream(directory, "*.log")) {
+      for (Path log : logs) {
+        System.out.println(log.getFileName() + ":\n" + Files.readString(log));
+      }
+    }
     assertThat(ended).as("the probe ends; it printed:%n%s", lines).isTrue();
     return lines;
   }
