@@ -113,7 +113,7 @@ public final class Templates {
 
   /** The library would take the brace that closes a JSON object as part of the preceding tag. */
   private static String separateBraces(String template) {
-    return TAG_BEFORE_BRACE.matcher(template).replaceAll("$0{{! }}");
+    return TAG_BEFORE_BRACE.matcher(template).replaceAll("$0{{!-- --}}");
   }
 
   private static Message where(Throwable failure) {

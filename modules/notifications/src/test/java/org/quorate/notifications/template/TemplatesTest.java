@@ -45,6 +45,8 @@ class TemplatesTest {
           [{{ title.class }}{{ title.bytes }}]         | []
           {"a":{"b":{{ json severity }}}}              | {"a":{"b":"error"}}
           {"time":{{timestamp}}}                       | {"time":1772445600}
+          {"a":1{{! comment }}}                        | {"a":1}
+          {"a":{{#if title}}1{{/if}}}                  | {"a":1}
           {"a":{{{ json severity }}}}                  | {"a":"error"}
           """)
   void renders(String template, String expected) throws IOException {
