@@ -389,7 +389,8 @@ class EngineTest {
               throw new IllegalStateException("a bug");
             }));
     assertThatThrownBy(() -> broken.request(MKDIR)).hasMessageContaining("EIO");
-    assertThat(happened)
-        .anyMatch(h -> h.startsWith("failed the main loop of quorate-clusterfs failed"));
+    // The engine refuses requests before it reports the failure.
+    String report = "failed the main loop of quorate-clusterfs failed";
+    await().until(() -> happened.stream().anyMatch(h -> h.startsWith(report)));
   }
 }
