@@ -11,6 +11,6 @@ class PatienceTest {
   @Test
   void everyTestWaitsLongerThanAwaitilityWould() {
     assertThatThrownBy(() -> await().pollDelay(Duration.ofDays(1)).until(() -> true))
-        .hasMessageMatching("Timeout .1 minutes +30 seconds.*");
+        .hasMessageMatching("Timeout .1 minute 30 seconds.*");
   }
 }

@@ -169,7 +169,7 @@ class DownloadTest {
         new BufferedReader(new InputStreamReader(client.getInputStream(), StandardCharsets.UTF_8));
     in.lines()
         .takeWhile(line -> !line.isEmpty())
-        .filter(line -> !line.matches("(User-Agent|Accept|Connection): .*"))
+        .filter(line -> !line.matches("(User-Agent|Accept|Connection|ALPN): .*"))
         .forEach(requests::add);
     client.getOutputStream().write(response.getBytes(StandardCharsets.UTF_8));
   }
