@@ -28,11 +28,14 @@ export default defineConfig({
     outDir: 'target/classes/console',
     emptyOutDir: true,
     target: 'es2022',
+    // The first browsers with light-dark(). For older ones it would be rewritten in a way that ignores an element's own color-scheme.
+    cssTarget: ['chrome123', 'firefox120', 'safari17.5'],
     // The policy for contents allows no data: addresses.
     assetsInlineLimit: 0,
     modulePreload: { polyfill: false },
     reportCompressedSize: false,
     rolldownOptions: {
+      checks: { bundlerTimings: false },
       output: {
         // quorate-api takes names with one dot only.
         chunkFileNames: ({ name }) => `assets/${name.replaceAll('.', '-')}-[hash].js`,
