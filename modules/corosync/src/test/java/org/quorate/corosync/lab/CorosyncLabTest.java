@@ -30,7 +30,7 @@ class CorosyncLabTest {
         .contains("nodeState=MEMBER, nodeVotes=1, nodeExpected=1")
         .contains("votes of a stranger Optional.empty")
         .contains("refused: Corosync refuses to set the expected votes to 9")
-        .contains("cfg 1 Optional[NodeStatus[nodeId=1, reachable=true")
+        .contains("cfg 1 Optional[NodeLinks[nodeId=1, reachable=true")
         .contains("reloaded")
         .contains("reads like the tool")
         .contains("latency p50")
