@@ -58,8 +58,6 @@ test('every action asks before it sends anything but a harmless request', async 
     cluster.prepared = '+ address 10.0.0.3/24';
     cluster.armedAgain = 2 ** 31;
     updates(cluster).run = runIn('paused', 'paused');
-    await page.reload();
-    await page.locator('.shell').waitFor();
     await walk(ON_A_BAD_DAY);
   } finally {
     await end();

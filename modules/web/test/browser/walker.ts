@@ -1,5 +1,5 @@
 // Operates every control of a page, and cancels each dialog. No changing request reaches the mock.
-import { readdirSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import type { Page } from 'playwright-core';
 
 export interface Outcome {
@@ -42,6 +42,16 @@ class Walker {
         this.pending -= weight;
       }
     };
+  }
+
+  /** Waits for a dynamic import as for a request: even a loaded module takes any number of turns. */
+  async track(loading: Promise<unknown>) {
+    this.pending++;
+    try {
+      return await loading;
+    } finally {
+      this.pending--;
+    }
   }
 
   /** Unlike a timer, a message is not delayed. */
@@ -146,13 +156,22 @@ class Walker {
   }
 }
 
+const SCRIPTS = '**/console/assets/*.js';
+
 type Walked = typeof window & { walker: Walker };
 
+/** A walker for the page, which is loaded again with scripts that report their dynamic imports. */
 export async function walkerOf(page: Page) {
-  // With all code at hand, a dialog opens without a wait that the walker could not see.
-  const files = (readdirSync('target/classes/console', { recursive: true }) as string[]).map(name => `/console/${name}`);
-  await page.evaluate(`Promise.all(${JSON.stringify(files.filter(name => name.endsWith('.js')))}.map(name => import(name))).then(() => {})`);
-  await Promise.all(files.filter(name => name.endsWith('.css')).map(url => page.addStyleTag({ url })));
+  await page.unroute(SCRIPTS);
+  await page.route(SCRIPTS, route => {
+    const script = readFileSync(`target/classes${new URL(route.request().url()).pathname}`, 'utf8');
+    return route.fulfill({ contentType: 'text/javascript', body: script.replace(/\bimport\([^)]*\)/g, '(window.walker?.track($&) ?? $&)') });
+  });
+  await page.reload();
+  await page.locator('.shell').waitFor();
+  // An import would first wait for its style sheets, unseen by the walker.
+  const sheets = readdirSync('target/classes/console/assets').filter(name => name.endsWith('.css'));
+  await Promise.all(sheets.map(name => page.addStyleTag({ url: `/console/assets/${name}` })));
   await page.evaluate(`void (window.walker = new (${Walker})())`);
   return {
     page: (address: string) => page.evaluate(wanted => (window as Walked).walker.page(wanted), address),
