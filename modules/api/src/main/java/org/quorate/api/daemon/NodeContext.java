@@ -64,7 +64,7 @@ record NodeContext(
         locks::hold,
         new HttpsEndpoint(settings, cluster, tree),
         tasks,
-        new Scheduler(clock),
+        new Scheduler(clock, tasks::isStartingSeveralGuests),
         Journal.ofNode(settings.state(), settings.run(), tasks::report));
   }
 

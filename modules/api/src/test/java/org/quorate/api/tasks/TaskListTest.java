@@ -97,6 +97,20 @@ class TaskListTest {
   }
 
   @Test
+  void onlySeveralStartsAreUrgentAndOnlyUntilSoonAfterTheirEnd() {
+    CountDownLatch release = new CountDownLatch(1);
+    tasks.start("qmstart", "100", UserId.ROOT, log -> release.await());
+    tasks.start("vzdump", "101", UserId.ROOT, log -> release.await());
+    assertThat(tasks.isStartingSeveralGuests()).isFalse();
+
+    tasks.start("vzstart", "200", UserId.ROOT, log -> release.await());
+    assertThat(tasks.isStartingSeveralGuests()).isTrue();
+
+    release.countDown();
+    await().until(() -> tasks.active().isEmpty() && !tasks.isStartingSeveralGuests());
+  }
+
+  @Test
   void aTaskThatWorkedIsOk() throws IOException {
     Upid upid = run(log -> log.line("starting VM 100"));
     assertThat(status(upid).get("status")).isEqualTo("stopped");

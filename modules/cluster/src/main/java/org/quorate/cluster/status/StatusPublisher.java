@@ -29,6 +29,7 @@ import org.quorate.model.json.CodedText;
 import org.quorate.model.json.JsonData;
 import org.quorate.operations.schedule.Job;
 import org.quorate.operations.schedule.Scheduler;
+import org.quorate.operations.tasks.StartTasks;
 import org.quorate.operations.tasks.TaskSummary;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,7 +53,6 @@ public final class StatusPublisher {
   private static final int REST_FACTOR = 20;
 
   private static final Duration REST_MAX = Duration.ofSeconds(2);
-  private static final Set<String> START_TASKS = Set.of("qmstart", "vzstart");
 
   /** The cluster status store's limit. */
   private static final int VALUE_BYTES_MAX = 32 << 10;
@@ -204,9 +204,9 @@ public final class StatusPublisher {
   static Duration rest(List<TaskSummary> tasks, Duration worked) {
     List<String> running =
         tasks.stream().filter(task -> task.endtime().isEmpty()).map(TaskSummary::type).toList();
-    long starting = running.stream().filter(START_TASKS::contains).count();
+    boolean starting = StartTasks.areSeveral(running.stream());
     boolean evacuating = running.size() > 1 && running.stream().allMatch("qmigrate"::equals);
-    Duration rest = starting > 1 || evacuating ? worked.multipliedBy(REST_FACTOR) : Duration.ZERO;
+    Duration rest = starting || evacuating ? worked.multipliedBy(REST_FACTOR) : Duration.ZERO;
     return rest.compareTo(REST_MAX) < 0 ? rest : REST_MAX;
   }
 

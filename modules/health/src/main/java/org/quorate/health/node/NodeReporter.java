@@ -132,14 +132,16 @@ public final class NodeReporter {
    *     nodes believe those as soon as there is a report, so none is published before.
    */
   public void schedule(Scheduler scheduler, Callable<Boolean> statusPublished) {
-    scheduler.every(
-        "health-report",
-        INTERVAL,
-        () -> {
-          if (statusPublished.call()) {
-            publish();
-          }
-        });
+    scheduler
+        .every(
+            "health-report",
+            INTERVAL,
+            () -> {
+              if (statusPublished.call()) {
+                publish();
+              }
+            })
+        .deferrable();
   }
 
   /** One round. Every node parses each report, so an unchanged one skips every other round. */

@@ -21,6 +21,7 @@ public final class Job implements AutoCloseable {
   private final Duration interval;
   private final Scheduler.PacedWork work;
   private final InstantSource clock;
+  private final Deferral deferral;
   private final Consumer<Job> onClose;
   private final Thread thread;
 
@@ -33,17 +34,22 @@ public final class Job implements AutoCloseable {
   /** Set once: no further run starts. */
   private volatile boolean closed;
 
+  /** Set once, by {@link #deferrable}. */
+  private volatile boolean deferrable;
+
   Job(
       String name,
       Duration delay,
       Duration interval,
       Scheduler.PacedWork work,
       InstantSource clock,
+      Deferral deferral,
       Consumer<Job> onClose) {
     this.name = name;
     this.interval = interval;
     this.work = work;
     this.clock = clock;
+    this.deferral = deferral;
     this.onClose = onClose;
     this.status =
         new ScheduledJobStatus(
@@ -54,6 +60,14 @@ public final class Job implements AutoCloseable {
 
   void start() {
     thread.start();
+  }
+
+  /**
+   * Makes each further run wait while the scheduler has urgent work, for at most {@link
+   * Deferral#MAX}. For jobs that only observe, and on which no lease or proof depends.
+   */
+  public void deferrable() {
+    deferrable = true;
   }
 
   /** Runs the job now. Any number of wake-ups during a run cause one more run. */
@@ -71,9 +85,11 @@ public final class Job implements AutoCloseable {
     try {
       Duration delay = firstDelay;
       while (!closed) {
-        if (wakeUps.tryAcquire(delay.toNanos(), TimeUnit.NANOSECONDS)) {
-          wakeUps.drainPermits();
+        var orTimeout = wakeUps.tryAcquire(delay.toNanos(), TimeUnit.NANOSECONDS);
+        if (deferrable) {
+          deferral.await();
         }
+        wakeUps.drainPermits();
         delay = runOnce();
         if (delay.equals(interval)) {
           delay = WakeUps.aligned(delay, System.currentTimeMillis());

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.quorate.linux.kernel.ChangeWatch;
 
@@ -28,6 +29,7 @@ public final class Scheduler implements AutoCloseable {
   }
 
   private final InstantSource clock;
+  private final Deferral deferral;
 
   /** The jobs that have not ended, by name. A job removes itself when it is closed. */
   private final Map<String, Job> jobs = new ConcurrentSkipListMap<>();
@@ -40,7 +42,20 @@ public final class Scheduler implements AutoCloseable {
    *     clock
    */
   public Scheduler(InstantSource clock) {
+    this(clock, () -> false);
+  }
+
+  /**
+   * @param urgentWork whether other work needs the CPUs now, see {@link Job#deferrable}; it must
+   *     not block
+   */
+  public Scheduler(InstantSource clock, BooleanSupplier urgentWork) {
+    this(clock, new Deferral(urgentWork, Deferral.MAX));
+  }
+
+  Scheduler(InstantSource clock, Deferral deferral) {
     this.clock = clock;
+    this.deferral = deferral;
   }
 
   /**
@@ -71,7 +86,8 @@ public final class Scheduler implements AutoCloseable {
    */
   public Job paced(String name, Duration delay, Duration interval, PacedWork work) {
     return start(
-        name, new Job(name, delay, interval, work, clock, ended -> jobs.remove(name, ended)));
+        name,
+        new Job(name, delay, interval, work, clock, deferral, ended -> jobs.remove(name, ended)));
   }
 
   /** One run of a job that sleeps while nothing changes. */
@@ -90,7 +106,8 @@ public final class Scheduler implements AutoCloseable {
           jobs.remove(name, ended);
           watch.close();
         };
-    return start(name, new Job(name, delay, interval, () -> work.run(watch), clock, onClose));
+    return start(
+        name, new Job(name, delay, interval, () -> work.run(watch), clock, deferral, onClose));
   }
 
   private synchronized Job start(String name, Job job) {

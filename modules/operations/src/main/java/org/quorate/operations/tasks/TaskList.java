@@ -46,6 +46,9 @@ public final class TaskList implements Tasks {
   /** Clients ask for a result right after the task's end, so the newest are enough. */
   private static final int UNLOGGED_MAX = 1000;
 
+  /** Parallel starts often end together, and the next ones follow after their checks. */
+  private static final Duration BETWEEN_STARTS = Duration.ofSeconds(1);
+
   private record Entry(RunningTask task, Thread thread) {}
 
   private final NodeName node;
@@ -61,6 +64,9 @@ public final class TaskList implements Tasks {
 
   /** The results of tasks whose logs could not be written, oldest first. */
   private final Map<Upid, String> unlogged = Collections.synchronizedMap(new LinkedHashMap<>());
+
+  /** Replaced when a task ends during several starts. */
+  private volatile Deadline nextStarts = Deadline.after(Duration.ZERO);
 
   private TaskList(
       NodeName node, InstantSource clock, TaskFiles files, Runnable changed, TaskScope scope) {
@@ -221,6 +227,15 @@ public final class TaskList implements Tasks {
     return files.log(upid);
   }
 
+  /** Whether several guests are starting, or were a moment ago. */
+  public boolean isStartingSeveralGuests() {
+    return runsSeveralStarts() || !nextStarts.hasPassed();
+  }
+
+  private boolean runsSeveralStarts() {
+    return StartTasks.areSeveral(running.keySet().stream().map(Upid::type));
+  }
+
   /** Running tasks, newest first. */
   public List<TaskRow> active() {
     return running.keySet().stream()
@@ -277,6 +292,9 @@ public final class TaskList implements Tasks {
         }
       }
       record(TaskRow.ended(task.upid(), clock.instant().getEpochSecond(), end.status()));
+      if (runsSeveralStarts()) {
+        nextStarts = Deadline.after(BETWEEN_STARTS);
+      }
       running.remove(task.upid());
       saveActive();
     }

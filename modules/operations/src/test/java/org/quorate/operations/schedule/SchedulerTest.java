@@ -50,6 +50,35 @@ class SchedulerTest {
   }
 
   @Test
+  void onlyADeferrableJobWaitsForTheEndOfUrgentWork() {
+    AtomicBoolean urgent = new AtomicBoolean(true);
+    AtomicInteger asked = new AtomicInteger();
+    AtomicInteger others = new AtomicInteger();
+    Deferral deferral = new Deferral(() -> asked.incrementAndGet() > 0 && urgent.get(), NEVER);
+    try (Scheduler busy = new Scheduler(InstantSource.system(), deferral)) {
+      Job observer = busy.after("observer", NEVER, NEVER, runs::incrementAndGet);
+      observer.deferrable();
+      observer.wake();
+      busy.every("other", SHORT, others::incrementAndGet);
+
+      await().until(() -> asked.get() > 1 && others.get() > 3);
+      assertThat(runs).hasValue(0);
+      assertThat(observer.status().runningSince()).isEmpty();
+      urgent.set(false);
+      await().until(() -> runs.get() == 1);
+    }
+  }
+
+  @Test
+  void urgentWorkThatNeverEndsOnlyDelaysADeferrableJob() {
+    try (Scheduler busy = new Scheduler(InstantSource.system(), new Deferral(() -> true, SHORT))) {
+      busy.every("observer", SHORT, runs::incrementAndGet).deferrable();
+
+      await().until(() -> runs.get() > 2);
+    }
+  }
+
+  @Test
   void aFailureIsShownUntilARunSucceeds() {
     Job job =
         scheduler.every(

@@ -31,7 +31,7 @@ public final class NicWatch implements Progress {
   }
 
   public void watch(Scheduler scheduler, NicReconnect cables) {
-    scheduler.watching("guest-network", PERIOD, PERIOD, watch -> poll(cables, watch));
+    scheduler.watching("guest-network", PERIOD, PERIOD, watch -> poll(cables, watch)).deferrable();
   }
 
   private Duration poll(NicReconnect cables, ChangeWatch watch)

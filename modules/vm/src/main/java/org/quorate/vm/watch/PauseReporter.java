@@ -31,14 +31,16 @@ public final class PauseReporter implements PauseTracker.Listener {
 
   /** * @param changed publishes this node's state */
   public void watch(Scheduler scheduler, PauseTracker pauses, Runnable changed) {
-    scheduler.every(
-        "paused-guests",
-        PERIOD,
-        () -> {
-          if (pauses.poll(this)) {
-            changed.run();
-          }
-        });
+    scheduler
+        .every(
+            "paused-guests",
+            PERIOD,
+            () -> {
+              if (pauses.poll(this)) {
+                changed.run();
+              }
+            })
+        .deferrable();
   }
 
   @Override
