@@ -64,7 +64,7 @@ public final class Job implements AutoCloseable {
 
   /**
    * Makes each further run wait while the scheduler has urgent work, for at most {@link
-   * Deferral#MAX}. For jobs that only observe, and on which no lease or proof depends.
+   * Deferral#MAX}. For jobs whose results may be that late.
    */
   public void deferrable() {
     deferrable = true;
