@@ -9,13 +9,14 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.quorate.guest.moving.records.RemoteMigrationRecords;
 import org.quorate.linux.process.Program;
 import org.quorate.operations.journal.Journal;
 import org.quorate.operations.journal.Operation;
 
-/** What the tests of remote migrations observe of a site. */
+/** What the tests of remote migrations observe of a site, and their faults at a phase. */
 final class Migrations {
   private Migrations() {}
 
@@ -30,6 +31,33 @@ final class Migrations {
     } catch (IOException unreadable) {
       throw new UncheckedIOException(unreadable);
     }
+  }
+
+  /**
+   * Cuts the link instead of carrying the first data for which the condition holds. West cannot
+   * call east from now on, because its exchange of claims might tell east the outcome.
+   */
+  static void cutWhen(TwoClusters clusters, Callable<Boolean> condition) {
+    clusters.east().link().cut();
+    clusters.west().link().cutWhen(condition);
+  }
+
+  /**
+   * Whether the site has a migration in that phase, as a condition of {@link #cutWhen}. It holds
+   * the link's data back while the site accepts a guest, so that east's own exchange of claims
+   * cannot learn of the acceptance before the guest has arrived.
+   */
+  static boolean reaches(Site site, String phase) {
+    if (isAccepting(site)) {
+      await().until(() -> !isAccepting(site));
+    }
+    return phases(site).contains(phase);
+  }
+
+  private static boolean isAccepting(Site site) {
+    List<String> phases = phases(site);
+    return phases.contains(RemoteMigrationRecords.ACCEPTING)
+        || phases.contains(RemoteMigrationRecords.STARTING);
   }
 
   private static Journal journal(Site site) throws IOException {

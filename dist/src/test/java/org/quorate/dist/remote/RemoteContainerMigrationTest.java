@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.quorate.dist.remote.Migrations.awaitAbsent;
 import static org.quorate.dist.remote.Migrations.awaitEnd;
+import static org.quorate.dist.remote.Migrations.cutWhen;
 import static org.quorate.dist.remote.Migrations.phases;
 import static org.quorate.dist.remote.Migrations.program;
 
@@ -108,7 +109,7 @@ class RemoteContainerMigrationTest {
     awaitEnd(clusters);
     awaitAbsent(west, 601);
 
-    west.link().cutWhen(() -> phases(east).contains("releasing"));
+    cutWhen(clusters, () -> phases(east).contains("releasing"));
     assertThat(east.refusal(migrate)).contains("cannot run here until");
     assertThat(east.run("pct status 201")).contains("stopped");
     clusters.heal();

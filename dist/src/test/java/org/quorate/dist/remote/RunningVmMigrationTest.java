@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.quorate.dist.remote.Migrations.awaitAbsent;
 import static org.quorate.dist.remote.Migrations.awaitEnd;
+import static org.quorate.dist.remote.Migrations.cutWhen;
 import static org.quorate.dist.remote.Migrations.phases;
 import static org.quorate.dist.remote.Migrations.program;
+import static org.quorate.dist.remote.Migrations.reaches;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -140,8 +142,7 @@ class RunningVmMigrationTest {
       int vmid, String side, String phase) throws Exception {
     run(vmid);
     Site owner = side.equals("east") ? east : west;
-    east.link().cut(); // the clusters also exchange their claims in this direction
-    west.link().cutWhen(() -> phases(owner).stream().anyMatch(now -> now.matches(phase)));
+    cutWhen(clusters, () -> phases(owner).stream().anyMatch(now -> now.matches(phase)));
 
     assertThat(east.refusal("qm remote-migrate " + vmid + " west --online --delete"))
         .contains("cannot run here until");
@@ -161,8 +162,7 @@ class RunningVmMigrationTest {
   @Test
   void aVmThatIsKeptHereAlthoughItRunsThereIsReported() throws Exception {
     run(120);
-    east.link().cut();
-    west.link().cutWhen(() -> phases(west).contains("arrived"));
+    cutWhen(clusters, () -> reaches(west, "arrived"));
     east.refusal("qm remote-migrate 120 west --online --delete");
 
     east.run("quorate remote resolve 120 --keep here");

@@ -6,8 +6,10 @@ import static org.awaitility.Awaitility.await;
 import static org.quorate.dist.remote.Migrations.awaitAbsent;
 import static org.quorate.dist.remote.Migrations.awaitEnd;
 import static org.quorate.dist.remote.Migrations.bootIn;
+import static org.quorate.dist.remote.Migrations.cutWhen;
 import static org.quorate.dist.remote.Migrations.phases;
 import static org.quorate.dist.remote.Migrations.program;
+import static org.quorate.dist.remote.Migrations.reaches;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -289,12 +291,11 @@ class StoppedVmMigrationTest {
     Site victim = killed.equals("east") ? east : west;
     Path image = directory.resolve("image-" + vmid);
     long halfway = west.link().bytes() + (1 << 20);
-    west.link()
-        .cutWhen(() -> {
+    cutWhen(
+        clusters,
+        () -> {
           boolean reached =
-              phase.equals("copying")
-                  ? west.link().bytes() > halfway
-                  : phases(watched).contains(phase);
+              phase.equals("copying") ? west.link().bytes() > halfway : reaches(watched, phase);
           if (reached) {
             save(victim, image);
           }
@@ -326,7 +327,7 @@ class StoppedVmMigrationTest {
   private static void failOverDuringHandover(int vmid, String options, String lock)
       throws Exception {
     create(vmid);
-    west.link().cutWhen(() -> phases(west).contains("arrived"));
+    cutWhen(clusters, () -> reaches(west, "arrived"));
     assertThat(east.refusal("qm remote-migrate " + vmid + " west" + options))
         .contains("quorate remote resolve " + vmid);
     Path there = Files.move(configOn("east1", vmid), configOn("east2", vmid));
@@ -363,7 +364,7 @@ class StoppedVmMigrationTest {
   void aSourceNodeThatReturnsLeavesTheNextGuestWithThatIdAlone() throws Exception {
     create(131);
     Path image = directory.resolve("image-131");
-    west.link().cutWhen(() -> phases(west).contains("arrived"));
+    cutWhen(clusters, () -> reaches(west, "arrived"));
     east.refusal("qm remote-migrate 131 west --delete");
     save(east, image);
     clusters.heal();
@@ -383,7 +384,7 @@ class StoppedVmMigrationTest {
   @Test
   void forgettingTheClaimEndsAnUndecidedHandover() throws Exception {
     create(132);
-    west.link().cutWhen(() -> phases(east).contains("releasing"));
+    cutWhen(clusters, () -> reaches(east, "releasing"));
     assertThat(east.refusal("qm remote-migrate 132 west")).contains("quorate remote resolve 132");
 
     east.run("quorate remote forget 132");
@@ -434,7 +435,7 @@ class StoppedVmMigrationTest {
     String rule = "node-affinity: home\n\tresources vm:135\n\tnodes east1\n";
     Files.writeString(ha.resolve("resources.cfg"), resource);
     Files.writeString(ha.resolve("rules.cfg"), rule);
-    west.link().cutWhen(() -> phases(east).contains("releasing"));
+    cutWhen(clusters, () -> reaches(east, "releasing"));
 
     String log = east.refusal("qm remote-migrate 135 west --delete");
     clusters.heal();
@@ -452,8 +453,7 @@ class StoppedVmMigrationTest {
       throws Exception {
     create(vmid);
     east.run("qm set " + vmid + " --onboot 0");
-    east.link().cut();
-    west.link().cutWhen(() -> phases(west).contains("arrived") && phases(east).contains(source));
+    cutWhen(clusters, () -> reaches(west, "arrived") && phases(east).contains(source));
     var unused = east.attempt("qm remote-migrate " + vmid + " west --delete");
     bootIn(west, target);
 
