@@ -1,6 +1,9 @@
 package org.quorate.dist.answers;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.StandardWatchEventKinds.ENTRY_CREATE;
+import static java.nio.file.StandardWatchEventKinds.ENTRY_DELETE;
+import static java.nio.file.StandardWatchEventKinds.ENTRY_MODIFY;
 
 import java.io.BufferedReader;
 import java.io.Closeable;
@@ -11,10 +14,14 @@ import java.net.UnixDomainSocketAddress;
 import java.nio.channels.Channels;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
+import java.nio.file.ClosedWatchServiceException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.WatchKey;
+import java.nio.file.WatchService;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.quorate.access.users.UserFile;
 import org.quorate.model.NodeName;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -25,6 +32,9 @@ import tools.jackson.databind.node.ObjectNode;
  * ordinary directory. node2 is online and publishes what node1 does, without guests; node3 is off.
  */
 public final class ClusterFsStandIn implements Closeable {
+  /** The only file whose changes are reported: the daemon reads it again only after an event. */
+  private static final Path CACHED = Path.of(UserFile.PATH);
+
   private static final String INFO =
       """
       {"node":"node1","nodeid":1,"clustered":true,"quorate":true,"synced":true,"foreign":false,
@@ -120,15 +130,47 @@ public final class ClusterFsStandIn implements Closeable {
         Writer out = Channels.newWriter(peer, UTF_8)) {
       for (String line = in.readLine(); line != null; line = in.readLine()) {
         JsonNode request = object(line);
-        out.write(answer(request) + "\n");
         if (request.path("op").asString().equals("watch")) {
-          out.write(info.deepCopy().put("event", "info") + "\n");
+          watch(answer(request), in, out);
+        } else {
+          send(answer(request), out);
         }
-        out.flush();
       }
     } catch (IOException gone) {
       // The client has closed the connection.
     }
+  }
+
+  /** Sends events until the client closes the connection. */
+  private void watch(ObjectNode answer, BufferedReader in, Writer out) throws IOException {
+    try (WatchService changes = etcPve.getFileSystem().newWatchService()) {
+      etcPve.register(changes, ENTRY_CREATE, ENTRY_MODIFY, ENTRY_DELETE);
+      send(answer, out);
+      send(info.deepCopy().put("event", "info"), out);
+      Thread.ofVirtual().start(() -> report(changes, out));
+      in.transferTo(Writer.nullWriter());
+    }
+  }
+
+  private static void report(WatchService changes, Writer out) {
+    try {
+      while (true) {
+        WatchKey key = changes.take();
+        if (key.pollEvents().stream().anyMatch(event -> CACHED.equals(event.context()))) {
+          send(
+              object("{}").put("event", "changed").put("path", CACHED.toString()).put("version", 0),
+              out);
+        }
+        key.reset();
+      }
+    } catch (IOException | InterruptedException | ClosedWatchServiceException gone) {
+      // The client has closed the connection.
+    }
+  }
+
+  private static void send(ObjectNode line, Writer out) throws IOException {
+    out.write(line + "\n");
+    out.flush();
   }
 
   private ObjectNode answer(JsonNode request) {

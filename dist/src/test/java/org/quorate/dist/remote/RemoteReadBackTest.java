@@ -32,6 +32,7 @@ class RemoteReadBackTest {
     east.run("pveum pool add web");
     east.run("pveum pool add idle");
     east.run("qm create 100 --memory 16 --pool web");
+    east.run("pveum pool list"); // the daemon caches user.cfg
     east.run("qm create 101 --memory 16 --pool web");
     east.run("qm create 102 --memory 16");
   }
