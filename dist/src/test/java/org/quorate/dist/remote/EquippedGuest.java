@@ -64,7 +64,6 @@ final class EquippedGuest {
     for (TestedCluster site : List.of(east, west)) {
       Path root = site.reach(site.nodes().getFirst(), site.storage(files));
       Path snippets = Files.createDirectories(root.resolve("snippets"));
-      Files.writeString(snippets.resolve("user.yaml"), "#cloud-config\n");
       Files.writeString(snippets.resolve("hook"), "#!/bin/sh\n");
       Files.setPosixFilePermissions(
           snippets.resolve("hook"), PosixFilePermissions.fromString("rwxr-xr-x"));
@@ -100,6 +99,16 @@ final class EquippedGuest {
     east.run("ha-manager add vm:" + NEIGHBOUR + " --state stopped");
   }
 
+  /** Creates the guest's own cloud-init snippet: a cluster refuses that of an unrelated guest. */
+  void writeSnippet(TestedCluster in) throws IOException {
+    Path root = in.reach(in.nodes().getFirst(), in.storage(storages.files()));
+    Files.writeString(root.resolve(snippet()), "#cloud-config\n");
+  }
+
+  private String snippet() {
+    return "snippets/user-" + vmid + ".yaml";
+  }
+
   ObservedGuest observed() {
     return new ObservedGuest(site, type, vmid);
   }
@@ -128,7 +137,8 @@ final class EquippedGuest {
     if (type == GuestType.VM) {
       run(
           "create",
-          "--name web --memory 64 --kvm 0 --vga none --freeze 1 --bios ovmf --serial0 socket --scsi0 HOME:0.002,format=qcow2 --efidisk0 HOME:1,format=qcow2 --ide0 HOME:cloudinit,format=qcow2 --ciuser admin --cicustom user=FILES:snippets/user.yaml");
+          "--name web --memory 64 --kvm 0 --vga none --freeze 1 --bios ovmf --serial0 socket --scsi0 HOME:0.002,format=qcow2 --efidisk0 HOME:1,format=qcow2 --ide0 HOME:cloudinit,format=qcow2 --ciuser admin --cicustom user=FILES:"
+              + snippet());
     } else {
       run(
           "create",

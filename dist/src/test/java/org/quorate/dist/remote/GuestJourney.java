@@ -83,6 +83,8 @@ final class GuestJourney {
     vm = type == GuestType.VM;
     plan = "plan" + vmid;
     west.run("quorate remote set east --storage-map " + storages.home());
+    guest.writeSnippet(east);
+    guest.writeSnippet(west);
     guest.create();
   }
 
