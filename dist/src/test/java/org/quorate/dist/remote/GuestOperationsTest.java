@@ -25,15 +25,13 @@ import org.quorate.testing.Suite;
 class GuestOperationsTest {
 
   @RegisterExtension static final SharedClusters SHARED = SharedClusters.paired();
+  @RegisterExtension static final Bridges BRIDGES = new Bridges(EquippedGuest.ALL_BRIDGES);
 
   /** They hold the containers, whose volumes have no snapshots in a directory. */
   private static final List<String> BTRFS = List.of("btrfs1", "btrfs2");
 
   @BeforeAll
   static void prepare() throws IOException, InterruptedException {
-    for (String bridge : EquippedGuest.ALL_BRIDGES) {
-      ObservedGuest.program("ip", "link", "add", bridge, "up", "type", "bridge");
-    }
     EquippedGuest.prepare(SHARED.clusters().east(), SHARED.clusters().west(), "local");
     Site east = SHARED.clusters().east();
     for (String storage : BTRFS) {

@@ -15,7 +15,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -34,15 +33,11 @@ class SecondClusterRulesTest {
   private static final String FORCE = " --force-stop --shutdown-timeout 1";
 
   @RegisterExtension static final SharedClusters SHARED = SharedClusters.paired();
+  @RegisterExtension static final Bridges BRIDGES = new Bridges(List.of("vmbr0"));
 
   private static final TwoClusters clusters = SHARED.clusters();
   private static final Site east = clusters.east();
   private static final Site west = clusters.west();
-
-  @BeforeAll
-  static void createTheBridge() throws IOException, InterruptedException {
-    ObservedGuest.program("ip", "link", "add", "vmbr0", "up", "type", "bridge");
-  }
 
   private static void create(int vmid, String options) throws IOException {
     east.run(

@@ -20,12 +20,12 @@ import org.quorate.testing.Suite;
 @Tag(Suite.CONTAINERS)
 class TrueStatementsTest {
   @RegisterExtension static final SharedClusters SHARED = SharedClusters.unpaired();
+  @RegisterExtension static final Bridges BRIDGES = new Bridges(List.of("vmbr0"));
 
   private static final Site site = SHARED.clusters().east();
 
   @BeforeAll
   static void prepare() throws Exception {
-    ObservedGuest.program("ip", "link", "add", "vmbr0", "up", "type", "bridge");
     Files.copy(
         BusyboxTemplate.archive(),
         Files.createDirectories(site.storage().resolve("template/cache")).resolve("box.tar.zst"));
