@@ -62,7 +62,8 @@ final class TestedStorages {
       case "nfs" -> List.of("server 127.0.0.1", "export /", "options vers=4.2");
       case "zfspool" -> List.of("pool rpool/node1", "sparse 1");
       case "rbd" -> {
-        program("ceph", "osd", "pool", "create", "remote", "1");
+        // Without cephx, the monitor of a busy host refuses some commands with EPERM.
+        await().untilAsserted(() -> program("ceph", "osd", "pool", "create", "remote", "1"));
         // Only a manager reports the free space, of which replicas leave a reserve.
         program(
             "sh",

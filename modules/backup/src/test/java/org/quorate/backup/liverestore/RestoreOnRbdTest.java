@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.quorate.blocks.FailingTargets;
+import org.quorate.blocks.TestedPool;
 import org.quorate.testing.Suite;
 
 /** Restores from a datastore to a Ceph pool. */
@@ -15,7 +15,7 @@ class RestoreOnRbdTest {
   void aVmIsRestoredEachWay(@TempDir Path dir) throws Exception {
     RestoringNode node = new RestoringNode(dir);
     String ceph = System.getProperty("quorate.test.ceph");
-    FailingTargets.run("ceph", "--conf", ceph, "osd", "pool", "create", "restores", "1");
+    TestedPool.create(ceph, "restores");
     Files.copy(Path.of(ceph), dir.resolve("pve/ceph.conf"));
     RestoringNode.addStorage(dir, "rbd: ceph\n\tpool restores\n\tcontent images");
     node.restoreEachWay("ceph");

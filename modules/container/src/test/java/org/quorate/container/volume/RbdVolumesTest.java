@@ -16,6 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.quorate.blocks.TestedPool;
 import org.quorate.linux.process.Program;
 import org.quorate.model.NodeName;
 import org.quorate.storage.VolumeId;
@@ -37,7 +38,7 @@ class RbdVolumesTest extends VolumeContract {
 
   @BeforeAll
   static void createPool() throws Exception {
-    run("ceph", "osd", "pool", "create", "containers", "1");
+    TestedPool.create(System.getProperty("quorate.test.ceph"), "containers");
   }
 
   @BeforeEach

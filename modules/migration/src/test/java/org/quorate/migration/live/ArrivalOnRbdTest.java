@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.quorate.blocks.FailingTargets;
+import org.quorate.blocks.TestedPool;
 import org.quorate.guest.ConfigChange;
 import org.quorate.guest.StartOptions;
 import org.quorate.migration.TargetStorages;
@@ -26,7 +26,7 @@ class ArrivalOnRbdTest extends TwoNodes {
   @Test
   void theDiskCountsAsItsConfiguredVolume() throws Exception {
     String ceph = System.getProperty("quorate.test.ceph");
-    FailingTargets.run("ceph", "--conf", ceph, "osd", "pool", "create", "arrival", "1");
+    TestedPool.create(ceph, "arrival");
     Files.copy(Path.of(ceph), dir.resolve("pve/ceph.conf"));
     for (NodeName node : List.of(NODE1, NODE2)) {
       Files.writeString(

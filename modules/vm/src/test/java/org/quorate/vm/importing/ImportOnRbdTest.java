@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.blocks.FailingTargets;
+import org.quorate.blocks.TestedPool;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
 import org.quorate.testing.Suite;
@@ -21,7 +22,7 @@ class ImportOnRbdTest {
   void anImageIsImportedIntoAPool(@TempDir Path dir) throws Exception {
     StoppedGuests node = new StoppedGuests(dir);
     String ceph = System.getProperty("quorate.test.ceph");
-    FailingTargets.run("ceph", "--conf", ceph, "osd", "pool", "create", "imports", "1");
+    TestedPool.create(ceph, "imports");
     Files.copy(Path.of(ceph), dir.resolve("pve/ceph.conf"));
     Files.writeString(
         dir.resolve("pve/storage.cfg"),

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.io.TempDirDeletionStrategy;
-import org.quorate.blocks.FailingTargets;
+import org.quorate.blocks.TestedPool;
 import org.quorate.guest.BackupLog;
 import org.quorate.guest.StartOptions;
 import org.quorate.model.Progress;
@@ -31,7 +31,7 @@ class MemoryOnRbdTest {
   void aGuestGoesOnFromASnapshotWithMemory() throws Exception {
     StoppedGuests node = new StoppedGuests(dir);
     String ceph = System.getProperty("quorate.test.ceph");
-    FailingTargets.run("ceph", "--conf", ceph, "osd", "pool", "create", "memory", "1");
+    TestedPool.create(ceph, "memory");
     Files.copy(Path.of(ceph), dir.resolve("pve/ceph.conf"));
     Files.writeString(
         dir.resolve("pve/storage.cfg"),
