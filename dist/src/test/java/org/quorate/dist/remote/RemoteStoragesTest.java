@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +36,9 @@ class RemoteStoragesTest {
   private static final int MIB = 1 << 20;
   private static final int WRITE_BYTES = 64 << 10;
   private static final String FORCE = " --force-stop --shutdown-timeout 1";
+
+  /** It takes minutes in an emulated machine. */
+  private static final Duration KEY_GENERATION = Duration.ofMinutes(15);
 
   @TempDir static Path directory;
   private static TwoClusters clusters;
@@ -62,7 +66,17 @@ class RemoteStoragesTest {
   @BeforeAll
   static void start() throws Exception {
     Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
-    clusters = TwoClusters.paired(directory);
+    clusters = TwoClusters.stopped(directory);
+    List<Site> sites = List.of(clusters.east(), clusters.west());
+    for (Site site : sites) {
+      site.launch();
+    }
+    for (Site site : sites) {
+      Path certificate = site.etcPve().resolve("nodes/" + site.node() + "/pve-ssl.pem");
+      await().atMost(KEY_GENERATION).until(() -> Files.exists(certificate));
+      site.awaitHttps();
+    }
+    clusters.pair();
     TestedStorages.add(clusters.west());
     Path templates = Files.createDirectories(clusters.east().storage().resolve("template/cache"));
     Files.copy(BusyboxTemplate.archive(), templates.resolve("busybox.tar.zst"));
