@@ -325,7 +325,7 @@ suite_remote_storages_user_mode() {
 
 suite_remote_storages_zfs() {
   prepare lab containers
-  script "two clusters on ZFS" bin/test-storages --zfs "$(tagged_sources remote-storages | class_names)"
+  script "two clusters on ZFS" bin/test-remote-zfs
 }
 
 suite_disk_moves() {
