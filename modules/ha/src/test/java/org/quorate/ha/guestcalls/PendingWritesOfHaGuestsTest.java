@@ -34,6 +34,15 @@ class PendingWritesOfHaGuestsTest {
     return run.resolve("100.pid");
   }
 
+  /** Until its child runs sleep, that has the same command line, and the fence would kill both. */
+  private LingeringWriter onFile() throws IOException {
+    LingeringWriter qemu = LingeringWriter.onFile(pidFile(), run.resolve("disk"));
+    ProcessHandle child =
+        ProcessHandle.of(qemu.pid()).orElseThrow().children().findAny().orElseThrow();
+    await().until(() -> child.info().command().orElse("").endsWith("/sleep"));
+    return qemu;
+  }
+
   private GuestProcesses fence() {
     return GuestProcesses.of(run, new ContainerFence.Foreign(run.resolve("lxc")));
   }
@@ -74,7 +83,7 @@ class PendingWritesOfHaGuestsTest {
 
   @Test
   void aLocalDiskNeedsNoReset() throws IOException {
-    try (LingeringWriter qemu = LingeringWriter.onFile(pidFile(), run.resolve("disk"));
+    try (LingeringWriter qemu = onFile();
         GuestProcesses fence = fence()) {
       await().until(() -> fence.stop(Set.of(VM), 50));
       qemu.awaitExit();
@@ -85,7 +94,7 @@ class PendingWritesOfHaGuestsTest {
   @Test
   void aQemuWhoseDisksCannotBeRecordedIsKilledButNeverProvenToHaveEnded() throws IOException {
     Files.createSymbolicLink(run.resolve("100.writes"), run.resolve("nowhere"));
-    try (LingeringWriter qemu = LingeringWriter.onFile(pidFile(), run.resolve("disk"));
+    try (LingeringWriter qemu = onFile();
         GuestProcesses fence = fence()) {
       assertThat(fence.stop(Set.of(VM), 50)).isFalse();
       qemu.awaitExit();
@@ -95,7 +104,7 @@ class PendingWritesOfHaGuestsTest {
 
   @Test
   void aVmWithPendingWritesIsNeitherStoppedNorMoved() throws IOException {
-    try (LingeringWriter qemu = LingeringWriter.onFile(pidFile(), run.resolve("disk"))) {
+    try (LingeringWriter qemu = onFile()) {
       new WriteRecorder(run).record(new VmId(100), qemu.pid());
       qemu.crash();
       ApiGuests guests = guests();
@@ -119,7 +128,7 @@ class PendingWritesOfHaGuestsTest {
 
   @Test
   void aQemuThatWaitsForAMigrationIsNotAttached() throws IOException {
-    try (LingeringWriter qemu = LingeringWriter.onFile(pidFile(), run.resolve("disk"))) {
+    try (LingeringWriter qemu = onFile()) {
       new WriteRecorder(run).record(new VmId(100), qemu.pid());
       Files.createFile(run.resolve("100.incoming"));
       assertThat(guests().attached(Set.of(VM))).isEmpty();
@@ -141,7 +150,7 @@ class PendingWritesOfHaGuestsTest {
     Set<ServiceId> all = Set.of(VM, ServiceId.parse("vm:101"));
     ApiGuests guests = guests();
     assertThat(guests.attached(all)).isEmpty();
-    try (LingeringWriter qemu = LingeringWriter.onFile(pidFile(), run.resolve("disk"))) {
+    try (LingeringWriter qemu = onFile()) {
       assertThat(guests.running(all)).containsExactly(VM);
       Files.setLastModifiedTime(pidFile(), FileTime.fromMillis(1000));
       Path mark = Files.createFile(run.resolve("100.incoming"));
