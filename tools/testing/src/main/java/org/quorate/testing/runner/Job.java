@@ -23,6 +23,15 @@ record Job(List<Unit> units, Standing standing, double seconds, double load, boo
     return measured ? Math.max(4 * seconds, seconds + 900) : Math.max(4 * seconds, 3600);
   }
 
+  /**
+   * Whether the other job could miss its deadlines beside this one. Each of a lab's cluster daemons
+   * has at least nine times the weight of a whole job, so the start of a lab leaves another job
+   * less than a twentieth of a processor for several seconds.
+   */
+  boolean starves(Job other) {
+    return kind() == Kind.LAB && (other.kind() == Kind.HOST || other.kind() == Kind.MACHINE);
+  }
+
   /** Whether the two would use the same names, ports or files. */
   boolean conflictsWith(Job other) {
     if (kind() == Kind.ALONE || other.kind() == Kind.ALONE) {

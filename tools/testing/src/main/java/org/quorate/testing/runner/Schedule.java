@@ -3,10 +3,7 @@ package org.quorate.testing.runner;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Decides which job starts next. All jobs have the same priority, and together they leave some
- * processor time unused.
- */
+/** Decides which job starts next. Together, the jobs leave some processor time unused. */
 record Schedule(int processors) {
   private static final double USABLE = 0.95;
 
@@ -46,6 +43,9 @@ record Schedule(int processors) {
     if (job.kind() == Kind.COMPUTE
         && running.stream().allMatch(busy -> busy.job().kind() == Kind.COMPUTE)) {
       return running.size() < processors;
+    }
+    if (running.stream().anyMatch(busy -> busy.job().starves(job) || job.starves(busy.job()))) {
+      return false;
     }
     double load = running.stream().mapToDouble(Busy::load).sum() + job.load();
     return running.isEmpty() || load <= processors * USABLE + 1e-9;

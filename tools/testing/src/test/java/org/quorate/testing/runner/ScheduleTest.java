@@ -8,6 +8,8 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class ScheduleTest {
   private static final double NO_LIMIT = Double.POSITIVE_INFINITY;
@@ -37,7 +39,7 @@ class ScheduleTest {
     Job heavy = job(Kind.LAB, 1.5);
     Job light = job(Kind.LAB, 0.6);
 
-    assertThat(beside(job(Kind.MACHINE, 1), heavy, light)).contains(light);
+    assertThat(beside(job(Kind.LAB, 1), heavy, light)).contains(light);
     assertThat(beside(heavy, light)).isEmpty();
     assertThat(schedule.next(List.of(job(Kind.LAB, 2.5)), List.of(), NO_LIMIT)).isPresent();
   }
@@ -60,9 +62,26 @@ class ScheduleTest {
     assertThat(beside(lab, script)).isPresent();
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"HOST", "MACHINE"})
+  void aJobWithDeadlinesNeverOverlapsWithTheDaemonsOfALab(Kind kind) {
+    Job other = job(Kind.COMPUTE, 0.1);
+
+    assertThat(beside(job(Kind.LAB, 0.1), job(kind, 0.1), other)).contains(other);
+    assertThat(beside(job(kind, 0.1), job(Kind.LAB, 0.1), other)).contains(other);
+    assertThat(beside(job(Kind.MACHINE, 0.1), job(kind, 0.1))).isPresent();
+  }
+
+  @Test
+  void aFailedLabIsNotPassedOverForLessUrgentJobsThatWouldDelayIt() {
+    Job failed = job(Kind.LAB, Standing.FAILED, 0.1);
+
+    assertThat(beside(job(Kind.HOST, 0.1), failed, job(Kind.MACHINE, 0.1))).isEmpty();
+  }
+
   @Test
   void aHeavyFailedJobIsNotPassedOverForLessUrgentOnes() {
-    assertThat(beside(job(Kind.LAB, 1), job(Kind.LAB, Standing.FAILED, 1.5), job(Kind.HOST, 0.2)))
+    assertThat(beside(job(Kind.LAB, 1), job(Kind.LAB, Standing.FAILED, 1.5), job(Kind.LAB, 0.2)))
         .isEmpty();
   }
 
