@@ -31,6 +31,7 @@ import tools.jackson.databind.json.JsonMapper;
  */
 record ReleasedNode(String release, NodeName name, Path root) {
   static final String PREVIEW = "0.4.0-preview";
+  static final String V0_4_0 = "0.4.0";
 
   static final int MIB = 1 << 20;
   static final int DISK_BYTES = 5 * MIB;
@@ -46,7 +47,7 @@ record ReleasedNode(String release, NodeName name, Path root) {
     if (!secondCluster) {
       node.untar("shared-storage.tar.gz", node.shared());
     }
-    if (!secondCluster && release.equals(PREVIEW)) {
+    if (!secondCluster && (release.equals(PREVIEW) || release.equals(V0_4_0))) {
       node.untar("datastores.tar.gz", node.shared());
     }
     if (release.equals("0.3.0") && name.equals("node2")) {

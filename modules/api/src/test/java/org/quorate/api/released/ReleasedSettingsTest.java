@@ -54,7 +54,7 @@ class ReleasedSettingsTest {
 
   /** Each module reports the lines of its files that it skips or does not understand. */
   @ParameterizedTest
-  @CsvSource({"0.3.0, node1", "0.4.0-preview, node1", "0.4.0-preview, far1"})
+  @CsvSource({"0.3.0, node1", "0.4.0-preview, node1", "0.4.0-preview, far1", "0.4.0, far1"})
   void noLineIsIgnored(String release, String name) throws Exception {
     unpack(release, name);
 
@@ -64,7 +64,7 @@ class ReleasedSettingsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"0.3.0, 18", "0.4.0-preview, 9"})
+  @CsvSource({"0.3.0, 18", "0.4.0-preview, 9", "0.4.0, 9"})
   void everyGuestsConfigurationIsRead(String release, int count) throws Exception {
     unpack(release, "node1");
     GuestModulesWiring guests = node.guests();
@@ -76,7 +76,11 @@ class ReleasedSettingsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"0.3.0, 100, sat 03:00, dumps", "0.4.0-preview, 102, sun 03:00, plain"})
+  @CsvSource({
+    "0.3.0, 100, sat 03:00, dumps",
+    "0.4.0-preview, 102, sun 03:00, plain",
+    "0.4.0, 100, sun 23:00, plain"
+  })
   void theBackupJobsKeepTheirGuestsAndStorages(
       String release, int first, String schedule, String storage) throws Exception {
     unpack(release, "node1");

@@ -263,7 +263,10 @@ class ReleasedStateTest {
     "0.3.0, node2, 20, 1",
     "0.4.0-preview, node1, 42, 42",
     "0.4.0-preview, node2, 23, 23",
-    "0.4.0-preview, far1, 5, 5"
+    "0.4.0-preview, far1, 5, 5",
+    "0.4.0, node1, 66, 66",
+    "0.4.0, node2, 11, 11",
+    "0.4.0, far1, 2, 2"
   })
   void everyTaskKeepsItsResultAndLog(
       String release, String name, int tasks, int logs, @TempDir Path root) throws Exception {

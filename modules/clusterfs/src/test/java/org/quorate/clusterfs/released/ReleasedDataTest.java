@@ -41,7 +41,7 @@ import org.quorate.clusterfs.tree.TreeLoader;
  */
 class ReleasedDataTest {
   private static final String STATUS_FILES =
-      ".*_status|(priv/backup-runs|remote-replication|remote-replicas)/.*";
+      ".*_status|recovery/releases.json|(priv/backup-runs|remote-replication|remote-replicas)/.*";
   private static final String KEYS = ".*\\.key|priv/fence/bmc|priv/quorate-join-tokens";
 
   @TempDir private Path directory;
@@ -52,7 +52,9 @@ class ReleasedDataTest {
     "0.2.0, node1",
     "0.3.0, node1",
     "0.4.0-preview, node1",
-    "0.4.0-preview, far1"
+    "0.4.0-preview, far1",
+    "0.4.0, node1",
+    "0.4.0, far1"
   })
   void everyFileOfTheTreeIsThere(String release, String node) throws Exception {
     TreeMap<String, String> expected = digests(release, node);
@@ -79,7 +81,10 @@ class ReleasedDataTest {
     "0.3.0, node2, 573",
     "0.4.0-preview, node1, 739",
     "0.4.0-preview, node2, 744",
-    "0.4.0-preview, far1, 36"
+    "0.4.0-preview, far1, 36",
+    "0.4.0, node1, 378",
+    "0.4.0, node2, 371",
+    "0.4.0, far1, 42"
   })
   void everyRevisionIsRead(String release, String node, int count) throws Exception {
     Path file = copy(release + "/" + node + "-history.db");
@@ -131,7 +136,9 @@ class ReleasedDataTest {
     "0.3.0, node2, authkey.pub pve-root-ca.pem nodes/node1/pve-ssl.pem quorate.cfg ha/ledger/node2.json",
     "0.4.0-preview, node1, authkey.pub",
     "0.4.0-preview, node2, authkey.pub pve-root-ca.pem nodes/node1/pve-ssl.pem ha/ledger/node2.json",
-    "0.4.0-preview, far1, authkey.pub"
+    "0.4.0-preview, far1, authkey.pub",
+    "0.4.0, node1, authkey.pub",
+    "0.4.0, far1, authkey.pub"
   })
   void theNewestRevisionOfAFileIsItsContent(String release, String node, String notRecorded)
       throws Exception {
