@@ -6,7 +6,7 @@
 
   <groupId>org.quorate</groupId>
   <artifactId>quorate</artifactId>
-  <version>0.4.0</version>
+  <version>0.5.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Quorate</name>
   <description>Clustering and high availability for QEMU/KVM hosts</description>

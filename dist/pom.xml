@@ -6,7 +6,7 @@
   <parent>
     <groupId>org.quorate</groupId>
     <artifactId>quorate</artifactId>
-    <version>0.4.0</version>
+    <version>0.5.0-SNAPSHOT</version>
   </parent>
   <artifactId>dist</artifactId>
   <name>Quorate dist</name>

@@ -428,7 +428,6 @@ suite_monitoring() {
 suite_update() {
   prepare_package lab monitoring containers
   script "a rolling update of three hosts" bin/test-update
-  script "a rolling update from the preview of 0.4.0" bin/test-update --from 406ebfb89
 }
 
 suite_hosts() {

@@ -6,7 +6,7 @@ public final class ProductVersion {
   public static final String VERSION = "9.2.3";
 
   /** Quorate's own version, as in {@code pom.xml}; {@code ReleasesTest} compares them. */
-  public static final String QUORATE = "0.4.0";
+  public static final String QUORATE = "0.5.0-SNAPSHOT";
 
   /** Identifies the origin of the build. Scripts split {@code pveversion} at slashes and spaces. */
   public static final String REPOSITORY = "quorate-" + QUORATE;
