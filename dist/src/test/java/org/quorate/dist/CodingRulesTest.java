@@ -118,7 +118,7 @@ class CodingRulesTest {
           Map.entry("Foreground", "the program needs the caller's terminal"),
           Map.entry("TerminalMode", "stty needs the caller's terminal"),
           Map.entry("MountGuard", "the guard outlives the daemon"),
-          Map.entry("NftTables", "nft owns a table for as long as it runs"),
+          Map.entry("NftOwner", "nft owns a table for as long as it runs"),
           Map.entry("MountIdMap", "a process holds a new user namespace until it is open"),
           Map.entry("Offline", "the child uses the caller's terminal"),
           Map.entry("PseudoTerminal", "a getty lives as long as its session"),

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.fencing.barrier.Traffic.Flow;
 import org.quorate.fencing.barrier.Traffic.Ports;
 import org.quorate.fencing.barrier.Traffic.Sender;
-import org.quorate.model.io.DurableFile;
+import org.quorate.linux.process.NftOwner;
 
 /**
  * The barrier's rules, in two equal tables. The first outlasts the daemon. The second has the flag
@@ -31,7 +31,7 @@ final class NftTables {
   private final Path script;
 
   /** Owns the second table; null without rules. */
-  private @Nullable Process owner;
+  private @Nullable NftOwner owner;
 
   /** The first table as nft listed it after the last {@link #replace}. */
   private String listing = "";
@@ -63,36 +63,21 @@ final class NftTables {
     return owner != null && owner.isAlive() && !listing.isEmpty() && list(table).equals(listing);
   }
 
-  private Process startOwner(String chain) throws IOException, InterruptedException {
-    ProcessBuilder nft = new ProcessBuilder("nft", "--interactive");
-    nft.environment().put("HOME", "/nonexistent"); // or it writes a history file
-    Process process =
-        nft.redirectOutput(ProcessBuilder.Redirect.DISCARD)
-            .redirectError(ProcessBuilder.Redirect.INHERIT)
-            .start();
-    try {
-      String owned = table + "_" + process.pid();
-      DurableFile.writeUnsynced(script, owned + " {\nflags owner\n" + chain + "}\n");
-      process.outputWriter().write("include \"" + script.toAbsolutePath() + "\"\n");
-      process.outputWriter().flush();
-      long deadline = System.nanoTime() + NetworkTools.LIMIT.toNanos();
-      while (list(owned).isEmpty()) {
-        if (process.waitFor(NetworkTools.POLL) || System.nanoTime() - deadline > 0) {
-          throw new IOException("nft has not created the " + owned + "; see its errors in the log");
-        }
-      }
-      return process;
-    } catch (IOException | InterruptedException failed) {
-      process.destroyForcibly();
-      throw failed;
-    }
+  private NftOwner startOwner(String chain) throws IOException, InterruptedException {
+    NftOwner next = NftOwner.endingWithDaemon(script);
+    String owned = next.tableName(table);
+    next.apply(
+        owned + " {\nflags owner\n" + chain + "}\n",
+        () -> !list(owned).isEmpty(),
+        NetworkTools.LIMIT);
+    return next;
   }
 
-  private void replaceOwner(@Nullable Process next) throws IOException, InterruptedException {
-    Process previous = owner;
+  private void replaceOwner(@Nullable NftOwner next) throws IOException, InterruptedException {
+    NftOwner previous = owner;
     owner = next;
-    if (previous != null && !previous.destroyForcibly().waitFor(NetworkTools.LIMIT)) {
-      throw new IOException("nft (PID " + previous.pid() + ") does not exit");
+    if (previous != null) {
+      previous.end(NetworkTools.LIMIT);
     }
   }
 

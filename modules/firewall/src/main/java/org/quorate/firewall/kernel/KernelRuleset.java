@@ -1,5 +1,6 @@
 package org.quorate.firewall.kernel;
 
+import java.util.ArrayList;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +20,7 @@ import org.quorate.model.Message;
 import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ExplainedIOException;
 
-/** The firewall's tables in the network namespace of this process. Thread-safe. */
+/** The firewall's tables and their {@link OwnedCopy}, in this network namespace. Thread-safe. */
 public final class KernelRuleset implements AutoCloseable {
   /** The rules of 1,000 guests take about 2 s on a slow machine. */
   private static final Nft NFT = new Nft(Duration.ofSeconds(60));
@@ -41,6 +42,11 @@ public final class KernelRuleset implements AutoCloseable {
   private final TableEvents events = new TableEvents();
   private final FirewallSysctls sysctls = new FirewallSysctls();
 
+  private final OwnedCopy copy;
+
+  /** That of the last {@link #signalChange}. */
+  private volatile @Nullable ChangeWatch watch;
+
   /** What the kernel had at the last event that was read; null if that is unknown. */
   private @Nullable Ruleset loaded;
 
@@ -56,6 +62,11 @@ public final class KernelRuleset implements AutoCloseable {
    */
   public KernelRuleset(Path scriptFile) {
     this.scriptFile = scriptFile;
+    copy =
+        new OwnedCopy(
+            scriptFile.resolveSibling(""),
+            NFT.limit(),
+            () -> Optional.ofNullable(watch).ifPresent(ChangeWatch::signal));
   }
 
   /** Compiles for this kernel. */
@@ -103,20 +114,26 @@ public final class KernelRuleset implements AutoCloseable {
   /**
    * Makes the tables equal to the ruleset in one transaction, unless they are.
    *
-   * @return the settings of connection tracking that the kernel has refused
+   * @return what does not work, such as a setting that the kernel has refused
    * @throws Rejected if the rules are unchanged; after any other failure, that is unknown
    */
   public synchronized List<Message> load(Ruleset next) throws IOException, InterruptedException {
     sysctls.prepare(next.sysctls());
+    List<Message> problems = new ArrayList<>();
     if (next.isEmpty()) {
+      copy.remove();
       if (tablesExist()) {
         commit(next.script(), next);
       }
       close();
-    } else if (!loadChanges(next)) {
-      loadAll(next);
+    } else {
+      if (!loadChanges(next)) {
+        loadAll(next);
+      }
+      copy.load(next).ifPresent(problems::add);
     }
-    return sysctls.apply(next.sysctls());
+    problems.addAll(sysctls.apply(next.sysctls()));
+    return problems;
   }
 
   /** Deletes the tables. */
@@ -134,6 +151,10 @@ public final class KernelRuleset implements AutoCloseable {
    * {@link #load} has left them; false without tables. No event reports a change of the settings.
    */
   public synchronized boolean isIntact() {
+    return areTablesIntact() && copy.isIntact();
+  }
+
+  private boolean areTablesIntact() {
     if (!events.sawExactly(0)) {
       close();
     }
@@ -147,13 +168,14 @@ public final class KernelRuleset implements AutoCloseable {
 
   /** Signals the watch when {@link #isIntact} should be asked. Repeat it after each load. */
   public synchronized void signalChange(ChangeWatch watch) {
+    this.watch = watch;
     events.signalNext(watch);
   }
 
   /** Returns false if all rules must be loaded. */
   private boolean loadChanges(Ruleset next) throws IOException, InterruptedException {
     Ruleset before = loaded;
-    if (before == null || !isIntact()) {
+    if (before == null || !areTablesIntact()) {
       return false;
     }
     String changes = next.changesFrom(before);
@@ -165,7 +187,7 @@ public final class KernelRuleset implements AutoCloseable {
   }
 
   private void loadAll(Ruleset next) throws IOException, InterruptedException {
-    if (!isIntact()) {
+    if (!areTablesIntact()) {
       events.restart();
     }
     List<ObjectName> existing = TableQueries.objects();

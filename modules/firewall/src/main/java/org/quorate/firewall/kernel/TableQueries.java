@@ -1,5 +1,6 @@
 package org.quorate.firewall.kernel;
 
+import java.util.regex.Pattern;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +28,9 @@ final class TableQueries {
   /** The same attribute in the messages about a table and about anything in it. */
   private static final int TABLE_NAME = 1;
 
+  private static final Pattern COPY = Pattern.compile(NftTable.NAME + "_[0-9]{1,10}");
+  private static final int TABLE_FLAGS = 2;
+  private static final int OWNER = 2;
   private static final int GEN_ID = 1;
   private static final int CHAIN_NAME = 3;
   private static final int CHAIN_HOOK = 4;
@@ -43,6 +47,27 @@ final class TableQueries {
         && message.text(TABLE_NAME).equals(NftTable.NAME);
   }
 
+  private static boolean isCopy(NetfilterMessage message) {
+    return COPY.matcher(message.text(TABLE_NAME)).matches();
+  }
+
+  /** The names of the tables of {@link OwnedCopy}. Their owners are alive. */
+  static List<String> ownedCopies() throws KernelException {
+    return dump(GETTABLE, 0, TableQueries::isCopy).stream()
+        .filter(table -> (table.value(TABLE_FLAGS).map(ByteBuffer::getInt).orElse(0) & OWNER) != 0)
+        .map(table -> table.text(TABLE_NAME))
+        .toList();
+  }
+
+  /** In the family {@code inet}. */
+  static boolean hasChain(String table, String name) throws KernelException {
+    return !dump(
+            GETCHAIN,
+            NFPROTO_INET,
+            chain -> chain.text(TABLE_NAME).equals(table) && chain.text(CHAIN_NAME).equals(name))
+        .isEmpty();
+  }
+
   static boolean tablesExist() throws KernelException {
     return !dump(GETTABLE).isEmpty();
   }
@@ -50,7 +75,10 @@ final class TableQueries {
   /** Whether another table has a chain on a hook of IPv4 or IPv6. */
   static boolean otherBaseChainsExist() throws KernelException {
     for (int family : List.of(NFPROTO_INET, NFPROTO_IPV4, NFPROTO_IPV6)) {
-      if (!dump(GETCHAIN, family, chain -> !isOurs(chain) && chain.value(CHAIN_HOOK).isPresent())
+      if (!dump(
+              GETCHAIN,
+              family,
+              chain -> !isOurs(chain) && !isCopy(chain) && chain.value(CHAIN_HOOK).isPresent())
           .isEmpty()) {
         return true;
       }

@@ -32,6 +32,10 @@ public final class Ruleset {
     return sysctls;
   }
 
+  Map<ObjectName, Definition> objects() {
+    return objects;
+  }
+
   public boolean logs() {
     return logs;
   }

@@ -15,6 +15,8 @@ final class Verdicts {
 
   private static final String NOT_UNICAST = "fib daddr type { broadcast, multicast } drop";
 
+  private static final String LOG_END = "\" group " + Ruleset.LOG_GROUP;
+
   private final TableBuilder builder;
   private final String limit;
 
@@ -34,6 +36,11 @@ final class Verdicts {
         + " burst "
         + Math.max(1, limit.burst())
         + " packets";
+  }
+
+  /** Such a rule has no verdict. */
+  static boolean isLog(String rule) {
+    return rule.endsWith(LOG_END);
   }
 
   boolean logs() {
@@ -112,7 +119,6 @@ final class Verdicts {
         + place.chain()
         + " "
         + verdict
-        + "\" group "
-        + Ruleset.LOG_GROUP;
+        + LOG_END;
   }
 }

@@ -78,6 +78,7 @@ final class NetworkActor implements AutoCloseable {
 
   @Override
   public void close() {
+    process.children().forEach(ProcessHandle::destroyForcibly); // the owner of the rules' copy
     process.destroyForcibly();
   }
 

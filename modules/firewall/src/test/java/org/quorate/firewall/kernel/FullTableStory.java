@@ -47,6 +47,7 @@ final class FullTableStory {
     }
     for (String name : scenarios) {
       System.out.println(name);
+      new KernelRuleset(Path.of("/run/load.nft")).remove();
       shell("nft flush ruleset");
       KernelScenario.valueOf(name).run();
     }

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.quorate.linux.process.Program;
 import org.quorate.testing.Suite;
 
-/** Runs each {@link KernelScenario} in a JVM with network and mount namespaces of its own. */
+/** Runs each {@link KernelScenario} in a JVM with network, mount and PID namespaces of its own. */
 @Tag(Suite.FIREWALL)
 class KernelRulesetTest {
   @ParameterizedTest
@@ -22,7 +22,9 @@ class KernelRulesetTest {
                 List.of(
                     "unshare",
                     "--net",
-                    "--mount",
+                    "--mount-proc",
+                    "--pid",
+                    "--kill-child",
                     System.getProperty("java.home") + "/bin/java",
                     "--enable-native-access=ALL-UNNAMED",
                     "-XX:TieredStopAtLevel=1",

@@ -231,6 +231,48 @@ enum KernelScenario {
       }
     }
   },
+  A_FLUSH_OF_THE_RULESET_CHANGES_NO_VERDICT {
+    @Override
+    void run() throws Exception {
+      String open = "[RULES]\nIN ACCEPT -p udp -dport ";
+      load(open + 7, open + 7);
+      load(open + 8, open + 8);
+      KERNEL.close();
+      shell("nft flush ruleset");
+      DatagramSocket peer = udp(101, 0);
+      for (int machine : List.of(HOST, 100)) {
+        assertDropped(peer, udp(machine, 7), 1);
+        assertPasses(peer, udp(machine, 8), 1);
+        DatagramSocket client = udp(machine, 0);
+        assertPasses(client, peer, 1);
+        assertPasses(peer, client, 1);
+      }
+
+      // The next daemon leaves none of these rules, neither in a change nor in a removal.
+      KernelRuleset next = new KernelRuleset(Path.of("/run/firewall/load.nft"));
+      assertThat(next.load(next.compile(SampleRules.of(open + 9, open + 9)))).isEmpty();
+      assertPasses(peer, udp(100, 9), 1);
+      shell("nft flush ruleset");
+      new KernelRuleset(Path.of("/run/firewall/load.nft")).remove();
+      assertThat(shell("nft list ruleset")).isEmpty();
+    }
+  },
+  A_COPY_THAT_HAS_LOST_ITS_PROCESS_IS_REPLACED {
+    @Override
+    void run() throws Exception {
+      load("", "");
+      Semaphore woken = new Semaphore(0);
+      ChangeWatch watch = new ChangeWatch(woken::release);
+      KERNEL.signalChange(watch);
+      assertThat(watch.idleDelay(Duration.ZERO)).isEqualTo(ChangeWatch.IDLE);
+      ProcessHandle.current().children().forEach(ProcessHandle::destroyForcibly);
+      assertThat(woken.tryAcquire(PATIENCE_MS, TimeUnit.MILLISECONDS)).isTrue();
+      assertThat(KERNEL.isIntact()).isFalse();
+      load("", "");
+      shell("nft flush ruleset");
+      assertDropped(udp(101, 0), udp(100, 0), 1);
+    }
+  },
   FRAGMENTS_FOLLOW_THE_RULES_OF_THEIR_PACKET {
     @Override
     void run() throws Exception {
@@ -438,19 +480,20 @@ enum KernelScenario {
     assertThat(KERNEL.isIntact()).isTrue();
   }
 
-  /** The objects of all tables, in an order that does not depend on their age. */
+  /** The objects of all tables but the copies, in an order that does not depend on their age. */
   private static List<String> listingAfter(String script) throws Exception {
     Files.writeString(Path.of("/run/test.nft"), script);
-    return Stream.of(shell("nft -f /run/test.nft; nft list ruleset").split("\n(?=\t?\\S)"))
-        .map(String::strip)
-        .sorted()
-        .toList();
+    String withoutCopies =
+        shell("nft -f /run/test.nft; nft list ruleset")
+            .replaceAll("(?ms)^table \\w+ quorate_firewall_.*?^}\n", "");
+    return Stream.of(withoutCopies.split("\n(?=\t?\\S)")).map(String::strip).sorted().toList();
   }
 
   public static void main(String[] names) throws Exception {
     BridgedGuests.create();
     for (String name : names) {
       valueOf(name).run();
+      KERNEL.remove();
       shell("nft flush ruleset");
     }
   }

@@ -37,7 +37,9 @@ class NftKernelTest {
     run(
         "unshare",
         "--net",
-        "--mount",
+        "--mount-proc",
+        "--pid",
+        "--kill-child",
         System.getProperty("java.home") + "/bin/java",
         "-XX:TieredStopAtLevel=1",
         "--enable-native-access=ALL-UNNAMED",
@@ -72,6 +74,7 @@ class NftKernelTest {
       one.start(new NftKernel(directory, new FirewallLog(directory))).sync();
       one.firewall.admit(VM, port(100, 1));
       one.close();
+      run("env", "QUORATE_ROOT=" + one.root, arguments[1], "release"); // as a reboot would
       run(
           "sh",
           "-c",
@@ -111,7 +114,7 @@ class NftKernelTest {
       for (int flush = 0; flush < 2; flush++) {
         Thread.sleep(500);
         run("nft", "flush ruleset");
-        TestNode.eventually(() -> ruleset().contains("tap100i1"));
+        TestNode.eventually(() -> original().contains("tap100i1"));
       }
       one.answers.countDown();
 
@@ -124,8 +127,16 @@ class NftKernelTest {
       one.close();
       assertThat(ruleset()).contains("tap100i1");
       run("nft", "flush ruleset");
+      assertThat(ruleset()).as("the copy").contains("4001", "tap100i1");
       loadFirewall("");
-      assertThat(ruleset()).contains("4001", "tap100i1");
+      assertThat(original()).contains("4001", "tap100i1");
+
+      // A downgrade leaves only what its daemon can change, although this daemon still runs.
+      startDaemon();
+      loadFirewall("release");
+      assertThat(one.sync().problems()).isEmpty();
+      assertThat(ruleset()).contains("4001").isEqualTo(original());
+      one.close();
 
       Files.delete(one.root.resolve("run/quorate/firewall/ruleset.nft"));
       run("nft", "flush ruleset");
@@ -148,13 +159,20 @@ class NftKernelTest {
     }
 
     private void startDaemon() throws Exception {
-      assertThat(one.start(new NftKernel(directory, new FirewallLog(directory))).sync().state())
+      assertThat(
+              one.start(new NftKernel(one.root.resolve("run/quorate"), new FirewallLog(directory)))
+                  .sync()
+                  .state())
           .as("%s", one.report)
           .isEqualTo(FirewallStatus.State.RUNNING);
     }
 
     private void loadFirewall(String command) throws Exception {
       run("env", "QUORATE_ROOT=" + one.root, script, command);
+    }
+
+    private static String original() throws Exception {
+      return ruleset().replaceAll("(?ms)^table \\w+ quorate_firewall_.*?^}\n", "");
     }
 
     private static String ruleset() throws Exception {

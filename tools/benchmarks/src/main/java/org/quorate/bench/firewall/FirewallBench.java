@@ -37,7 +37,9 @@ public final class FirewallBench {
     return new ProcessBuilder(
             "unshare",
             "--net",
-            "--mount",
+            "--mount-proc",
+            "--pid",
+            "--kill-child",
             System.getProperty("java.home") + "/bin/java",
             "-XX:+UseSerialGC",
             "-Xmx512m",
