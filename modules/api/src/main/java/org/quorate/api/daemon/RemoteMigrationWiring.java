@@ -58,7 +58,7 @@ final class RemoteMigrationWiring {
         new BandwidthLimit(guests.shared.storages, new GuestConfigs(node.tree())::datacenterCfg);
     methods =
         List.of(
-            new RemoteMigrateMethods(vms, containers, remotes, bandwidth),
+            new RemoteMigrateMethods(vms, containers, bandwidth),
             new ArrivalMethods(arrivals, remotes));
   }
 

@@ -30,17 +30,16 @@ import org.quorate.tree.remote.Remotes;
 public record RemoteMigrateMethods(
     RemoteDepartures<?> vms,
     RemoteDepartures<?> containers,
-    Remotes remotes,
     BandwidthLimit bandwidth)
     implements MethodSet {
-  private static final String ENDPOINT = RemoteMigrateRights.ENDPOINT;
+  private static final String ENDPOINT = "target-endpoint";
   private static final String STORAGES = "target-storage";
   private static final String BRIDGES = "target-bridge";
   private static final String TARGET_ID = "target-vmid";
 
   @Override
   public List<Method> methods() {
-    Permission may = RemoteMigrateRights.of(remotes);
+    Permission may = RemoteMigrateRights.MAY;
     return List.of(
         new Method(
             Verb.POST,
