@@ -176,7 +176,7 @@ export function kinds(): Kind[] {
         fixed: true,
         advanced: true,
       },
-      { key: 'saferemove', label: t('Wipe removed volumes'), type: 'flag', advanced: true },
+      { key: 'saferemove', label: t('Wipe removed volumes'), type: 'flag', on: true, advanced: true },
       { key: 'tagged_only', label: t('Only volumes with a guest’s tag'), type: 'flag', advanced: true },
     ]),
     disks('lvmthin', 'LVM-Thin', [

@@ -51,8 +51,15 @@ public record VolumeGroupUsers(NodeName node, List<StorageDefinition> storages) 
     return storages.stream().anyMatch(StorageDefinition::shared);
   }
 
-  /** The first storage that has {@code saferemove} set, if any. */
+  /**
+   * The storage whose options pace the zeroing of freed extents, preferably one that sets {@code
+   * saferemove}. Empty only if every thick storage has turned it off.
+   */
   Optional<StorageDefinition> wiping() {
-    return storages.stream().filter(one -> one.flag("saferemove", false)).findFirst();
+    return Stream.concat(
+            storages.stream().filter(one -> one.flag("saferemove", false)),
+            storages.stream()
+                .filter(one -> one.type().equals("lvm") && one.flag("saferemove", true)))
+        .findFirst();
   }
 }

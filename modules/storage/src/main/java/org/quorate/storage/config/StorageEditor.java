@@ -35,7 +35,7 @@ public final class StorageEditor {
               Map.entry("mkdir", "1"),
               Map.entry("nocow", "0"),
               Map.entry("preallocation", "metadata"),
-              Map.entry("saferemove", "0"),
+              Map.entry("saferemove", "0"), // as clients of Proxmox VE send it
               Map.entry("saferemove-stepsize", "32"),
               Map.entry("shared", "0"),
               Map.entry("smbversion", "default"),

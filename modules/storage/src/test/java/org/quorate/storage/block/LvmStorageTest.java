@@ -183,6 +183,21 @@ class LvmStorageTest {
   }
 
   @Test
+  void aThickVolumeIsZeroedUnlessEveryThickStorageOfItsGroupTurnsThatOff() throws Exception {
+    String off = "\tsaferemove 0\n";
+    assertThat(isZeroedAtRemoval(lvm(""))).isTrue();
+    assertThat(isZeroedAtRemoval(lvm(off + "\nlvm: alias\n\tvgname node1\n"))).isTrue();
+    assertThat(isZeroedAtRemoval(lvm(off + "\nlvmthin: thin\n\tvgname node1\n\tthinpool data\n")))
+        .isFalse();
+  }
+
+  private boolean isZeroedAtRemoval(Storage storage) throws Exception {
+    called.clear();
+    storage.free(storage.allocate(VM, DiskFormat.RAW, SIZE).id());
+    return called.stream().anyMatch(line -> line.startsWith("blkdiscard --zeroout"));
+  }
+
+  @Test
   void sharedAndSaferemoveOfAnotherStorageOnTheSameGroupApply() throws Exception {
     Storage storage = lvm("\nlvm: alias\n\tvgname node1\n\tshared 1\n\tsaferemove 1\n");
     storage.free(storage.allocate(VM, DiskFormat.RAW, SIZE).id());
