@@ -101,6 +101,18 @@ export const groups = (): Group[] => [
         type: 'number',
         hint: t('How many guests are processed in parallel.'),
       },
+      {
+        name: 'user-tag-access.user-allow',
+        label: t('Tags that users may set'),
+        options: [
+          { value: '', label: t('free: any tag') },
+          { value: 'existing', label: t('existing: listed tags, and those in use') },
+          { value: 'list', label: t('list: listed tags') },
+          { value: 'none', label: t('none: no tags') },
+        ],
+      },
+      { name: 'user-tag-access.user-allow-list', label: t('Listed tags'), placeholder: 'web;test' },
+      { name: 'registered-tags', label: t('Registered tags'), hint: t('Adding or removing them needs Sys.Modify on /.') },
     ],
   },
   {
@@ -130,10 +142,8 @@ export const WITHOUT_EFFECT = [
   'mac_prefix',
   'migration_unsecure',
   'notify',
-  'registered-tags',
   'tag-style',
   'u2f',
-  'user-tag-access',
 ];
 
 /** The part that an option's text may give without its name. */
@@ -144,11 +154,12 @@ const FIRST: Record<string, string> = {
   migration: 'type',
   replication: 'type',
   'next-id': 'lower',
+  'user-tag-access': 'user-allow',
   webauthn: 'rp',
 };
 
 /** The stored values that mean the same as none. */
-const DEFAULTS: Values = { 'ha.shutdown_policy': 'conditional', 'crs.ha': 'basic', 'migration.type': 'secure' };
+const DEFAULTS: Values = { 'ha.shutdown_policy': 'conditional', 'crs.ha': 'basic', 'migration.type': 'secure', 'user-tag-access.user-allow': 'free' };
 
 function parts(options: Options, key: string): Parts {
   const value = options[key] ?? '';

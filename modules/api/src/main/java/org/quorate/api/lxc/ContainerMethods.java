@@ -26,6 +26,7 @@ import org.quorate.api.guests.PendingOption;
 import org.quorate.api.guests.RemovalMethods;
 import org.quorate.api.guests.RepeatedRights;
 import org.quorate.api.guests.StatusRow;
+import org.quorate.api.rights.TagRights;
 import org.quorate.container.config.ContainerConfig;
 import org.quorate.container.edit.ContainerChange;
 import org.quorate.container.edit.ContainerRemoval;
@@ -229,7 +230,11 @@ public final class ContainerMethods implements MethodSet {
   private Permission mayChangeOptions() {
     return Permission.guarded(
         OptionRights.TEXT,
-        call -> OptionRights.of(call).requireChange(configs.require(call.vmid()), wanted(call)));
+        call -> {
+          ContainerConfig present = configs.require(call.vmid());
+          OptionRights.of(call).requireChange(present, wanted(call));
+          new TagRights(configs.root()).requireEdit(call, present.file());
+        });
   }
 
   private @Nullable Object change(Call call) throws IOException, InterruptedException {

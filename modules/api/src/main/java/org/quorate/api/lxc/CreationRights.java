@@ -9,6 +9,7 @@ import org.quorate.api.Call;
 import org.quorate.api.Permission;
 import org.quorate.api.guests.AllocationRights;
 import org.quorate.api.guests.GuestRegistrations;
+import org.quorate.api.rights.TagRights;
 import org.quorate.api.rights.VolumeRights;
 import org.quorate.backup.container.ContainerRestores;
 import org.quorate.container.config.ContainerConfig;
@@ -43,14 +44,19 @@ record CreationRights(
             }));
   }
 
-  private static void requireClone(Call call, ContainerConfig source) {
+  private void requireClone(Call call, ContainerConfig source) {
     ContainerConfig copied =
         call.optional("snapname").flatMap(source::atSnapshot).orElse(source.current());
     OptionRights.of(call).requireCopy(copied);
+    tags().requireChange(call, Map.of(), copied.values());
     Optional<StorageId> chosen = call.optional("storage").map(StorageId::new);
     for (VolumeId volume : copied.mountedVolumes().values()) {
       VolumeRights.requireSpace(call, chosen.orElse(volume.storage()));
     }
+  }
+
+  private TagRights tags() {
+    return new TagRights(configs.root());
   }
 
   private AllocationRights allocation() {
@@ -69,10 +75,12 @@ record CreationRights(
       requireBackup(call, archive);
       return;
     }
+    ContainerConfig present = configs.read(call.vmid()).orElse(ContainerConfig.empty());
+    tags().requireChange(call, present.values(), ContainerParameters.givenAtCreation(call));
     VolumeRights.require(call, archive, new VolumeRights.Use.Template());
     Map<String, String> volumes = CreationParameters.creation(call, 0).volumeOptions();
     volumes.forEach(options::requireVolume);
-    options.requireOwnImages(configs.read(call.vmid()).orElse(ContainerConfig.empty()), volumes);
+    options.requireOwnImages(present, volumes);
   }
 
   private void requireBackup(Call call, VolumeId backup) throws IOException {
@@ -96,11 +104,11 @@ record CreationRights(
     options.requireCopy(planned);
     planned.values().forEach(options::requireVolume);
     try {
-      // A file without a root only reserves the ID.
-      configs
-          .read(call.vmid())
-          .filter(present -> present.rootfs().isPresent())
-          .ifPresent(present -> options.requireReturn(present, planned));
+      ContainerConfig present = configs.read(call.vmid()).orElse(ContainerConfig.empty());
+      tags().requireChange(call, present.values(), planned.values());
+      if (present.rootfs().isPresent()) { // a file without a root only reserves the ID
+        options.requireReturn(present, planned);
+      }
     } catch (IOException unreadable) {
       throw new UncheckedIOException(unreadable);
     }

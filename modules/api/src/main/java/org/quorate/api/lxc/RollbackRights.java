@@ -2,6 +2,7 @@ package org.quorate.api.lxc;
 
 import org.quorate.api.Call;
 import org.quorate.api.Permission;
+import org.quorate.api.rights.TagRights;
 import org.quorate.container.config.ContainerConfig;
 import org.quorate.container.files.ContainerStore;
 
@@ -17,9 +18,12 @@ record RollbackRights(ContainerStore configs) {
                 call -> requireRollback(call, configs.require(call.vmid()))));
   }
 
-  private static void requireRollback(Call call, ContainerConfig config) {
+  private void requireRollback(Call call, ContainerConfig config) {
     config
         .atSnapshot(call.path("snapname"))
-        .ifPresent(saved -> OptionRights.of(call).requireReturn(config, saved));
+        .ifPresent(saved -> {
+          OptionRights.of(call).requireReturn(config, saved);
+          new TagRights(configs.root()).requireChange(call, config.values(), saved.values());
+        });
   }
 }

@@ -71,7 +71,7 @@ record CreationRights(
       requireRestore(
           call, saved, restores.targetStorages(saved, vmid, RestoreHandler.request(call)));
     } else {
-      new GuestRights(configs).options(call, vmid, path).requireChange(VmConfig.empty());
+      new GuestRights(configs).requireChange(call, path, VmConfig.empty());
     }
   }
 
@@ -86,6 +86,7 @@ record CreationRights(
     VmConfig present = configs.read(call.vmid()).orElse(VmConfig.empty());
     SortedMap<String, String> saved = backup.values();
     OptionRights.requireCopy(call, saved, false);
+    new GuestRights(configs).tags().requireChange(call, present.values(), saved);
     targets.forEach(storage -> VolumeRights.requireSpace(call, storage));
     if (!present.values().isEmpty()) {
       OptionRights.requireReturn(call, present.values(), saved);
@@ -108,8 +109,9 @@ record CreationRights(
         source.isTemplate());
   }
 
-  private static void requireCopy(Call call, SortedMap<String, String> values, boolean template) {
+  private void requireCopy(Call call, SortedMap<String, String> values, boolean template) {
     OptionRights.requireCopy(call, values, template);
+    new GuestRights(configs).tags().requireChange(call, Map.of(), values);
     Optional<StorageId> chosen = call.optional("storage").map(StorageId::new);
     for (Drive drive : Drive.in(values)) {
       if (!drive.cdrom() || drive.isSeed()) {

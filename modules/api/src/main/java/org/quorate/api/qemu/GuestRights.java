@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import org.quorate.api.Call;
 import org.quorate.api.Permission;
+import org.quorate.api.rights.TagRights;
 import org.quorate.api.rights.VolumeRights;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
@@ -67,7 +68,18 @@ public record GuestRights(VmConfigStore configs) {
         .and(
             SKIPLOCK,
             Permission.guarded(
-                OPTIONS, call -> options(call).requireChange(configs.require(call.vmid()))));
+                OPTIONS,
+                call -> requireChange(call, "/vms/" + call.vmid(), configs.require(call.vmid()))));
+  }
+
+  /** As {@link OptionRights#requireChange}, and for the tags. */
+  void requireChange(Call call, String path, VmConfig present) throws IOException {
+    options(call, call.vmid(), path).requireChange(present);
+    tags().requireEdit(call, present.file());
+  }
+
+  TagRights tags() {
+    return new TagRights(configs.root());
   }
 
   /** For methods that remove, move or resize the drives that a parameter names. */
@@ -120,6 +132,7 @@ public record GuestRights(VmConfigStore configs) {
       return;
     }
     OptionRights.requireReturn(call, config.values(), saved.get());
+    tags().requireChange(call, config.values(), saved.get());
     Set<VolumeId> returning = BorrowedVolumes.in(call.vmid(), saved.get());
     returning.removeAll(BorrowedVolumes.in(call.vmid(), config.values()));
     for (VolumeId volume : returning) {

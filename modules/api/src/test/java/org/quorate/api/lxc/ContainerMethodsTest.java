@@ -8,6 +8,7 @@ import static org.quorate.api.lxc.ContainerNode.ROOT;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
@@ -264,6 +265,30 @@ unprivileged: 1
     assertThat(node.call(ROOT, "PUT /101/config", "unused0=" + image)).isNull();
     assertThat(node.call(ADMIN, "PUT /101/config", "mp0=" + image + ",mp=/a")).isNull();
     assertThat(node.file(101)).content().contains("mp0: " + image);
+  }
+
+  @Test
+  void aRegisteredTagNeedsSysModifyOnEveryRoute() throws IOException {
+    Files.writeString(node.pve.resolve("datacenter.cfg"), "registered-tags: prod\n");
+    String plain = "rootfs: local:100/vm-100-disk-0.raw,size=1G\nunprivileged: 1\n";
+    String tagged = "tags: prod\n" + plain;
+    String backup = "ostemplate=" + node.backup(tagged);
+    String tenant = ContainerNode.TENANT;
+    node.write(100, plain + "\n[pve:pending]\ntags: prod\n\n[old]\n" + tagged);
+    List<String> refusals = new ArrayList<>();
+    refusals.add(node.refusal(tenant, "PUT /100/config", "tags=prod"));
+    refusals.add(node.refusal(tenant, "PUT /100/config", "revert=tags"));
+    refusals.add(node.refusal(tenant, "POST /100/snapshot/old/rollback"));
+    refusals.add(node.refusal(tenant, "POST", "vmid=101", "restore=1", backup));
+    String template = "ostemplate=local:vztmpl/a.tar";
+    refusals.add(node.refusal(tenant, "POST", "vmid=101", "unprivileged=1", template, "tags=prod"));
+    node.write(100, tagged);
+    refusals.add(node.refusal(tenant, "PUT /100/config", "delete=tags"));
+    refusals.add(node.refusal(tenant, "POST /100/clone", "newid=101"));
+    refusals.add(node.refusal(tenant, "POST", "vmid=100", "unprivileged=1", template, "force=1"));
+
+    assertThat(refusals).allMatch(refusal -> refusal.matches("403 .*Sys.Modify.*'prod'.*"));
+    node.call(tenant, "PUT /100/config", "tags=prod;web");
   }
 
   @Test

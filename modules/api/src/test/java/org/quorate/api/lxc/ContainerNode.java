@@ -50,8 +50,14 @@ final class ContainerNode {
   /** May audit CT 100 only. */
   static final String AUDITOR = "auditor@pve";
 
+  /** Holds every privilege on the containers 100 and 101, and may allocate space. */
+  static final String TENANT = "tenant@pve";
+
   private static final Map<String, Privileges.Held> USERS =
       Map.of(
+          TENANT,
+          (path, privilege) ->
+              path.matches("/vms/10[01]") || privilege.equals("Datastore.AllocateSpace"),
           ADMIN,
           (path, privilege) -> true,
           AUDITOR,

@@ -119,7 +119,7 @@ class EveryFileTest {
             Syntax.OPTIONS,
             "keyboard: en-us\nmigration: secure,network=10.0.0.0/24\nmax_workers: 4",
             "mac_prefix: 02:00:00",
-            "registered-tags: prod",
+            "user-tag-access: user-allow=some",
             "ha: shutdown_policy=sometimes",
             "bwlimit: backup=100",
             "http_proxy: ftp://anna:" + SECRET + "@proxy",

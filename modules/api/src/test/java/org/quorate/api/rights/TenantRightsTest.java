@@ -454,6 +454,62 @@ class TenantRightsTest {
     denied(ANNA, "POST /qemu/110/clone newid=112 pool=anna", "only root@pam");
   }
 
+  private void datacenter(String options) throws IOException {
+    Files.writeString(pve.resolve("datacenter.cfg"), options);
+  }
+
+  @Test
+  void aTenantAddsAndRemovesOnlyTheTagsThatTheDatacenterAllows() throws IOException {
+    String set = "PUT /qemu/110/config tags=";
+    call(ROOT, "POST /qemu vmid=120 pool=bert tags=known;prod");
+    datacenter("registered-tags: prod;gold\n");
+    call(ANNA, set + "any");
+    denied(ANNA, set + "any;Prod", "Sys.Modify");
+    denied(ANNA, "POST /qemu vmid=111 pool=anna tags=gold", "'gold'");
+    call(ROOT, set + "prod");
+    call(ANNA, set + "web;prod");
+    denied(ANNA, set + "web", "'prod'");
+    denied(ANNA, set, "'prod'");
+    denied(ANNA, "PUT /qemu/110/config delete=tags", "'prod'");
+
+    datacenter("user-tag-access: user-allow=list,user-allow-list=a;b\nregistered-tags: b\n");
+    call(ANNA, set + "web;prod;a");
+    denied(ANNA, set + "web;prod;b", "'b'");
+    denied(ANNA, set + "web;prod;known", "'known'");
+    datacenter("user-tag-access: user-allow=existing,user-allow-list=c\n");
+    call(ANNA, set + "known;c");
+    denied(ANNA, set + "known;c;unknown", "'unknown'");
+    for (String mode : List.of("none", "misspelled")) {
+      datacenter("user-tag-access: user-allow=" + mode + ",user-allow-list=a\n");
+      denied(ANNA, set + "known;c;a", "'a'");
+      call(ANNA, set + "c,known name=unchanged");
+    }
+    call(ROOT, "PUT /access/acl path=/ users=bert@pve roles=Administrator");
+    call(BERT, "POST /qemu vmid=121 tags=any");
+  }
+
+  @Test
+  void aRegisteredTagNeitherComesNorGoesByACopy() throws IOException {
+    datacenter("registered-tags: prod\n");
+    call(ROOT, "PUT /qemu/110/config scsi1=local:0.01,format=qcow2 delete=scsi0 force=1");
+    call(ANNA, "POST /qemu/110/snapshot snapname=without");
+    String without = backUp(ANNA);
+    call(ROOT, "PUT /qemu/110/config tags=prod");
+    call(ANNA, "POST /qemu/110/snapshot snapname=with");
+    String with = backUp(ANNA);
+
+    call(ANNA, "POST /qemu/110/snapshot/with/rollback");
+    call(ANNA, "POST /qemu/110/clone newid=111 pool=anna snapname=without");
+    denied(ANNA, "POST /qemu/110/clone newid=112 pool=anna", "'prod'");
+    denied(ANNA, "POST /qemu vmid=112 pool=anna archive=" + with, "'prod'");
+    denied(ANNA, "POST /qemu/110/snapshot/without/rollback", "'prod'");
+    denied(ANNA, "POST /qemu vmid=110 force=1 archive=" + without, "'prod'");
+    call(ROOT, "POST /qemu/110/snapshot/without/rollback");
+    assertThat(call(ROOT, "GET /qemu/110/config")).asString().doesNotContain("prod");
+    denied(ANNA, "POST /qemu/110/snapshot/with/rollback", "'prod'");
+    denied(ANNA, "POST /qemu vmid=110 force=1 archive=" + with, "'prod'");
+  }
+
   @Test
   void aTenantSharesAGuestAndDemotesNoAdministrator() {
     call(ROOT, "PUT /access/acl path=/vms/152 users=anna@pve roles=PVEVMAdmin");

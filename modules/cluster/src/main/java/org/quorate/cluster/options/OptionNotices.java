@@ -17,7 +17,7 @@ import org.quorate.model.io.ErrorText;
 /** The options of datacenter.cfg and of a node's file, and which of them have no effect. */
 public final class OptionNotices {
   public static final KnownOptions DATACENTER =
-      KnownOptions.of("description email_from http_proxy location")
+      KnownOptions.of("description email_from http_proxy location registered-tags")
           .numbers("max_workers")
           .properties("bwlimit", "default", "clone", "migration", "move", "restore")
           .properties(
@@ -33,6 +33,7 @@ public final class OptionNotices {
           .properties("migration", "type", "network")
           .properties("next-id", "lower", "upper")
           .properties("replication", "type", "network")
+          .checked(TagPolicy.ACCESS, OptionNotices::tagAccess)
           .properties("webauthn", "id", "rp", "origin", "allow-subdomains")
           .withoutEffect(
               "consent-text",
@@ -69,11 +70,6 @@ public final class OptionNotices {
           .withoutEffect(
               "notify", Message.of("option-notice.notify", "use the matchers of notifications.cfg"))
           .withoutEffect(
-              "registered-tags user-tag-access",
-              Message.of(
-                  "option-notice.tag-access",
-                  "whoever may change a guest's options can set any tag"))
-          .withoutEffect(
               "tag-style",
               Message.of("option-notice.tag-style", "the web console has one style for tags"))
           .withoutEffect("u2f", Message.of("option-notice.u2f", "use WebAuthn"));
@@ -99,6 +95,15 @@ public final class OptionNotices {
 
   private static Message invalidAcme(String syntax) {
     return Message.of("option-notice.acme-syntax", "has an invalid value: use {syntax}", syntax);
+  }
+
+  private static Optional<Message> tagAccess(String value) {
+    return TagPolicy.of(value, List.of()).hasValidMode()
+        ? Optional.empty()
+        : Optional.of(
+            Message.of(
+                "option-notice.tag-access",
+                "has an invalid value, which allows no tag: use user-allow=free, existing, list or none"));
   }
 
   private static Optional<Message> shutdownPolicy(String value) {

@@ -46,7 +46,8 @@ public final class Tags {
     return joined(given);
   }
 
-  private static List<String> split(String text) {
+  /** The tags of a stored value, in their order. */
+  public static List<String> split(String text) {
     return SEPARATORS.splitAsStream(text).filter(tag -> !tag.isEmpty()).toList();
   }
 }

@@ -3,6 +3,8 @@ package org.quorate.offsite.migration;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -20,9 +22,11 @@ import org.quorate.guest.volume.RecordedVolumes;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.Progress;
+import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.config.FileText;
+import org.quorate.model.config.Tags;
 import org.quorate.model.io.ErrorText;
 import org.quorate.operations.journal.Operation;
 import org.quorate.tree.remote.ArrivalCheck;
@@ -106,6 +110,20 @@ final class IncomingMigration<C extends EditableConfig<C>> {
     write(arrival.record().inPhase(phase));
   }
 
+  /** A migration keeps a guest's tags, and the admission omits those that are restricted here. */
+  private void requireAllTags(C sent, C admitted) {
+    List<String> omitted = new ArrayList<>(Tags.split(sent.get(Tags.KEY).orElse("")));
+    omitted.removeAll(Tags.split(admitted.get(Tags.KEY).orElse("")));
+    if (!omitted.isEmpty()) {
+      throw new Refused(
+          Refused.Reason.FORBIDDEN,
+          Message.of(
+              "admission.tag",
+              "the receiving cluster does not let users set the tag '{tag}': remove it from the guest, and set it there afterwards",
+              Quoted.of(omitted.getFirst())));
+    }
+  }
+
   Arrivals.Prepared prepare(Peer peer, MigrationOffer offer)
       throws IOException, InterruptedException {
     recorded = false;
@@ -115,6 +133,7 @@ final class IncomingMigration<C extends EditableConfig<C>> {
             .admission()
             .admit(peer, offer.guest(), vmid, guests.node(), offer.mappings(), Set.of());
     C config = guests.store().parse(admitted.config());
+    requireAllTags(guests.store().parse(offer.guest().config()), config);
     if (config.isTemplate()
         || !guests.transport.copied(config).keySet().equals(offer.volumes().keySet())
         || services.claims().of(identity).isPresent()) {

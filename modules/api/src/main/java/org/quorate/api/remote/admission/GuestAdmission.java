@@ -2,6 +2,7 @@ package org.quorate.api.remote.admission;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -9,8 +10,10 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.quorate.access.users.Privileges;
 import org.quorate.api.ApiException;
+import org.quorate.api.Call;
 import org.quorate.api.lxc.ArrivalRights;
 import org.quorate.api.qemu.GuestRights;
+import org.quorate.api.rights.TagRights;
 import org.quorate.container.config.ContainerConfig;
 import org.quorate.firewall.config.FileProblem;
 import org.quorate.firewall.config.FirewallFile;
@@ -29,6 +32,7 @@ import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
 import org.quorate.model.UserId;
 import org.quorate.model.VmId;
+import org.quorate.model.config.Tags;
 import org.quorate.model.io.ErrorText;
 import org.quorate.offsite.admission.SentContainer;
 import org.quorate.offsite.admission.SentText;
@@ -104,7 +108,7 @@ public record GuestAdmission(
   private GuestConfig config(
       Peer from, GuestDefinition sent, Translation names, SenderRights rights, Set<String> granted)
       throws IOException {
-    ConfigFile file = SentText.config(sent.type(), sent.config());
+    ConfigFile file = withPermittedTags(SentText.config(sent.type(), sent.config()), rights.call());
     return switch (sent.type()) {
       case VM -> {
         VmConfig config =
@@ -122,6 +126,18 @@ public record GuestAdmission(
         yield config;
       }
     };
+  }
+
+  /** A tag must not stop a guest's replication, so one that the sender may not set is left out. */
+  private ConfigFile withPermittedTags(ConfigFile sent, Call sender) throws IOException {
+    Map<String, String> present =
+        tree.guests().all().stream()
+            .filter(guest -> guest.id().equals(sender.vmid()))
+            .map(guest -> guest.config().settings())
+            .findFirst()
+            .orElse(Map.of());
+    String tags = new TagRights(tree.root()).permitted(sender, present, sent.values());
+    return tags.isEmpty() ? sent.without(Tags.KEY) : sent.with(Tags.KEY, tags);
   }
 
   private Set<VmId> sharedWith(Peer peer) throws IOException {

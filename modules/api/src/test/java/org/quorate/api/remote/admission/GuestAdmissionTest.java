@@ -126,6 +126,21 @@ class GuestAdmissionTest {
     }
   }
 
+  @Test
+  void aSenderNeitherAddsNorRemovesARegisteredTag() throws IOException {
+    String here = "nodes/node1/qemu-server/" + HERE + ".conf";
+    tree.write("datacenter.cfg", "registered-tags: prod;gold\n");
+    try {
+      assertThat(admit(GuestType.VM, "tags: prod;web\n")).isEqualTo("tags: web\n");
+      assertThat(admit(GuestType.CONTAINER, ROOT + "tags: prod\n")).doesNotContain("tags");
+      tree.write(here, "tags: gold;old\n");
+      assertThat(admit(GuestType.VM, "tags: prod;web\n")).isEqualTo("tags: web;gold\n");
+    } finally {
+      tree.remove("datacenter.cfg");
+      Files.deleteIfExists(tree.root().resolve(here));
+    }
+  }
+
   private static GuestOwnership.Claim claimOf200(String remote) {
     return new GuestOwnership.Claim(
         new GuestIdentity("0123456789abcdef"),
