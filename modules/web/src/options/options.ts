@@ -159,7 +159,12 @@ const FIRST: Record<string, string> = {
 };
 
 /** The stored values that mean the same as none. */
-const DEFAULTS: Values = { 'ha.shutdown_policy': 'conditional', 'crs.ha': 'basic', 'migration.type': 'secure', 'user-tag-access.user-allow': 'free' };
+const DEFAULTS: Values = {
+  'ha.shutdown_policy': 'conditional',
+  'crs.ha': 'basic',
+  'migration.type': 'secure',
+  'user-tag-access.user-allow': 'free',
+};
 
 function parts(options: Options, key: string): Parts {
   const value = options[key] ?? '';
