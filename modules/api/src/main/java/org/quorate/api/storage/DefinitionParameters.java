@@ -81,7 +81,10 @@ final class DefinitionParameters {
             Type.oneOf("off", "metadata", "falloc", "full"),
             "Preallocation mode of new image files")
         .optional("prune-backups", LINE, "Backup retention, such as keep-last=3,keep-daily=7")
-        .optional("saferemove", Type.BOOLEAN, "Type lvm only: zero volumes before they are freed (default: 1)")
+        .optional(
+            "saferemove",
+            Type.BOOLEAN,
+            "Type lvm only: zero volumes before they are freed (default: 1)")
         .optional("saferemove-stepsize", Type.integer(1, 32), "Request size for saferemove, in MiB")
         .optional(
             "saferemove_throughput",

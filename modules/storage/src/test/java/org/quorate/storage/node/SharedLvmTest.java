@@ -228,8 +228,8 @@ class SharedLvmTest {
   }
 
   @Test
-  void withSaferemoveANewDiskShowsNothingOfAnEarlierGuest() throws IOException {
-    define("\tsaferemove 1\n");
+  void aNewDiskShowsNothingOfAnEarlierGuest() throws IOException {
+    define("");
     on(1, () -> allocate(FIRST));
     on(
         1,

@@ -24,13 +24,10 @@ import org.quorate.offsite.migration.RemoteDepartures;
 import org.quorate.offsite.migration.RemoteMigrationRequest;
 import org.quorate.tree.remote.NameMapping;
 import org.quorate.tree.remote.RemoteName;
-import org.quorate.tree.remote.Remotes;
 
 /** The methods {@code remote_migrate} of VMs and containers. */
 public record RemoteMigrateMethods(
-    RemoteDepartures<?> vms,
-    RemoteDepartures<?> containers,
-    BandwidthLimit bandwidth)
+    RemoteDepartures<?> vms, RemoteDepartures<?> containers, BandwidthLimit bandwidth)
     implements MethodSet {
   private static final String ENDPOINT = "target-endpoint";
   private static final String STORAGES = "target-storage";
