@@ -173,7 +173,8 @@ final class ActiveDatabase implements AutoCloseable {
             history,
             authors));
     if (settings.ipc()) {
-      IpcService.start(engine, ReaderGroup.number()).ifPresent(toClose::push);
+      IpcService.start(engine, ReaderGroup.number(), settings.ipcReaders())
+          .ifPresent(toClose::push);
     }
     if (settings.realTime()) {
       RealTime.raiseAfterWarmUp();

@@ -25,6 +25,8 @@ import org.quorate.model.Quoted;
  *     threads get Corosync's priority
  * @param ipc {@code quorate.clusterfs.ipc}: {@code on} or {@code off}, whether it serves pmxcfs
  *     clients over libqb
+ * @param ipcReaders {@code quorate.clusterfs.ipc-www-data}: {@code on} or {@code off}, whether the
+ *     group www-data may be such a client, and could thereby take over the daemon
  * @param reserve {@code quorate.clusterfs.reserve}: {@code on} or {@code off}, whether the database
  *     reserves disk space in case its file system fills up
  */
@@ -38,6 +40,7 @@ record ClusterFsSettings(
     Path hostname,
     boolean realTime,
     boolean ipc,
+    boolean ipcReaders,
     boolean reserve) {
   static final String PREFIX = "quorate.clusterfs.";
 
@@ -51,9 +54,10 @@ record ClusterFsSettings(
         path(properties, "corosync-conf", "/etc/corosync/corosync.conf"),
         path(properties, "socket", ClusterFsClient.SOCKET.toString()),
         path(properties, "hostname", "/proc/sys/kernel/hostname"),
-        switchedOn(properties, "realtime"),
-        switchedOn(properties, "ipc"),
-        switchedOn(properties, "reserve"));
+        switchedOn(properties, "realtime", "on"),
+        switchedOn(properties, "ipc", "on"),
+        switchedOn(properties, "ipc-www-data", "off"),
+        switchedOn(properties, "reserve", "on"));
   }
 
   private static SqliteStore.Durability durability(String word) throws StartupFailure {
@@ -66,8 +70,9 @@ record ClusterFsSettings(
     };
   }
 
-  private static boolean switchedOn(Properties properties, String key) throws StartupFailure {
-    String word = properties.getProperty(PREFIX + key, "on");
+  private static boolean switchedOn(Properties properties, String key, String fallback)
+      throws StartupFailure {
+    String word = properties.getProperty(PREFIX + key, fallback);
     return switch (word) {
       case "on" -> true;
       case "off" -> false;

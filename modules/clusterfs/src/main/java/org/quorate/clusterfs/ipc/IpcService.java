@@ -25,8 +25,8 @@ import org.slf4j.LoggerFactory;
  * started, one warning is logged: Quorate's own programs do not need it.
  *
  * <p>libqb shares memory with each client. Requests are validated here, but a client that alters
- * the shared memory directly can crash or take over any libqb server. Use {@code
- * quorate.clusterfs.ipc=off} on hosts where the group www-data is not trusted.
+ * the shared memory directly can crash or take over any libqb server. So by default only root may
+ * connect.
  */
 public final class IpcService implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(IpcService.class);
@@ -49,6 +49,7 @@ public final class IpcService implements AutoCloseable {
 
   private final IpcRequests requests;
   private final int readers;
+  private final boolean rootOnly;
   private final Poll poll;
   private final PollLoop loop;
   private final Map<Long, Peer> peers = new HashMap<>();
@@ -56,7 +57,8 @@ public final class IpcService implements AutoCloseable {
   private @Nullable Libqb libqb;
   private volatile boolean stopping;
 
-  private IpcService(NodeRequests node, int readers, Poll poll) {
+  private IpcService(NodeRequests node, int readers, boolean rootOnly, Poll poll) {
+    this.rootOnly = rootOnly;
     this.requests = new IpcRequests(node);
     this.readers = readers;
     this.poll = poll;
@@ -67,10 +69,11 @@ public final class IpcService implements AutoCloseable {
    * Starts the service, or logs why it cannot.
    *
    * @param readers the gid of the group whose processes may read
+   * @param anyUser whether that also holds for those that do not run as root
    */
-  public static Optional<IpcService> start(NodeRequests node, int readers) {
+  public static Optional<IpcService> start(NodeRequests node, int readers, boolean anyUser) {
     try {
-      IpcService service = new IpcService(node, readers, Poll.open());
+      IpcService service = new IpcService(node, readers, !anyUser, Poll.open());
       service.thread.start();
       return Optional.of(service);
     } catch (IOException failed) {
@@ -143,7 +146,7 @@ public final class IpcService implements AutoCloseable {
 
   /** 0, or -errno for the client. */
   int accept(MemorySegment connection, int uid, int gid) {
-    Optional<Access> access = Access.of(uid, gid, readers);
+    Optional<Access> access = Access.of(uid, gid, readers).filter(_ -> uid == 0 || !rootOnly);
     if (access.isEmpty()) {
       LOG.debug(
           "refused an IPC connection from a process with user ID {} and group ID {}", uid, gid);

@@ -28,6 +28,7 @@ class ClusterFsSettingsTest {
                 Path.of("/proc/sys/kernel/hostname"),
                 true,
                 true,
+                false,
                 true));
     assertThat(settings.lockFile())
         .isEqualTo(Path.of("/var/lib/pve-cluster/.quorate-clusterfs.lock"));
@@ -43,6 +44,7 @@ class ClusterFsSettingsTest {
     properties.setProperty(ClusterFsSettings.PREFIX + "durability", "normal");
     properties.setProperty(ClusterFsSettings.PREFIX + "realtime", "off");
     properties.setProperty(ClusterFsSettings.PREFIX + "ipc", "off");
+    properties.setProperty(ClusterFsSettings.PREFIX + "ipc-www-data", "on");
     properties.setProperty(ClusterFsSettings.PREFIX + "reserve", "off");
     assertThat(ClusterFsSettings.from(properties))
         .isEqualTo(
@@ -56,6 +58,7 @@ class ClusterFsSettingsTest {
                 Path.of("/tmp/hostname"),
                 false,
                 false,
+                true,
                 false));
   }
 

@@ -1,5 +1,6 @@
 package org.quorate.clusterfs.lab;
 
+import org.junit.jupiter.api.TestInfo;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -32,9 +33,11 @@ class IpcServiceTest {
   private Space space;
   private Path pve;
   private String node = "";
+  private boolean admitsWwwData;
 
   @BeforeEach
-  void daemon() throws IOException {
+  void daemon(TestInfo test) throws IOException {
+    admitsWwwData = test.getDisplayName().startsWith("theGroupWwwData");
     space = Space.ofMountsAndNetwork();
     pve = Path.of(space.root() + "/" + dir.resolve("a/pve"));
     start("a");
@@ -63,7 +66,8 @@ class IpcServiceTest {
                     "mount=" + own.resolve("pve"),
                     "database=" + own.resolve("db/config.db"),
                     "corosync-conf=" + own.resolve("none"),
-                    "socket=" + own.resolve("s"))));
+                    "socket=" + own.resolve("s"),
+                    admitsWwwData ? "ipc-www-data=on" : "ipc=on")));
     await()
         .atMost(Duration.ofSeconds(90))
         .ignoreExceptions()
@@ -232,7 +236,7 @@ class IpcServiceTest {
 
   @Test
   void othersAreRefused() throws Exception {
-    for (String user : List.of("33:1000", "0:1000", "1000:0")) {
+    for (String user : List.of(WWW_DATA, "1000:33", "33:1000", "0:1000", "1000:0")) {
       assertThat(asked(user, USUAL_MESSAGE_MAX)).as(user).containsExactly("refused 13");
     }
     assertThat(asked(ROOT, request(2)).getFirst()).startsWith("2 0 ");

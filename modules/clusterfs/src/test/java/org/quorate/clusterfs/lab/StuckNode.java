@@ -33,7 +33,7 @@ public final class StuckNode {
             return false;
           }
         };
-    try (IpcService service = IpcService.start(node, 33).orElseThrow()) {
+    try (IpcService service = IpcService.start(node, 33, false).orElseThrow()) {
       int closed = System.in.read();
       System.out.println("the input ended: " + closed + " " + service);
     }
