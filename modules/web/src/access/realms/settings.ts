@@ -24,7 +24,7 @@ const DIRECTORY = [
 const PROVIDER = ['issuer-url', 'client-id', 'client-key', 'username-claim', 'scopes', 'prompt', 'acr-values', 'audiences', 'groups-claim'];
 
 /** The flags of each type, with the server's defaults. */
-const DIRECTORY_FLAGS = { verify: false, 'case-sensitive': true };
+const DIRECTORY_FLAGS = { verify: true, 'case-sensitive': true };
 const PROVIDER_FLAGS = { autocreate: false, 'query-userinfo': true, 'groups-autocreate': false, 'groups-overwrite': false };
 
 const ATTRIBUTES = ['email', 'firstname', 'lastname', 'comment'];
@@ -35,7 +35,7 @@ export function formOf(stored: Settings) {
   return {
     texts: {
       ...Object.fromEntries(['comment', 'domain', ...DIRECTORY, ...PROVIDER].map(name => [name, text(name)])),
-      mode: text('mode') || (isOn(stored.secure) ? 'ldaps' : 'ldap'),
+      mode: text('mode') || (text('secure') === '' ? 'ldap+starttls' : isOn(stored.secure) ? 'ldaps' : 'ldap'),
     } as Values,
     flags: Object.fromEntries(
       Object.entries({ default: false, ...DIRECTORY_FLAGS, ...PROVIDER_FLAGS }).map(([name, absent]) => [name, isOn(stored[name], absent)]),

@@ -74,7 +74,7 @@ public record AccessControl(
     Sessions sessions = new Sessions(node.ticketKeys(), store, tokens, clock);
     RealmFile realmFile = new RealmFile(store);
     PveRealm pve = new PveRealm(store);
-    DirectoryRealm directories = new DirectoryRealm(realmFile);
+    DirectoryRealm directories = new DirectoryRealm(realmFile, store);
     Realms realms = new Realms(node.pam(), pve, directories);
     SecondFactors factors = new SecondFactors(store, clock);
     RealmSynchronizer sync = new RealmSynchronizer(realmFile, store);

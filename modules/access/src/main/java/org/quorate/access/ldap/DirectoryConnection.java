@@ -37,7 +37,11 @@ final class DirectoryConnection implements AutoCloseable {
   private final InitialLdapContext context;
   private final Optional<StartTlsResponse> tls;
 
-  DirectoryConnection(DirectoryServer server, String address) throws NamingException, IOException {
+  /**
+   * @param verifyName whether the certificate must be for the address's host
+   */
+  DirectoryConnection(String address, boolean startTls, SSLContext trust, boolean verifyName)
+      throws NamingException, IOException {
     Hashtable<String, String> settings = new Hashtable<>();
     settings.put(Context.INITIAL_CONTEXT_FACTORY, "com.sun.jndi.ldap.LdapCtxFactory");
     settings.put(Context.PROVIDER_URL, address);
@@ -48,21 +52,27 @@ final class DirectoryConnection implements AutoCloseable {
     if (address.startsWith("ldaps")) {
       settings.put("java.naming.ldap.factory.socket", TlsSockets.class.getName());
     }
-    trust = server.trust();
+    this.trust = trust;
     context = TlsSockets.trusting(trust, () -> new InitialLdapContext(settings, null));
-    tls = server.startTls() ? Optional.of(encrypted(server)) : Optional.empty();
+    tls = startTls ? Optional.of(encrypted(verifyName)) : Optional.empty();
   }
 
-  private StartTlsResponse encrypted(DirectoryServer server) throws NamingException, IOException {
+  private StartTlsResponse encrypted(boolean verifyName) throws NamingException, IOException {
     try {
       StartTlsResponse response =
           (StartTlsResponse) context.extendedOperation(new StartTlsRequest());
-      if (!server.verify()) {
+      if (!verifyName) {
         response.setHostnameVerifier((host, session) -> true);
       }
       response.negotiate(trust.getSocketFactory());
       return response;
-    } catch (NamingException | IOException refused) {
+    } catch (NamingException unsupported) {
+      context.close();
+      throw new NamingException(
+          "the server refuses STARTTLS ("
+              + ErrorText.describe(unsupported)
+              + "): use the mode ldaps, or the mode ldap to send passwords unencrypted");
+    } catch (IOException refused) {
       context.close();
       throw refused;
     }

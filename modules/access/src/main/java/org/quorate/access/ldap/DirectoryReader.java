@@ -30,7 +30,7 @@ import org.quorate.model.io.ErrorText;
 import org.quorate.model.io.ExplainedIOException;
 
 /** Reads the users and groups of a realm's directory. */
-public final class DirectoryReader {
+final class DirectoryReader {
   private static final List<String> USER_CLASSES =
       List.of("inetorgperson", "posixaccount", "person", "user");
   private static final List<String> GROUP_CLASSES =
@@ -46,11 +46,13 @@ public final class DirectoryReader {
 
   private final Section realm;
   private final String secret;
+  private final KnownServers known;
 
   /**
    * @param secret the password of bind_dn
    */
-  public DirectoryReader(Section realm, String secret) {
+  DirectoryReader(Section realm, String secret, KnownServers known) {
+    this.known = known;
     this.realm = realm;
     this.secret = secret;
   }
@@ -60,7 +62,7 @@ public final class DirectoryReader {
    *
    * @throws IOException when none responds, or the result is partial
    */
-  public DirectoryListing read() throws IOException {
+  DirectoryListing read() throws IOException {
     return ask(this::read);
   }
 
@@ -69,7 +71,7 @@ public final class DirectoryReader {
    *
    * @throws IOException with the reason when it is not
    */
-  public void check() throws IOException {
+  void check() throws IOException {
     var unused = ask(connection -> true);
   }
 
@@ -78,13 +80,13 @@ public final class DirectoryReader {
   }
 
   private <T> T ask(Question<T> question) throws IOException {
-    DirectoryServer server = DirectoryServer.of(realm);
+    DirectoryServer server = DirectoryServer.of(realm, known);
     IOException last =
         new ExplainedIOException(
             Message.of(
                 "access.ldap-no-server", "realm '{realm}' has no server configured", realm.id()));
     for (String address : server.addresses()) {
-      try (DirectoryConnection connection = new DirectoryConnection(server, address)) {
+      try (DirectoryConnection connection = server.connect(address)) {
         String searcher = realm.get("bind_dn").orElse("");
         if (!searcher.isEmpty()) {
           connection.login(searcher, secret);

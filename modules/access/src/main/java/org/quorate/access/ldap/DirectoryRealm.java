@@ -1,5 +1,6 @@
 package org.quorate.access.ldap;
 
+import org.quorate.access.store.AccessStore;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -18,8 +19,10 @@ public final class DirectoryRealm implements ConnectionCheck {
   private static final String WRONG = "Authentication failure";
 
   private final RealmFile realms;
+  private final KnownServers known;
 
-  public DirectoryRealm(RealmFile realms) {
+  public DirectoryRealm(RealmFile realms, AccessStore files) {
+    this.known = new KnownServers(files);
     this.realms = realms;
   }
 
@@ -38,7 +41,7 @@ public final class DirectoryRealm implements ConnectionCheck {
     if (password.isEmpty() || password.indexOf(0) >= 0) {
       return WRONG;
     }
-    DirectoryServer server = DirectoryServer.of(realm);
+    DirectoryServer server = DirectoryServer.of(realm, known);
     String last = "realm '" + realm.id() + "' has no server configured";
     for (String address : server.addresses()) {
       try {
@@ -66,7 +69,7 @@ public final class DirectoryRealm implements ConnectionCheck {
     String searcher = realm.get("bind_dn").orElse("");
     String secret = searcher.isEmpty() ? "" : realms.password(realm.id());
     String entry;
-    try (DirectoryConnection search = new DirectoryConnection(server, address)) {
+    try (DirectoryConnection search = server.connect(address)) {
       if (!searcher.isEmpty()) {
         try {
           search.login(searcher, secret);
@@ -90,13 +93,14 @@ public final class DirectoryRealm implements ConnectionCheck {
 
   private static void login(DirectoryServer server, String address, String name, String password)
       throws NamingException, IOException {
-    try (DirectoryConnection connection = new DirectoryConnection(server, address)) {
+    try (DirectoryConnection connection = server.connect(address)) {
       connection.login(name, password);
     }
   }
 
   @Override
   public void checkConnection(Section realm, Optional<String> password) throws IOException {
-    new DirectoryReader(realm, password.orElseGet(() -> realms.password(realm.id()))).check();
+    new DirectoryReader(realm, password.orElseGet(() -> realms.password(realm.id())), known)
+        .check();
   }
 }

@@ -58,7 +58,8 @@ public final class RealmSynchronizer {
   void sync(String name, SyncOptions wish, boolean dry, Progress log) throws IOException {
     Section realm = directory(name);
     log.line("reading the directory of realm '" + name + "'");
-    DirectoryListing listing = new DirectoryReader(realm, realms.password(name)).read();
+    DirectoryListing listing =
+        new DirectoryReader(realm, realms.password(name), new KnownServers(users)).read();
     log.line(
         "found " + listing.users().size() + " users and " + listing.groups().size() + " groups");
     listing.skipped().forEach(log::warn);

@@ -74,7 +74,8 @@ public final class RealmEditor {
               "a realm of type {type} already exists, and only one is allowed",
               type));
     }
-    requireAnswer(settings, Section.of(type, name));
+    List<String> defaulted = List.of("mode", "verify");
+    requireAnswer(settings, Section.of(type, name), defaulted);
     edit(
         Optional.empty(),
         config -> {
@@ -82,7 +83,7 @@ public final class RealmEditor {
             throw new Refused(
                 Message.of("access.realm-exists", "realm '{realm}' already exists", name));
           }
-          return config.with(set(Section.of(type, name), settings));
+          return config.with(set(Section.of(type, name), settings, defaulted));
         });
     keepPassword(settings, name);
   }
@@ -95,7 +96,7 @@ public final class RealmEditor {
    */
   public void update(
       String name, Settings settings, List<String> removed, Optional<String> digest) {
-    realms.realm(name).ifPresent(before -> requireAnswer(settings, before));
+    realms.realm(name).ifPresent(before -> requireAnswer(settings, before, removed));
     edit(
         digest,
         config -> {
@@ -106,7 +107,7 @@ public final class RealmEditor {
           for (String gone : removed) {
             section = section.without(gone);
           }
-          return config.with(set(section, settings));
+          return config.with(set(section, settings, removed));
         });
     if (removed.contains("password")) {
       forgetPassword(name);
@@ -140,17 +141,17 @@ public final class RealmEditor {
   }
 
   /** Runs outside the cluster lock, because a server may be slow. */
-  private void requireAnswer(Settings settings, Section before) {
+  private void requireAnswer(Settings settings, Section before, List<String> defaulted) {
     if (settings.checkConnection() && RealmFile.isDirectory(before.type())) {
       try {
-        servers.checkConnection(set(before, settings), settings.password());
+        servers.checkConnection(set(before, settings, defaulted), settings.password());
       } catch (IOException away) {
         throw Refused.parameter("check-connection", ErrorText.message(away));
       }
     }
   }
 
-  private static Section set(Section section, Settings settings) {
+  private static Section set(Section section, Settings settings, List<String> defaulted) {
     Section out = section;
     for (Map.Entry<String, String> one : settings.options().entrySet()) {
       String key = one.getKey();
@@ -176,7 +177,7 @@ public final class RealmEditor {
                 key.equals(RealmOptions.TFA) ? RealmOptions.tfaToStore(section, value) : value);
       }
     }
-    return RealmOptions.checked(out);
+    return RealmOptions.checked(RealmOptions.withTlsDefaults(out, defaulted));
   }
 
   private void edit(Optional<String> seen, UnaryOperator<SectionConfig> edit) {

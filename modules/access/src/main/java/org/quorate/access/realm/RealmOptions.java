@@ -1,5 +1,7 @@
 package org.quorate.access.realm;
 
+import org.quorate.model.config.Flag;
+import java.util.Locale;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -108,6 +110,33 @@ public final class RealmOptions {
               "a client certificate and its key must be set together"));
     }
     return realm;
+  }
+
+  /** The mode of a directory. It is unencrypted only if the section says so. */
+  public static String mode(Section realm) {
+    return realm
+        .get("mode")
+        .or(() -> realm.get("secure").map(secure -> Flag.isOff(secure) ? "ldap" : "ldaps"))
+        .orElse("ldap+starttls")
+        .toLowerCase(Locale.ROOT);
+  }
+
+  /**
+   * Writes the defaults of TLS into a directory's section, for nodes that have other defaults.
+   *
+   * @param keys the options that get their default if they are missing
+   */
+  static Section withTlsDefaults(Section realm, List<String> keys) {
+    Section out = realm;
+    if (RealmFile.isDirectory(realm.type())) {
+      if (keys.contains("mode") && realm.get("mode").or(() -> realm.get("secure")).isEmpty()) {
+        out = out.with("mode", mode(realm));
+      }
+      if (keys.contains("verify") && realm.get("verify").isEmpty()) {
+        out = out.with("verify", "1");
+      }
+    }
+    return out;
   }
 
   /** Whether a realm of this type has this setting. */

@@ -1,5 +1,6 @@
 package org.quorate.access.ldap;
 
+import org.quorate.linux.tls.UnverifiedTls;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayOutputStream;
@@ -10,11 +11,8 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -68,9 +66,9 @@ class DirectoryReferencesTest {
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
       Thread.ofVirtual().start(() -> serve(server, letters));
       String address = "ldap://127.0.0.1:" + server.getLocalPort();
-      DirectoryServer directory =
-          new DirectoryServer(List.of(address), false, false, Path.of("/none"), Optional.empty());
-      try (DirectoryConnection connection = new DirectoryConnection(directory, address)) {
+
+      try (DirectoryConnection connection =
+          new DirectoryConnection(address, false, UnverifiedTls.context(), false)) {
         assertThat(connection.find("dc=example,dc=org", "cn", "anna"))
             .isEqualTo(Collections.nCopies(entries, ANNA));
       }

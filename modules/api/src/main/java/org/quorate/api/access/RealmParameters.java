@@ -18,9 +18,12 @@ final class RealmParameters {
         .optional("server1", HOST, "Server address (AD and LDAP)")
         .optional("server2", HOST, "Fallback server address")
         .optional("port", Type.integer(1, 65_535), "Server port (default: 389 or 636)")
-        .optional("mode", Type.oneOf("ldap", "ldaps", "ldap+starttls"), "LDAP connection mode")
+        .optional(
+            "mode",
+            Type.oneOf("ldap", "ldaps", "ldap+starttls"),
+            "LDAP connection mode (default: ldap+starttls)")
         .optional("secure", Type.BOOLEAN, "Deprecated alias of mode=ldaps")
-        .optional("verify", Type.BOOLEAN, "Verify the server's TLS certificate")
+        .optional("verify", Type.BOOLEAN, "Verify the server's TLS certificate (default: 1)")
         .optional(
             "capath",
             Type.matching("/[!-~]{1,255}"),

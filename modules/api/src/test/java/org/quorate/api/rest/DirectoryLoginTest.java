@@ -1,5 +1,10 @@
 package org.quorate.api.rest;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.model.NodeName;
+import org.quorate.cluster.pki.ClusterKeys;
+import java.time.Instant;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -100,6 +105,11 @@ class DirectoryLoginTest {
     assertThat(added.waitFor()).as(said).isZero();
     plain = freePort();
     encrypted = freePort();
+    serve();
+  }
+
+  private void serve() throws IOException {
+    String file = directory.resolve("slapd.conf").toString();
     String listen = "ldap://127.0.0.1:" + plain + " ldaps://127.0.0.1:" + encrypted;
     slapd =
         new ProcessBuilder(SLAPD.toString(), "-d", "0", "-f", file, "-h", listen)
@@ -190,7 +200,7 @@ class DirectoryLoginTest {
 
   @Test
   void itsUsersAndGroupsAreCopied() throws IOException {
-    realm("sync_attributes", "email=mail", "sync-defaults-options", "scope=both");
+    realm("verify", "0", "sync_attributes", "email=mail", "sync-defaults-options", "scope=both");
     Path file = directory.resolve("pve/user.cfg");
     assertThat(sync("dry-run=1")).contains("adding user 'anna@corp'", "dry run", "TASK OK");
     assertThat(file).doesNotExist();
@@ -222,7 +232,7 @@ class DirectoryLoginTest {
 
   @Test
   void theDirectoryKnowsThePassword() throws IOException {
-    realm();
+    realm("verify", "0");
     assertThat(login("anna", "correct horse")).as("no user here yet").isEqualTo(401);
     assertThat(send("POST", "/users", "userid", "anna@corp")).isEqualTo(200);
     assertThat(login("anna", "correct horse")).as(node.failures.toString()).isEqualTo(200);
@@ -254,5 +264,64 @@ class DirectoryLoginTest {
         .isEqualTo(200);
     assertThat(login("anna", "correct horse")).as(node.failures.toString()).isEqualTo(200);
     assertThat(root.send("DELETE", ACCESS + "/domains/corp", null).status()).isEqualTo(500);
+  }
+
+  @Test
+  void aNewRealmEncryptsAndVerifies() throws IOException {
+    assertThat(
+            send(
+                "POST",
+                "/domains",
+                "realm",
+                "corp",
+                "type",
+                "ldap",
+                "server1",
+                "127.0.0.1",
+                "port",
+                "" + plain,
+                "base_dn",
+                BASE,
+                "bind_dn",
+                "cn=admin," + BASE,
+                "password",
+                "searching"))
+        .isEqualTo(200);
+    assertThat(directory.resolve("pve/domains.cfg"))
+        .content()
+        .contains("mode ldap+starttls", "verify 1");
+    assertThat(send("POST", "/users", "userid", "anna@corp")).isEqualTo(200);
+    assertThat(login("anna", "correct horse")).isEqualTo(401);
+    assertThat(sync("scope=users")).contains("TLS failed");
+    assertThat(send("PUT", "/domains/corp", "capath", directory + "/pve/pve-root-ca.pem"))
+        .isEqualTo(200);
+    assertThat(login("anna", "correct horse")).isEqualTo(200);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ldaps", "ldap+starttls", ""})
+  void anExistingRealmAcceptsOnlyTheServerThatItKnows(String mode) throws Exception {
+    realm();
+    Path file = directory.resolve("pve/domains.cfg");
+    String section =
+        "ldap: corp\n\tserver1 127.0.0.1\n\tport %d\n\tbase_dn %s\n\tbind_dn cn=admin,%2$s\n%s"
+            .formatted(
+                mode.equals("ldaps") ? encrypted : plain,
+                BASE,
+                mode.isEmpty() ? "" : "\tmode " + mode + "\n");
+    Files.writeString(file, section);
+    assertThat(send("POST", "/users", "userid", "anna@corp")).isEqualTo(200);
+    assertThat(login("anna", "correct horse")).as(node.failures.toString()).isEqualTo(200);
+
+    slapd.destroy();
+    slapd.waitFor();
+    new ClusterKeys(directory.resolve("pve"))
+        .replace(new NodeName("node1"), List.of(), Instant.now());
+    serve();
+    assertThat(login("anna", "correct horse")).isEqualTo(401);
+    assertThat(sync("scope=users")).contains("TLS failed", "capath");
+
+    Files.writeString(file, section + "\tcapath " + directory + "/pve/pve-root-ca.pem\n");
+    assertThat(login("anna", "correct horse")).as(node.failures.toString()).isEqualTo(200);
   }
 }
