@@ -78,6 +78,37 @@ public final class HealthMonitor {
 
     /** Adds the readings that {@link #of} will need. */
     default void prepare(SampleBatch batch, Membership membership) {}
+
+    /** How many of a check's {@link Sample#changes} a result must have seen to count as passed. */
+    default long changes(Monitored one) throws InterruptedException {
+      return 0;
+    }
+  }
+
+  /** For commands: no passed result outlives a change of the settings or of the check's inputs. */
+  private record OnDemand(List<Monitored> selected, long deadlineNs) implements MaxAge {
+    @Override
+    public Duration of(Monitored one, Membership membership) {
+      return ON_DEMAND;
+    }
+
+    @Override
+    public void prepare(SampleBatch batch, Membership membership) {
+      if (membership.quorate()) {
+        selected.stream()
+            .flatMap(one -> one.inputs().stream())
+            .distinct()
+            .forEach(inputs -> batch.refresh(inputs, membership, Duration.ZERO, true));
+      }
+    }
+
+    @Override
+    public long changes(Monitored one) throws InterruptedException {
+      if (one.inputs().isPresent()) {
+        one.inputs().get().await(deadlineNs);
+      }
+      return one.sample().changes();
+    }
   }
 
   /** Each check's interval, unless it can be skipped. */
@@ -125,6 +156,9 @@ public final class HealthMonitor {
   /** The last reading of {@link #maintenance}; null before the first. */
   private volatile @Nullable Object lastMaintenance;
 
+  /** The version of the settings at the last report; guarded by this object. */
+  private Optional<Long> lastSettings = Optional.empty();
+
   /** Replaced only when it differs, so that the samples compare it by identity. */
   private final AtomicReference<Membership> lastMembership =
       new AtomicReference<>(new Membership(false, List.of(), false));
@@ -167,8 +201,9 @@ public final class HealthMonitor {
   }
 
   /**
-   * For commands. A slow check contributes its previous result. One with findings is repeated soon
-   * even if it is costly: whoever has applied the remedy waits for the finding to go.
+   * For commands. A slow check contributes its previous result, unless that is an OK from before a
+   * change. One with findings is repeated soon even if it is costly: whoever has applied the remedy
+   * waits for the finding to go.
    */
   public HealthReport current() throws InterruptedException {
     return current(checks);
@@ -191,7 +226,7 @@ public final class HealthMonitor {
   private HealthReport current(List<Monitored> selected) throws InterruptedException {
     return report(
         selected,
-        (_, _) -> ON_DEMAND,
+        new OnDemand(selected, System.nanoTime() + FILE_READ.toNanos()),
         outcome -> !outcome.findings().isEmpty(),
         WAIT,
         FIRST_RESULT);
@@ -249,9 +284,39 @@ public final class HealthMonitor {
   }
 
   /** Equal readings are one instance, so they are compared once and not for each check. */
-  private static Callable<Optional<?>> interned(NamedCheck.Inputs inputs) {
+  private Callable<Optional<?>> interned(NamedCheck.Inputs inputs) {
     AtomicReference<Optional<?>> last = new AtomicReference<>(Optional.empty());
-    return () -> last.accumulateAndGet(inputs.call(), (old, now) -> now.equals(old) ? old : now);
+    return () -> {
+      Optional<?> now = inputs.call();
+      if (!now.equals(last.get())) {
+        last.set(now);
+        checks.stream()
+            .filter(one -> one.check().inputs().equals(Optional.of(inputs)))
+            .forEach(one -> one.sample().noteChange());
+      }
+      return last.get();
+    };
+  }
+
+  private synchronized void noteSettings(Optional<Long> now) {
+    if (!now.equals(lastSettings)) {
+      lastSettings = now;
+      checks.forEach(one -> one.sample().noteChange());
+    }
+  }
+
+  /** The last result, unless it is an OK from before one of that many changes. */
+  private static Optional<Sample.Reading<CheckOutcome>> result(
+      Monitored one, Membership membership, long changes) {
+    boolean outdated = one.sample().predates(changes);
+    return one.sample()
+        .valid(membership, HUNG)
+        .filter(reading ->
+            !outdated
+                || reading
+                    .value()
+                    .filter(outcome -> outcome.status() == HealthStatus.OK)
+                    .isEmpty());
   }
 
   /** Inputs that fail or are slow to read count as changed. */
@@ -307,6 +372,7 @@ public final class HealthMonitor {
     } catch (Refused unavailable) {
       return withoutClusterFs(selected);
     }
+    noteSettings(cluster.settingsVersion());
     SampleBatch.run(batch -> {
       batch.refresh(daemon, membership, Duration.ZERO, true);
       batch.refresh(maintenance, membership, Duration.ZERO, true);
@@ -321,7 +387,14 @@ public final class HealthMonitor {
         one -> membership.quorate() || one.check().name().equals(QUORUM);
     List<Monitored> runnable = selected.stream().filter(isRunnable).toList();
     long deadlineNs = System.nanoTime() + wait.toNanos();
+    Map<String, Long> changes = new HashMap<>();
     for (Monitored one : runnable) {
+      changes.put(one.check().name(), maxAge.changes(one));
+    }
+    Function<Monitored, Optional<Sample.Reading<CheckOutcome>>> result =
+        one -> result(one, membership, changes.getOrDefault(one.check().name(), 0L));
+    for (Monitored one : runnable) {
+      expireIfRejected(one, result);
       one.sample().refresh(membership, maxAge.of(one, membership), urgent);
     }
     long firstDeadlineNs = System.nanoTime() + waitForFirst.toNanos();
@@ -331,9 +404,10 @@ public final class HealthMonitor {
         one.sample().await(deadlineNs);
       }
       // The run that has just ended may have begun before the membership changed.
-      while (one.sample().valid(membership, HUNG).isEmpty()
+      while (result.apply(one).isEmpty()
           && one.sample().running().compareTo(waitForFirst) < 0
           && firstDeadlineNs - System.nanoTime() > 0) {
+        expireIfRejected(one, result);
         one.sample().refresh(membership, ON_DEMAND);
         one.sample().await(firstDeadlineNs);
       }
@@ -342,7 +416,7 @@ public final class HealthMonitor {
         selected.stream()
             .map(one ->
                 isRunnable.test(one)
-                    ? entry(one, membership)
+                    ? entry(one, membership, result.apply(one))
                     : unknown(one, Message.of("health.check.no-quorum", "this node has no quorum")))
             .toList());
   }
@@ -378,9 +452,16 @@ public final class HealthMonitor {
     }
   }
 
-  private HealthReport.Entry entry(Monitored one, Membership membership) {
-    return one.sample()
-        .valid(membership, HUNG)
+  private static void expireIfRejected(
+      Monitored one, Function<Monitored, Optional<Sample.Reading<CheckOutcome>>> result) {
+    if (one.sample().isIdle() && result.apply(one).isEmpty()) {
+      one.sample().expire();
+    }
+  }
+
+  private HealthReport.Entry entry(
+      Monitored one, Membership membership, Optional<Sample.Reading<CheckOutcome>> result) {
+    return result
         .map(reading ->
             new HealthReport.Entry(
                 one.check().name(),

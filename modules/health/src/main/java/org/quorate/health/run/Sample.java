@@ -65,6 +65,12 @@ public final class Sample<T> {
   /** Set by {@link #expire}, and reset when a reading begins. */
   private boolean expired;
 
+  /** Counts the calls of {@link #noteChange}. */
+  private long changes;
+
+  /** The value of {@link #changes} when the last finished reading began. */
+  private long changesSeen;
+
   public Sample(String name, Callable<T> read, LongSupplier nanos) {
     this.name = name;
     this.read = read;
@@ -97,7 +103,8 @@ public final class Sample<T> {
     if (runningSinceNs.isEmpty() && !recent) {
       expired = false;
       runningSinceNs = OptionalLong.of(now);
-      threads.execute(() -> run(context, now));
+      long seen = changes;
+      threads.execute(() -> run(context, now, seen));
     }
   }
 
@@ -106,7 +113,21 @@ public final class Sample<T> {
     expired = true;
   }
 
-  private void run(Object context, long beganNs) {
+  /** What it reads has changed. This starts no reading. */
+  synchronized void noteChange() {
+    changes++;
+  }
+
+  synchronized long changes() {
+    return changes;
+  }
+
+  /** Whether the last reading began before one of that many {@link #changes}. */
+  synchronized boolean predates(long count) {
+    return changesSeen < count;
+  }
+
+  private void run(Object context, long beganNs, long seen) {
     Thread.currentThread().setName(name);
     Optional<T> value = Optional.empty();
     Message error = Message.of("health.check.internal-error", "internal error");
@@ -122,11 +143,12 @@ public final class Sample<T> {
       LOG.error("{} failed", name, defect);
       error = Message.of("health.check.defect", "internal error, see 'journalctl -u quorate-api'");
     } finally {
-      finish(new Reading<>(context, beganNs, nanos.getAsLong() - beganNs, value, error));
+      finish(new Reading<>(context, beganNs, nanos.getAsLong() - beganNs, value, error), seen);
     }
   }
 
-  private synchronized void finish(Reading<T> reading) {
+  private synchronized void finish(Reading<T> reading, long seen) {
+    changesSeen = seen;
     costNs = last == null ? 0 : Math.min(last.tookNs(), reading.tookNs());
     last = reading;
     runningSinceNs = OptionalLong.empty();
@@ -158,6 +180,10 @@ public final class Sample<T> {
     return Optional.ofNullable(last)
         .filter(reading ->
             Objects.equals(reading.context(), context) && running().compareTo(patience) <= 0);
+  }
+
+  synchronized boolean isIdle() {
+    return runningSinceNs.isEmpty();
   }
 
   /** How long the current reading has run; zero if none runs. */

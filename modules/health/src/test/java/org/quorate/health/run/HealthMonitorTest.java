@@ -1,5 +1,8 @@
 package org.quorate.health.run;
 
+import org.quorate.health.HealthStatus;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -37,6 +40,12 @@ class HealthMonitorTest implements ClusterView {
   private volatile boolean peerOnline = true;
   private volatile boolean daemonRuns = true;
   private volatile boolean daemonIsPaused;
+  private volatile long settings;
+
+  @Override
+  public Optional<Long> settingsVersion() {
+    return Optional.of(settings);
+  }
 
   @Override
   public ClusterInfo info() {
@@ -350,5 +359,33 @@ class HealthMonitorTest implements ClusterView {
     untilSkipped(monitor);
     nanos.addAndGet(Duration.ofSeconds(30).toNanos());
     runsInNextRound(monitor::periodic);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aCommandGetsNoOkFromBeforeAChange(boolean ofAFile) throws Exception {
+    AtomicInteger published = new AtomicInteger();
+    NamedCheck check =
+        new NamedCheck(
+            "storages",
+            Duration.ofSeconds(5),
+            Optional.of(() -> Optional.of(published.get())),
+            () -> {
+              // Costly, so that it is not repeated for a minute.
+              nanos.addAndGet(Duration.ofSeconds(3).toNanos());
+              return CheckOutcome.ok(Message.verbatim("saw " + (settings + published.get())));
+            });
+    HealthMonitor monitor = new HealthMonitor(List.of(check), this, nanos::get);
+    await()
+        .until(() ->
+            monitor.current().status() == HealthStatus.OK
+                && nanos.get() > Duration.ofSeconds(5).toNanos());
+    if (ofAFile) {
+      settings = 1;
+    } else {
+      published.set(1);
+    }
+    assertThat(monitor.current().checks().getFirst().outcome().text()).isNotEqualTo("saw 0");
+    shows(monitor, "saw 1");
   }
 }
