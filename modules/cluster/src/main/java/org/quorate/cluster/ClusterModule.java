@@ -1,5 +1,6 @@
 package org.quorate.cluster;
 
+import org.quorate.cluster.clock.ClusterClock;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
@@ -90,6 +91,7 @@ public final class ClusterModule {
       ClusterFsClient clusterFs,
       Journal journal,
       InstantSource clock,
+      ClusterClock clusterClock,
       Transport transport,
       Consumer<String> errors) {
     this.self = self;
@@ -122,7 +124,7 @@ public final class ClusterModule {
             transport.ownTrust(),
             transport.trust(),
             journal,
-            clock,
+            clusterClock,
             CertificateAuthorityRenewer.LIMIT);
     clocks =
         new ClockMonitor(

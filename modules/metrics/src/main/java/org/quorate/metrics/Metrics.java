@@ -1,5 +1,6 @@
 package org.quorate.metrics;
 
+import java.util.function.BooleanSupplier;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -52,8 +53,8 @@ public record Metrics(
   }
 
   /** Starts writing the history and sending to the metric servers. */
-  public void schedule(Scheduler scheduler) {
-    store.schedule(scheduler);
+  public void schedule(Scheduler scheduler, BooleanSupplier clockAgrees) {
+    store.schedule(scheduler, clockAgrees);
     sender.schedule(scheduler);
   }
 }

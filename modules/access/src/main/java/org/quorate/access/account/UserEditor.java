@@ -68,6 +68,7 @@ public final class UserEditor {
       return grouped(out, id, groups, false);
     });
 
+    RemovedUsers.confirm(users, id);
     if (kept) {
       passwords.set(id.name(), password.orElse(null));
     }

@@ -320,6 +320,9 @@ public final class SecondFactors {
   /** The end of the user's lockout; 0 when the user is not locked out. */
   public synchronized long lockedUntil(UserId user) {
     Attempts seen = attempts.get(user.toString());
+    if (seen != null) {
+      seen.at = Math.min(seen.at, now()); // the clock was ahead
+    }
     long until = seen == null || seen.wrong < WRONG_MAX ? 0 : seen.at + LOCK_SECONDS;
     return until > now() ? until : 0;
   }

@@ -30,6 +30,11 @@ public record Totp(Secret secret, String algorithm, int digits, int period) {
   /** Allows for clock skew: the previous and the next code are also accepted. */
   private static final int WINDOW = 1;
 
+  /**
+   * A last use that is further in the future came from a wrong clock, and would block all codes.
+   */
+  private static final int SET_BACK_SECONDS = 3600;
+
   public Totp {
     if (!secret.reveal().matches("[A-Z2-7]{16,256}={0,6}")) {
       throw new InvalidInput(
@@ -93,7 +98,8 @@ public record Totp(Secret secret, String algorithm, int digits, int period) {
    */
   public OptionalLong step(String code, long now, long last) {
     long current = now / period;
-    for (long step = Math.max(current - WINDOW, last + 1); step <= current + WINDOW; step++) {
+    long unused = last > current + SET_BACK_SECONDS / period ? Long.MIN_VALUE : last + 1;
+    for (long step = Math.max(current - WINDOW, unused); step <= current + WINDOW; step++) {
       if (MessageDigest.isEqual(
           code(step).getBytes(StandardCharsets.US_ASCII), code.getBytes(StandardCharsets.UTF_8))) {
         return OptionalLong.of(step);

@@ -82,6 +82,6 @@ final class AcmeWiring {
             host,
             node.tasks(),
             failure -> notifier.post(RenewalMessages.failed(node.name(), failure)))
-        .schedule(node.scheduler());
+        .schedule(node.scheduler(), node.clusterClock()::agrees);
   }
 }

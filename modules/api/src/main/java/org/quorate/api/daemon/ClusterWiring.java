@@ -63,6 +63,7 @@ final class ClusterWiring {
             node.clusterFs(),
             node.journal(),
             node.clock(),
+            node.clusterClock(),
             new ClusterModule.Transport(
                 https::renew,
                 https::authority,

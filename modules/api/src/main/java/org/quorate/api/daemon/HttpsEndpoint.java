@@ -1,5 +1,6 @@
 package org.quorate.api.daemon;
 
+import org.quorate.cluster.clock.ClusterClock;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -72,11 +73,12 @@ final class HttpsEndpoint implements NodeForwarder, AutoCloseable {
   private volatile @Nullable RestServer server;
   private String lastTrouble = "";
 
-  HttpsEndpoint(ApiSettings settings, ClusterView cluster, Tree tree) throws IOException {
+  HttpsEndpoint(ApiSettings settings, ClusterView cluster, Tree tree, ClusterClock clock)
+      throws IOException {
     this.settings = settings;
     this.cluster = cluster;
     keys = new ClusterKeys(settings.etcPve());
-    ownKeys = new OwnKeys(keys, cluster, settings.node(), HostAddresses.now());
+    ownKeys = new OwnKeys(keys, cluster, settings.node(), HostAddresses.now(), clock);
     routes =
         new NodeRoutes(
             settings.node(),

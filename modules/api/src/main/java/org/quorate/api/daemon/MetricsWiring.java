@@ -93,7 +93,7 @@ final class MetricsWiring implements AutoCloseable {
   }
 
   void schedule() {
-    metrics.schedule(node.scheduler());
+    metrics.schedule(node.scheduler(), node.clusterClock()::agrees);
   }
 
   @Override

@@ -1,5 +1,7 @@
 package org.quorate.api.daemon;
 
+import org.quorate.cluster.clock.ClusterClock;
+import org.quorate.health.node.NodeReport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -62,10 +64,18 @@ record NodeContext(
         cluster,
         tree,
         locks::hold,
-        new HttpsEndpoint(settings, cluster, tree),
+        new HttpsEndpoint(settings, cluster, tree, clusterClock(clock, cluster)),
         tasks,
         new Scheduler(clock, tasks::isStartingSeveralGuests),
         Journal.ofNode(settings.state(), settings.run(), tasks::report));
+  }
+
+  ClusterClock clusterClock() {
+    return clusterClock(clock, cluster);
+  }
+
+  private static ClusterClock clusterClock(InstantSource clock, ClusterFsView cluster) {
+    return ClusterClock.of(clock, cluster, node -> NodeReport.publishedTime(cluster, node));
   }
 
   NodeName name() {

@@ -1,5 +1,6 @@
 package org.quorate.api.cluster;
 
+import org.quorate.cluster.clock.ClusterClock;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -90,7 +91,7 @@ class CertificateAuthorityMethodsTest {
         own,
         NodeReports.trust((node, request) -> nodes.getFirst().others.ask(node, request)),
         journal,
-        InstantSource.system(),
+        new ClusterClock(InstantSource.system(), List::of),
         limit);
   }
 

@@ -1,5 +1,6 @@
 package org.quorate.api.recovery;
 
+import org.quorate.cluster.clock.ClusterClock;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -69,7 +70,7 @@ final class CaRenewalScenario implements CrashScenario {
         () -> reloadTls(new ClusterKeys(etcPve)),
         node -> null,
         journal,
-        InstantSource.system(),
+        new ClusterClock(InstantSource.system(), List::of),
         CertificateAuthorityRenewer.LIMIT);
   }
 

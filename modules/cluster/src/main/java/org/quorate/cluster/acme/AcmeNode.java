@@ -1,5 +1,7 @@
 package org.quorate.cluster.acme;
 
+import org.quorate.cluster.pki.CertificateNames;
+import java.security.cert.CertificateParsingException;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.LinkedHashSet;
@@ -147,5 +149,23 @@ public record AcmeNode(Tree tree, NodeName name) {
       // The health check of the certificates reports it.
     }
     return List.copyOf(notices);
+  }
+
+  /** The configured domains for which the managed certificate is not valid. */
+  public List<String> missingDomains() throws IOException {
+    Optional<ManagedCertificate> managed = managed();
+    try {
+      if (managed.isEmpty()) {
+        return List.of();
+      }
+      Set<String> names = CertificateNames.of(managed.get().certificate());
+      return options().names().stream()
+          .filter(domain -> names.stream().noneMatch(domain::equalsIgnoreCase))
+          .toList();
+    } catch (CertificateParsingException damaged) {
+      throw new IOException("cannot read the names in /etc/pve/" + certificatePath(), damaged);
+    } catch (InvalidInput invalid) {
+      return List.of(); // plan() reports invalid options
+    }
   }
 }

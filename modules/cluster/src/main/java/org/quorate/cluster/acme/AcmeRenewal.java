@@ -1,5 +1,6 @@
 package org.quorate.cluster.acme;
 
+import java.util.function.BooleanSupplier;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -69,9 +70,17 @@ public final class AcmeRenewal {
     this.failures = failures;
   }
 
-  public void schedule(Scheduler scheduler) {
+  /**
+   * @param clockAgrees whether this node's clock may decide that a certificate is due
+   */
+  public void schedule(Scheduler scheduler, BooleanSupplier clockAgrees) {
     certificates.onChange(
-        scheduler.paced("acme-renewal", RETRY_INTERVAL, RETRY_INTERVAL, this::run)::wake);
+        scheduler.paced(
+                "acme-renewal",
+                RETRY_INTERVAL,
+                RETRY_INTERVAL,
+                () -> clockAgrees.getAsBoolean() ? run() : RETRY_INTERVAL)
+            ::wake);
   }
 
   /** Returns the delay before the next run. */

@@ -21,6 +21,9 @@ public record JoinTokens(List<Token> tokens) {
    */
   public static final Duration LIFE = Duration.ofHours(3);
 
+  /** How far the clock of the node that created a token may be ahead. */
+  private static final Duration SKEW = Duration.ofMinutes(5);
+
   private static final Pattern LINE = Pattern.compile("([0-9a-f]{64}) ([0-9]{1,12})");
 
   /**
@@ -77,9 +80,12 @@ public record JoinTokens(List<Token> tokens) {
     return new JoinTokens(more);
   }
 
-  /** Those that have not expired. */
+  /** Those that have not expired, and were not created by a clock that was ahead. */
   public List<Token> living(Instant now) {
-    return tokens.stream().filter(token -> token.endsAtSecond() > now.getEpochSecond()).toList();
+    return tokens.stream()
+        .filter(token -> token.endsAtSecond() > now.getEpochSecond())
+        .filter(token -> token.endsAtSecond() <= now.plus(LIFE).plus(SKEW).getEpochSecond())
+        .toList();
   }
 
   /** The text for the file. */

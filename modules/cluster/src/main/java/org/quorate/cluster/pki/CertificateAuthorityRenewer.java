@@ -1,9 +1,10 @@
 package org.quorate.cluster.pki;
 
+import org.quorate.cluster.clock.ClusterClock;
+import java.time.Instant;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -62,7 +63,7 @@ public final class CertificateAuthorityRenewer {
   private final Supplier<Optional<TrustReport>> own;
   private final NodeQuery others;
   private final Journal journal;
-  private final InstantSource clock;
+  private final ClusterClock clock;
   private final Duration limit;
 
   /**
@@ -76,7 +77,7 @@ public final class CertificateAuthorityRenewer {
       Supplier<Optional<TrustReport>> own,
       NodeQuery others,
       Journal journal,
-      InstantSource clock,
+      ClusterClock clock,
       Duration limit) {
     this.etcPve = etcPve;
     this.state = state;
@@ -109,7 +110,23 @@ public final class CertificateAuthorityRenewer {
   }
 
   private boolean isNeeded() throws IOException {
-    return keys.isCaRenewalDue(clock.instant()) || keys.authorities().isChanging();
+    return isDue() || keys.authorities().isChanging();
+  }
+
+  /** A single node cannot tell a CA from the future from its own clock being behind. */
+  private boolean isDue() throws IOException {
+    Instant now = clock.agreed().orElse(null);
+    return now != null
+        && (keys.isCaRenewalDue(now)
+            || (keys.isCaNotValidYet(now) && state.now().nodes().size() > 1));
+  }
+
+  private Instant agreedTime() throws IOException {
+    return clock
+        .agreed()
+        .orElseThrow(() ->
+            new IOException(
+                "cannot create a CA, because the nodes do not agree on the time: synchronize their clocks, and check that quorate-api runs on all of them"));
   }
 
   /** Finishes a renewal in progress, and renews a CA that expires soon. */
@@ -195,10 +212,9 @@ public final class CertificateAuthorityRenewer {
     Map<NodeName, Optional<TrustReport>> reports = reports();
     try (ClusterLock lock = ClusterLock.take(etcPve, LOCK)) {
       Decision decision =
-          CertificateAuthorityRenewal.decide(
-              asked || keys.isCaRenewalDue(clock.instant()), keys.authorities(), reports);
+          CertificateAuthorityRenewal.decide(asked || isDue(), keys.authorities(), reports);
       switch (decision.step()) {
-        case ANNOUNCE -> keys.announceCa(clock.instant());
+        case ANNOUNCE -> keys.announceCa(agreedTime());
         case SWITCH -> keys.switchCa();
         case RETIRE -> keys.retireCa();
         case WAIT, DONE -> {}

@@ -1,5 +1,6 @@
 package org.quorate.cluster.pki;
 
+import org.quorate.cluster.clock.ClusterClock;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
@@ -73,13 +74,21 @@ public final class ClusterKeys {
 
   /**
    * Creates missing keys, and renews the node's certificate if it is from another CA, lacks one of
-   * its addresses, or expires soon.
+   * its addresses, expires soon, or is not valid yet.
    *
    * @return the written files, for the log; empty if nothing was missing
    * @throws IOException if /etc/pve cannot be written: no quorum, or not mounted
    */
   public List<Path> ensure(NodeName node, Collection<String> addresses, Instant now)
       throws IOException {
+    return ensure(node, addresses, new ClusterClock(() -> now, List::of));
+  }
+
+  /** As above, but a certificate's dates count only if the nodes agree on the time. */
+  List<Path> ensure(NodeName node, Collection<String> addresses, ClusterClock clock)
+      throws IOException {
+    Optional<Instant> agreed = clock.agreed();
+    Instant now = agreed.orElseGet(clock::own);
     List<Path> written = new ArrayList<>();
     Files.createDirectories(etcPve.resolve("priv"));
     Files.createDirectories(nodeDirectory(node));
@@ -93,7 +102,7 @@ public final class ClusterKeys {
         keys -> writeTicketKeys(keys, written));
     createIfMissing(
         () -> Files.exists(csrfKey()), KeyPairs.NODE_BITS, keys -> writeCsrfKey(keys, written));
-    if (!isGood(node, addresses, now)) {
+    if (!isGood(node, addresses, agreed)) {
       issue(node, addresses, now, written);
     }
     return written;
@@ -170,6 +179,12 @@ public final class ClusterKeys {
         && CertificateAuthorityRenewal.isDue(present.getNotAfter().toInstant(), now);
   }
 
+  /** Whether the cluster generated its CA by a clock that was ahead. */
+  boolean isCaNotValidYet(Instant now) throws IOException {
+    X509Certificate present = authority.signing();
+    return CertificateAuthority.isMade(present) && present.getNotBefore().toInstant().isAfter(now);
+  }
+
   /** The state of a CA renewal. */
   public CertificateAuthorityRenewal.Authorities authorities() throws IOException {
     return authority.state();
@@ -227,7 +242,7 @@ public final class ClusterKeys {
     SharedFile.secret(csrfKey(), Pem.write(keys.getPrivate()), written);
   }
 
-  private boolean isGood(NodeName node, Collection<String> addresses, Instant now)
+  private boolean isGood(NodeName node, Collection<String> addresses, Optional<Instant> now)
       throws IOException {
     if (!Files.exists(certificate(node)) || !Files.exists(key(node))) {
       return false;
@@ -235,11 +250,16 @@ public final class ClusterKeys {
     try {
       X509Certificate certificate = readCertificate(node);
       certificate.verify(readCaCertificate().getPublicKey());
-      return certificate.getNotAfter().toInstant().isAfter(now.plus(RENEW_BEFORE))
+      return now.map(time -> isCurrent(certificate, time)).orElse(true)
           && CertificateNames.of(certificate).containsAll(addresses);
     } catch (GeneralSecurityException | InvalidInput foreign) {
       return false;
     }
+  }
+
+  private static boolean isCurrent(X509Certificate certificate, Instant now) {
+    return !certificate.getNotBefore().toInstant().isAfter(now)
+        && certificate.getNotAfter().toInstant().isAfter(now.plus(RENEW_BEFORE));
   }
 
   private void issue(NodeName node, Collection<String> addresses, Instant now, List<Path> written)

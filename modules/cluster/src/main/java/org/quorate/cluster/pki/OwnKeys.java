@@ -1,8 +1,8 @@
 package org.quorate.cluster.pki;
 
+import org.quorate.cluster.clock.ClusterClock;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.List;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterView;
@@ -18,6 +18,7 @@ public final class OwnKeys {
   private final ClusterKeys keys;
   private final ClusterView cluster;
   private final NodeName node;
+  private final ClusterClock clock;
 
   /** Replaced when a certificate is requested: an address that comes and goes must not renew it. */
   private List<String> addresses;
@@ -25,7 +26,13 @@ public final class OwnKeys {
   /**
    * @param addresses the addresses for which the certificate is valid
    */
-  public OwnKeys(ClusterKeys keys, ClusterView cluster, NodeName node, List<String> addresses) {
+  public OwnKeys(
+      ClusterKeys keys,
+      ClusterView cluster,
+      NodeName node,
+      List<String> addresses,
+      ClusterClock clock) {
+    this.clock = clock;
     this.keys = keys;
     this.cluster = cluster;
     this.node = node;
@@ -49,7 +56,7 @@ public final class OwnKeys {
    * @throws IOException if /etc/pve cannot be written
    */
   public synchronized void ensure() throws IOException {
-    log(keys.ensure(node, addresses, Instant.now()));
+    log(keys.ensure(node, addresses, clock));
   }
 
   /**
@@ -58,7 +65,7 @@ public final class OwnKeys {
    * @return the written files
    */
   public synchronized List<Path> replaceCertificate() throws IOException {
-    List<Path> written = keys.replace(node, addresses, Instant.now());
+    List<Path> written = keys.replace(node, addresses, clock.agreed().orElseGet(clock::own));
     log(written);
     return written;
   }

@@ -78,4 +78,10 @@ class JoinInformationTest {
     assertThat(read.find("two", NOON)).isEmpty();
     assertThat(read.text()).doesNotContain("one");
   }
+
+  @Test
+  void aTokenFromAClockThatWasAheadDoesNotOutliveItsThreeHours() {
+    JoinTokens tokens = JoinTokens.parse("").with("one", NOON.plus(Duration.ofDays(365)));
+    assertThat(tokens.find("one", NOON.plus(Duration.ofDays(1)))).isEmpty();
+  }
 }

@@ -1,5 +1,9 @@
 package org.quorate.cluster.pki;
 
+import java.util.Optional;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.quorate.cluster.clock.ClusterClock;
+import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -159,5 +163,46 @@ class ClusterKeysTest {
     String pem = "-----BEGIN CERTIFICATE-----\n" + text + "\n-----END CERTIFICATE-----\n";
     assertThatThrownBy(() -> Pem.certificate(pem, "file")).isInstanceOf(InvalidInput.class);
     assertThatThrownBy(() -> Pem.privateKey(pem, "file")).isInstanceOf(InvalidInput.class);
+  }
+
+  @Test
+  void aCertificateThatIsNotValidYetIsReplaced() throws IOException {
+    ClusterKeys keys = QuickKeys.in(directory);
+    Instant now = Instant.now();
+    keys.ensure(NODE, ADDRESSES, now);
+    keys.ensure(NODE, ADDRESSES, now.plus(Duration.ofDays(3 * 365)));
+    assertThat(keys.ensure(NODE, ADDRESSES, now)).contains(keys.certificate(NODE));
+    assertThat(keys.readCertificate(NODE).getNotBefore().toInstant()).isBefore(now);
+  }
+
+  /**
+   * The clocks' offsets in years, this node's first; "?" stands for a node that has published none.
+   */
+  @ParameterizedTest
+  @CsvSource({
+    "3 0 0,false",
+    "-3 0 0,false",
+    "3 0,false",
+    "3 ? ?,false",
+    "3 3 0,true",
+    "3 3 ?,true",
+    "3,true"
+  })
+  void onlyTheTimeOfTheMajorityRenews(String years, boolean renews) throws IOException {
+    ClusterKeys keys = QuickKeys.in(directory);
+    Instant now = Instant.now();
+    keys.ensure(NODE, ADDRESSES, now);
+    List<Optional<Instant>> times =
+        Stream.of(years.split(" "))
+            .map(word ->
+                Optional.of(word)
+                    .filter(one -> !one.equals("?"))
+                    .map(one -> now.plus(Duration.ofDays(365 * Long.parseLong(one)))))
+            .toList();
+    ClusterClock clock =
+        new ClusterClock(times.getFirst()::orElseThrow, () -> times.subList(1, times.size()));
+    assertThat(keys.ensure(NODE, ADDRESSES, clock).contains(keys.certificate(NODE)))
+        .isEqualTo(renews);
+    assertThat(clock.agrees()).isEqualTo(renews);
   }
 }

@@ -1,5 +1,8 @@
 package org.quorate.health.checks;
 
+import java.util.List;
+import org.quorate.health.Words;
+import java.util.stream.Stream;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,7 +20,7 @@ import org.quorate.model.io.ErrorText;
 final class AcmeFindings {
   private AcmeFindings() {}
 
-  static Optional<Finding> of(AcmeNode node, Instant now) throws IOException {
+  static List<Finding> of(AcmeNode node, Instant now) throws IOException {
     AcmeStatus status = node.status(now);
     Optional<Finding> found =
         switch (status.state()) {
@@ -27,7 +30,27 @@ final class AcmeFindings {
           case MANAGED ->
               status.failures() > 0 ? Optional.of(failed(node.name(), status)) : settings(node);
         };
-    return found.map(finding -> finding.about(Finding.NODE, node.name()));
+    return Stream.concat(found.stream(), incomplete(node).stream())
+        .map(finding -> finding.about(Finding.NODE, node.name()))
+        .toList();
+  }
+
+  /** The delay leaves time for the order that usually follows. */
+  private static Optional<Finding> incomplete(AcmeNode node) throws IOException {
+    return Optional.of(node.missingDomains())
+        .filter(missing -> !missing.isEmpty())
+        .map(missing ->
+            Finding.warning(
+                    "certificates/" + node.name() + ":acme-domains",
+                    Message.of(
+                        "finding.certificates.acme-domains",
+                        "the certificate of node {node} lacks its ACME domains {domains}",
+                        node.name(),
+                        Words.listed(missing)),
+                    Message.of(
+                        "remedy.certificates.acme-domains",
+                        "Run 'pvenode acme cert order --force' on that node."))
+                .notifiedAfter(Duration.ofHours(1)));
   }
 
   private static Optional<Finding> settings(AcmeNode node) throws IOException {

@@ -189,7 +189,7 @@ public record HostChecks(ClusterFacts cluster, Supplier<SortedMap<NodeName, Cloc
       NodeCertificates files = new NodeCertificates(keys, node);
       files.customFault().ifPresent(cause -> findings.add(unusable(node, cause)));
       AcmeNode acme = new AcmeNode(cluster.ha().tree(), node);
-      AcmeFindings.of(acme, cluster.clock().instant()).ifPresent(findings::add);
+      findings.addAll(AcmeFindings.of(acme, cluster.clock().instant()));
       Optional<ManagedCertificate> managed = acme.managed();
       List<CertificateRow> certificates = files.all();
       for (CertificateRow certificate : certificates) {
@@ -205,8 +205,9 @@ public record HostChecks(ClusterFacts cluster, Supplier<SortedMap<NodeName, Cloc
           limit = Collections.min(List.of(limit, managed.get().schedule().window().dividedBy(2)));
         }
         // The CA's certificate is listed for every node.
-        if (fingerprints.add(certificate.fingerprint()) && left.compareTo(limit) < 0) {
-          findings.add(expiry(node, file, left, renewed));
+        boolean early = certificate.notbefore() > cluster.clock().instant().getEpochSecond();
+        if (fingerprints.add(certificate.fingerprint()) && (early || left.compareTo(limit) < 0)) {
+          findings.add(expiry(node, file, left, early, renewed));
         }
       }
       if (certificates.size() > 1) {
@@ -237,12 +238,16 @@ public record HostChecks(ClusterFacts cluster, Supplier<SortedMap<NodeName, Cloc
         .about(Finding.NODE, node);
   }
 
-  private static Finding expiry(NodeName node, String file, Duration left, boolean acme) {
-    HealthStatus status = left.isNegative() ? HealthStatus.CRITICAL : HealthStatus.WARNING;
+  private static Finding expiry(
+      NodeName node, String file, Duration left, boolean early, boolean acme) {
+    HealthStatus status = early || left.isNegative() ? HealthStatus.CRITICAL : HealthStatus.WARNING;
     Message when =
         left.isNegative()
             ? Message.of("health.certificates.expired", "has expired")
             : Message.of("health.certificates.expires", "expires in {time}", Words.period(left));
+    if (early) {
+      when = Message.of("health.certificates.not-valid-yet", "is not valid yet");
+    }
     if (file.contains("root-ca")) {
       return Finding.of(
           status,

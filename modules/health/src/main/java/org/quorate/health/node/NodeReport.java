@@ -1,5 +1,8 @@
 package org.quorate.health.node;
 
+import java.time.Instant;
+import org.quorate.model.NodeName;
+import org.quorate.clusterfs.client.ClusterView;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -115,5 +118,13 @@ public record NodeReport(
         drift,
         refusal,
         interfaces);
+  }
+
+  /** The time of a node's last report, by its own clock. */
+  public static Optional<Instant> publishedTime(ClusterView cluster, NodeName node) {
+    return cluster
+        .current(node, KEY)
+        .flatMap(value -> CompressedJson.read(value, NodeReport.class))
+        .map(report -> Instant.ofEpochMilli(report.timeMs()));
   }
 }

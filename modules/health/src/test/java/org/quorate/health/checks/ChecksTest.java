@@ -1,5 +1,7 @@
 package org.quorate.health.checks;
 
+import java.nio.file.Files;
+import org.quorate.cluster.pki.Fingerprint;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
@@ -654,6 +656,34 @@ class ChecksTest {
         .allMatch(finding -> finding.status() == CRITICAL)
         .extracting(Finding::id)
         .containsOnlyOnce("certificates/authority");
+  }
+
+  @Test
+  void aCertificateIsNotValidYet() throws Throwable {
+    certificates(cluster.now, 1, 2, 3);
+    comesAndGoes(
+        "certificates/node2:pve-ssl.pem",
+        CRITICAL,
+        "is not valid yet",
+        () -> certificates(cluster.now.plus(Duration.ofDays(3 * 365)), 2),
+        () -> certificates(cluster.now, 2));
+  }
+
+  @Test
+  void anAcmeCertificateLacksANewDomain() throws Exception {
+    certificates(cluster.now, 1, 2, 3);
+    ClusterKeys keys = new ClusterKeys(cluster.tree.root());
+    cluster.write("nodes/node2/pveproxy-ssl.key", Files.readString(keys.key(name(2))));
+    cluster.write(
+        "nodes/node2/pveproxy-ssl.pem",
+        "# Renewed by Quorate: ACME account default, fingerprint %s\n%s"
+            .formatted(
+                Fingerprint.of(keys.readCertificate(name(2))).value(),
+                Files.readString(keys.certificate(name(2)))));
+    cluster.write("nodes/node2/config", "acmedomain0: localhost\nacmedomain1: new.example.org\n");
+    assertThat(outcome("certificates").findings())
+        .extracting(found -> found.title().text())
+        .contains("the certificate of node node2 lacks its ACME domains new.example.org");
   }
 
   private void fill(int node, int percent) {

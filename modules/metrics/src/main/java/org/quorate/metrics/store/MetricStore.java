@@ -1,5 +1,6 @@
 package org.quorate.metrics.store;
 
+import java.util.function.BooleanSupplier;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -81,15 +82,19 @@ public final class MetricStore implements AutoCloseable {
 
   /**
    * Periodically writes the samples to disk and removes old files; {@link #close} writes the rest.
+   *
+   * @param clockAgrees whether this node's clock may decide that a file is old
    */
-  public void schedule(Scheduler scheduler) {
+  public void schedule(Scheduler scheduler, BooleanSupplier clockAgrees) {
     scheduler.after(
         "metric-store",
         PERIOD,
         PERIOD,
         () -> {
           all.values().forEach(series -> write(series::write));
-          clean();
+          if (clockAgrees.getAsBoolean()) {
+            clean();
+          }
         });
   }
 
@@ -195,7 +200,7 @@ public final class MetricStore implements AutoCloseable {
     }
   }
 
-  /** Removes the files of deleted guests, and of objects without samples for a year. */
+  /** Removes the files of deleted guests, and of storages without samples for a year. */
   void removeOld() throws IOException {
     Set<String> guests =
         living.guests().stream().map(MetricStore::guestFile).collect(Collectors.toSet());
@@ -205,7 +210,7 @@ public final class MetricStore implements AutoCloseable {
         Duration silent =
             Duration.between(Files.getLastModifiedTime(file).toInstant(), clock.instant());
         boolean gone = name.startsWith(GUEST) && !guests.contains(name);
-        if (silent.compareTo(gone ? KEPT_GONE : KEPT_SILENT) > 0) {
+        if (!guests.contains(name) && silent.compareTo(gone ? KEPT_GONE : KEPT_SILENT) > 0) {
           all.remove(name);
           types.remove(name);
           Files.deleteIfExists(file);

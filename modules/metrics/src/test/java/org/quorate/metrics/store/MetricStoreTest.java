@@ -133,7 +133,7 @@ class MetricStoreTest {
   }
 
   @Test
-  void filesOfGoneGuestsAndOfSilentOnesAreRemoved() throws IOException {
+  void onlyTheFilesOfGoneGuestsAreRemovedWhateverTheClockSays() throws IOException {
     now.set(Instant.now().getEpochSecond());
     Path files = directory.resolve("rrd");
     MetricStore.ExistingGuests living = () -> Set.of(new VmId(101));
@@ -149,7 +149,7 @@ class MetricStoreTest {
       assertThat(files.resolve("qemu-101")).exists();
       now.addAndGet(366 * 86_400);
       history.removeOld();
-      assertThat(files).isEmptyDirectory();
+      assertThat(files.resolve("qemu-101")).exists();
     }
   }
 

@@ -84,7 +84,12 @@ public record Delivery(
     return new Delivery(notification, delivered, reasons, attempts, sender, false, nowMs);
   }
 
+  /** The attempts prove that time has passed: the clock of either node may be wrong. */
   boolean hasExpired(long nowMs) {
+    return isOld(nowMs) && attempts >= LIFETIME.dividedBy(LAST_RETRY);
+  }
+
+  boolean isOld(long nowMs) {
     return nowMs - notification.time() * 1000 > LIFETIME.toMillis();
   }
 }

@@ -224,7 +224,7 @@ public final class NotificationQueue implements Notifier {
     Set<String> behind = awaiting(store, predecessors);
     List<Section> ready = targets.stream().filter(target -> !behind.contains(target.id())).toList();
     if (queued.attempts() > 0
-        && (ready.isEmpty() || !queued.hasExpired(clock.millis()))
+        && (ready.isEmpty() || !queued.isOld(clock.millis()))
         && !targets.isEmpty()
         && ready.stream().allMatch(target -> failing.containsKey(target.id()))) {
       // It stays due, so that it is tried while a message that the target keeps refusing waits.

@@ -209,6 +209,10 @@ class NotificationQueueTest implements NotificationQueue.Membership {
     after(3);
     assertThat(queues.getFirst().pending()).hasSize(1);
     after(86_400);
+    assertThat(queues.getFirst().pending()).as("a step of the clock drops nothing").hasSize(1);
+    for (int pause = 0; pause < 288 && !queues.getFirst().pending().isEmpty(); pause++) {
+      after(300);
+    }
     assertThat(queues.getFirst().pending()).isEmpty();
     assertThat(clusterLog.getLast()).contains("could not be sent to a within a day");
   }
