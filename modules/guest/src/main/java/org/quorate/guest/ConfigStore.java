@@ -35,6 +35,7 @@ import org.quorate.tree.Mount;
 import org.quorate.tree.ReplicatedFiles;
 import org.quorate.tree.batch.ReplicatedWrite;
 import org.quorate.tree.remote.ReplicaIndex;
+import org.quorate.tree.identity.GuestIdentities;
 
 /**
  * The configuration files of one type of guest, {@code nodes/NODE/TYPE/ID.conf}. The directory a
@@ -59,6 +60,7 @@ public class ConfigStore<C extends GuestConfig> {
   private final GuestType type;
   private final Function<byte[], C> parser;
   private final ReplicaCatalogs catalogs;
+  private final GuestIdentities identities;
 
   /** Set once, by {@link #deferWritesOf}. */
   private volatile Optional<HeldGuests> holds = Optional.empty();
@@ -87,6 +89,7 @@ public class ConfigStore<C extends GuestConfig> {
     this.type = type;
     this.parser = parser;
     this.catalogs = catalogs;
+    this.identities = new GuestIdentities(nodes.resolveSibling(""));
   }
 
   /** Parses the text of a configuration of this type. */
@@ -112,6 +115,11 @@ public class ConfigStore<C extends GuestConfig> {
   /** The identities of replicated guests, which follow every change made here. */
   public ReplicaCatalogs catalogs() {
     return catalogs;
+  }
+
+  /** The identities of all guests, which follow every change made here. */
+  public GuestIdentities identities() {
+    return identities;
   }
 
   /** The guest's configuration when it is this node's, else empty. */
@@ -211,6 +219,7 @@ public class ConfigStore<C extends GuestConfig> {
       Files.write(file, config.bytes(), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
       LockOwners.clear(vmid);
       config.get("lock").ifPresent(lock -> LockOwners.set(vmid, lock));
+      identities.created(vmid);
       catalogs.retire(vmid); // of a guest whose file was removed by hand
       rules(vmid).removeLastValid();
     } catch (FileSystemException refused) {
@@ -236,7 +245,12 @@ public class ConfigStore<C extends GuestConfig> {
     Path file = file(node, vmid);
     try {
       config.get("lock").ifPresent(lock -> LockOwners.set(vmid, lock));
-      catalogs.replacing(vmid, config.text(), () -> ReplicatedWrite.replace(file, config.bytes()));
+      String text = config.text();
+      identities.change(
+          vmid,
+          text,
+          () ->
+              catalogs.replacing(vmid, text, () -> ReplicatedWrite.replace(file, config.bytes())));
       if (config.get("lock").isEmpty()) {
         LockOwners.clear(vmid);
       }
@@ -295,8 +309,7 @@ public class ConfigStore<C extends GuestConfig> {
       catalogs.exclusively(() -> {
         if (Files.exists(file(node, vmid))) {
           catalogs.retire(vmid);
-        }
-        if (Files.deleteIfExists(file(node, vmid))) {
+          identities.remove(vmid, () -> Files.deleteIfExists(file(node, vmid)));
           new ChangeTracking(root()).retire(vmid);
         }
         LockOwners.clear(vmid);

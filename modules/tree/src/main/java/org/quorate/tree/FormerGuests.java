@@ -128,6 +128,11 @@ public record FormerGuests(List<Period> periods) {
     return guestAt(time) != PRESENT;
   }
 
+  /** Grows with each recorded end of a guest. */
+  public int count() {
+    return Math.max(PRESENT, periods.stream().mapToInt(Period::guest).max().orElse(PRESENT));
+  }
+
   /** The end of the last former guest; 0 if there was none. */
   public long lastEnd() {
     return periods.stream().filter(one -> one.guest() > 0).mapToLong(Period::until).max().orElse(0);

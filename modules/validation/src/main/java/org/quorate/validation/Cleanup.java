@@ -18,6 +18,7 @@ import org.quorate.validation.check.ClusterCalls;
 import org.quorate.validation.check.TestVm;
 import org.quorate.validation.check.VmChecks;
 import org.quorate.validation.probe.ProbeRequest;
+import org.quorate.tree.identity.GuestIdentities;
 
 /** Removes what a run has left. Each step can be repeated, by any node. */
 record Cleanup(Tree tree, ClusterCalls calls) {
@@ -49,7 +50,8 @@ record Cleanup(Tree tree, ClusterCalls calls) {
       }
     }
     if (failures.isEmpty() && calls.locate(vmid).isEmpty()) {
-      for (String path : List.of(FormerGuests.path(vmid), RunRecord.path(vmid))) {
+      for (String path :
+          List.of(FormerGuests.path(vmid), GuestIdentities.path(vmid), RunRecord.path(vmid))) {
         if (tree.exists(path)) {
           tree.remove(path);
         }

@@ -31,6 +31,7 @@ import org.quorate.tree.GuestEntries;
 import org.quorate.tree.Tree;
 import org.quorate.vm.clone.Clones;
 import org.quorate.vm.edit.DestroyedGuests;
+import org.quorate.tree.identity.GuestIdentities;
 
 /**
  * Tells the modules {@code access}, {@code storage} and {@code guest} of a new or destroyed guest.
@@ -55,6 +56,10 @@ public record GuestRegistrations(Tree tree, FileLock lock) {
 
   public GuestPools pools() {
     return new GuestPools(tree, lock);
+  }
+
+  public GuestIdentities identities() {
+    return new GuestIdentities(tree.root());
   }
 
   PreallocatedDisks preallocatedDisks() {
@@ -140,12 +145,8 @@ public record GuestRegistrations(Tree tree, FileLock lock) {
         new PoolPlacement(
             vmid, Optional.ofNullable(details.get(POOL)), details.containsKey(NEW), claim);
     if (details.containsKey(RESTORED)) {
-      FormerGuests before = FormerGuests.read(tree, vmid);
-      FormerGuests after =
-          before.restored(Long.parseLong(details.get(RESTORED)), !placement.isNew(), now());
-      if (!after.equals(before)) {
-        after.write(tree, vmid);
-      }
+      long made = Long.parseLong(details.get(RESTORED));
+      identities().changeFormer(vmid, former -> former.restored(made, !placement.isNew(), now()));
     }
     if (details.containsKey(ARRIVES)) {
       recognize(
@@ -165,11 +166,8 @@ public record GuestRegistrations(Tree tree, FileLock lock) {
   }
 
   private void recognize(VmId vmid, Optional<String> replaced) throws IOException {
-    FormerGuests before = FormerGuests.read(tree, vmid);
-    FormerGuests after = before.arrived(mark(vmid), replaced, now());
-    if (!after.equals(before)) {
-      after.write(tree, vmid);
-    }
+    String mark = mark(vmid);
+    identities().changeFormer(vmid, former -> former.arrived(mark, replaced, now()));
   }
 
   private String mark(VmId vmid) throws IOException {
@@ -201,7 +199,9 @@ public record GuestRegistrations(Tree tree, FileLock lock) {
     guest.removeFrom(RecoveryTargets.FILE, RecoveryTargets::withoutGuest);
     DestroyedGuests.forget(guest, purge);
     try {
-      FormerGuests.read(tree, vmid).ended(created(vmid), now(), mark(vmid)).write(tree, vmid);
+      long created = created(vmid);
+      String mark = mark(vmid);
+      identities().changeFormer(vmid, former -> former.ended(created, now(), mark));
     } catch (IOException | Refused failed) {
       log.warn(
           "the next guest with this ID will count the backups of %s as its own: %s"

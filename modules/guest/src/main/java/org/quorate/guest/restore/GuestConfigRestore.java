@@ -112,7 +112,11 @@ public final class GuestConfigRestore<C extends GuestConfig> {
         // Not as a new guest, which would make its replicas obsolete. /etc/pve refuses a second
         // file.
         store.makeDirectory();
-        store.write(vmid, config);
+        if (exists && !next.isOtherGuestThan(present)) {
+          store.write(vmid, config);
+        } else {
+          store.identities().revive(vmid, config.text(), () -> store.write(vmid, config));
+        }
       }
       return new RestoredText(config.text(), notes);
     }

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.function.UnaryOperator;
 import org.quorate.model.Message;
 import org.quorate.model.Refused;
@@ -16,6 +15,7 @@ import org.quorate.tree.remote.Peer;
 import org.quorate.tree.remote.RemoteApi;
 import org.quorate.tree.remote.RemoteName;
 import tools.jackson.databind.JsonNode;
+import org.quorate.tree.identity.ClusterIdentity;
 
 /**
  * Creates, changes and removes pairings. The section is written first and removed last, so that an
@@ -27,9 +27,6 @@ public final class PairingEditor {
 
   /** Their probes must fit into one status value. */
   private static final int MAX_REMOTES = 16;
-
-  /** Identifies this cluster to others. Unlike its name and CA, it is unique and never changes. */
-  private static final String IDENTITY = Pairings.SECRETS + "/cluster-identity";
 
   private final Pairings pairings;
   private final Tree tree;
@@ -281,23 +278,10 @@ public final class PairingEditor {
   }
 
   private Optional<String> storedIdentity() throws IOException {
-    return tree.read(IDENTITY).map(String::strip).filter(text -> text.matches(Greeting.IDENTITY));
+    return new ClusterIdentity(tree.root()).read();
   }
 
   private String identity() throws IOException {
-    if (storedIdentity().isEmpty()) {
-      pairings
-          .file()
-          .lock()
-          .edit(
-              Pairing.FILE,
-              () -> {
-                if (storedIdentity().isEmpty()) {
-                  tree.directories(Pairings.SECRETS);
-                  tree.write(IDENTITY, UUID.randomUUID() + "\n");
-                }
-              });
-    }
-    return storedIdentity().orElseThrow();
+    return new ClusterIdentity(tree.root()).require();
   }
 }
