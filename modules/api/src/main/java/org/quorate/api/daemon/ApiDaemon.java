@@ -1,5 +1,6 @@
 package org.quorate.api.daemon;
 
+import org.quorate.api.overview.RemovalWarnings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -209,6 +210,7 @@ public final class ApiDaemon implements AutoCloseable {
             access.users(),
             new ReserveQuotas(node.tree()),
             new SettingWarnings(audit)
+                .and(new RemovalWarnings(node.tree()))
                 .and(new BelongingWarnings(node.tree(), node.name(), guests.drivers())));
     dispatcher =
         new Dispatcher(

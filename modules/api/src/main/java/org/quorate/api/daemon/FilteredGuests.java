@@ -1,5 +1,7 @@
 package org.quorate.api.daemon;
 
+import org.quorate.firewall.config.References;
+import org.quorate.tree.reference.NamedObject;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -73,6 +75,11 @@ record FilteredGuests(NodeFirewall firewall, Tree tree) implements GuestFirewall
       return Enforcement.OFF;
     }
     return firewall.isStopped() ? Enforcement.STOPPED : Enforcement.ENFORCED;
+  }
+
+  @Override
+  public List<NamedObject> clusterNames(VmId vmid, String rules) {
+    return References.clusterNames(FirewallFile.parse(FirewallPath.guest(vmid), rules));
   }
 
   @Override

@@ -1,5 +1,13 @@
 package org.quorate.api.overview;
 
+import org.quorate.tree.remote.ReplicaIndex;
+import org.quorate.tree.reference.RequiredObject;
+import org.quorate.model.json.StoredJson;
+import org.quorate.model.VmId;
+import org.quorate.model.GuestType;
+import org.quorate.api.ChangeReview;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -82,6 +90,76 @@ class SettingWarningsTest {
     assertThat(warnings)
         .containsExactly(
             "storage 'old' does not exist, but is referenced by VM 100 (scsi0). Create it, or remove the reference");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+"""
+/storage/{storage} | /storage/nas | storage 'nas' | VM 300
+/storage/{storage} | /storage/old | storage 'old' | VM 300
+/nodes/{node}/network/{iface} | /nodes/n1/network/vmbr1 | bridge 'vmbr1' | by VM 100.*VM 300
+/nodes/{node}/storage/{storage}/content/{volume} | /nodes/n1/storage/old/content/snippets%2Fa | snippet 'old:snippets/a' | by VM 100.*VM 300
+""")
+  void aRemovalNamesTheReplicasThatNeedTheObject(
+      String template, String path, String object, String users) throws IOException {
+    String config = "net0: virtio,bridge=vmbr1\ncicustom: user=old:snippets/a\n";
+    for (String guest : List.of("n1/qemu-server/100.conf", "n2/qemu-server/200.conf")) {
+      Files.createDirectories(etcPve.resolve("nodes/" + guest).getParent());
+      Files.writeString(etcPve.resolve("nodes/" + guest), config);
+    }
+    Files.writeString(
+        Files.createDirectories(etcPve.resolve(ReplicaIndex.DIRECTORY)).resolve("300"),
+        """
+        {"format":1,"identity":"0123456789abcdef","remote":"main","type":"VM","sourceId":700,
+         "vmid":300,"name":"web","node":"n1","history":"nas","bytes":0,"activated":false,
+         "points":[{"id":"00000000000000aa","taken":1,"last":false,"bytes":0}],"needs":%s}
+        """
+            .formatted(
+                StoredJson.text(RequiredObject.inGuest(GuestType.VM, new VmId(300), config))));
+    String old = "dir: old\n\tpath /old\n\n";
+    String nas = "dir: nas\n\tpath /nas\n\n";
+    Path storages = Files.writeString(etcPve.resolve("storage.cfg"), old + nas);
+    Method removal =
+        new Method(
+                Verb.DELETE,
+                template,
+                "Remove it.",
+                Parameters.none(),
+                Permission.rootOnly(),
+                _ ->
+                    Files.writeString(
+                        storages,
+                        (path.endsWith("/old") ? "" : old) + (path.endsWith("/nas") ? "" : nas)))
+            .changing(ChangeScope.CLUSTER);
+    List<String> warnings = new ArrayList<>();
+    try (Tree tree = new Tree(etcPve, Tree.LIMIT)) {
+      ChangeReview review =
+          new SettingWarnings(new SettingsAudit(tree, new GuestConfigs(etcPve), Set.of()))
+              .and(new RemovalWarnings(tree));
+      new Dispatcher(
+              new NodeName("n1"),
+              new MethodTable(
+                  List.of(() -> List.of(removal)), _ -> Optional.empty(), Quotas.NONE, review),
+              (_, _, _, _) -> {
+                throw new AssertionError("a task was started");
+              },
+              (_, _) -> null,
+              ChangeAttributor.NOBODY)
+          .answer(
+              new Request(
+                  Verb.DELETE,
+                  path,
+                  Map.of(),
+                  Caller.LOCAL_ROOT,
+                  null,
+                  warning -> warnings.add(warning.text())));
+    }
+    assertThat(warnings).singleElement().asString().startsWith(object).containsPattern(users);
+    if (!object.startsWith("storage")) {
+      assertThat(warnings.getFirst()).as("a guest of another node").doesNotContain("VM 200");
+    }
   }
 
   @Test

@@ -1,5 +1,9 @@
 package org.quorate.firewall.config;
 
+import java.util.function.Predicate;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import org.quorate.tree.reference.NamedObject;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -16,6 +20,21 @@ import org.quorate.firewall.rules.Origin;
 public record References(NameKind kind, FileKind definedIn, String name) {
   /** A word of a line, at that offset. */
   private record Use(Line line, int offset, String word) {}
+
+  /** The definitions of {@code cluster.fw} that a guest's file refers to, each once. */
+  public static List<NamedObject> clusterNames(FirewallFile guest) {
+    Set<NamedObject> names = new LinkedHashSet<>();
+    for (NameKind kind : NameKind.values()) {
+      for (Use use : uses(guest, kind, _ -> true)) {
+        String name = ScopedName.parse(use.word()).map(ScopedName::name).orElse(use.word());
+        References references = new References(kind, FileKind.CLUSTER, name);
+        if (references.matches(use.word(), !references.guestDefines(guest, name))) {
+          names.add(kind.named(name));
+        }
+      }
+    }
+    return List.copyOf(names);
+  }
 
   public List<Origin> in(FirewallFile file) {
     return uses(file).stream().map(use -> file.origin(use.line())).distinct().toList();
@@ -76,6 +95,10 @@ public record References(NameKind kind, FileKind definedIn, String name) {
   }
 
   private List<Use> uses(FirewallFile file, boolean unscoped) {
+    return uses(file, kind, word -> matches(word, unscoped));
+  }
+
+  private static List<Use> uses(FirewallFile file, NameKind kind, Predicate<String> wanted) {
     List<Use> uses = new ArrayList<>();
     for (Section section : file.sections()) {
       for (Line line : section.entries()) {
@@ -89,7 +112,7 @@ public record References(NameKind kind, FileKind definedIn, String name) {
         for (int i = 0; i < words.size(); i++) {
           String word = words.get(i);
           offset = line.text().indexOf(word, offset);
-          if (matches(word, unscoped) && isReference(section.type(), words, i)) {
+          if (wanted.test(word) && isReference(kind, section.type(), words, i)) {
             uses.add(new Use(line, offset, word));
           }
           offset += word.length();
@@ -99,7 +122,8 @@ public record References(NameKind kind, FileKind definedIn, String name) {
     return uses;
   }
 
-  private boolean isReference(Section.Type section, List<String> words, int index) {
+  private static boolean isReference(
+      NameKind kind, Section.Type section, List<String> words, int index) {
     if (section != Section.Type.RULES && section != Section.Type.GROUP) {
       return section == Section.Type.IPSET && kind == NameKind.ALIAS && index == 0;
     }

@@ -49,7 +49,7 @@ record Definition(NameKind kind, String name) {
   }
 
   /** These names stay defined without a definition. */
-  private boolean hasDefault(FirewallFile file) {
+  boolean hasDefault(FirewallFile file) {
     return file.path().kind() == FileKind.CLUSTER
         && switch (kind) {
           case ALIAS -> name.equalsIgnoreCase("local_network");

@@ -97,7 +97,9 @@ public record FirewallStore(Tree tree, FileLock lock, ToIntFunction<StoredGuest>
           List<FirewallFile> writes = plan.writes(current);
           if (!writes.equals(List.of(current))) {
             Optional<FileProblem> remaining = check(request, current, writes);
+            List<Message> ofReplicas = ReplicaNames.review(tree, current, writes.getLast());
             write(writes);
+            ofReplicas.forEach(request.warnings());
             remaining.map(FirewallStore::withoutEffect).ifPresent(request.warnings());
           }
         });

@@ -1,5 +1,14 @@
 package org.quorate.firewall.edit;
 
+import org.quorate.firewall.config.References;
+import org.quorate.tree.remote.ReplicaIndex;
+import org.quorate.tree.reference.RequiredObject;
+import org.quorate.tree.reference.NamedObject;
+import org.quorate.model.json.StoredJson;
+import org.quorate.model.Refused;
+import org.quorate.model.Message;
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -35,6 +44,12 @@ class DefinitionTest {
           + "IN DROP -source +old\n";
   private static final String GUEST =
       "[OPTIONS]\nenable: 1\n[RULES]\nIN ACCEPT -source old -dest +dc/old\nGROUP old\n";
+  private static final String REPLICA =
+      """
+      {"format":1,"identity":"0123456789abcdef","remote":"main","type":"VM","sourceId":700,
+       "vmid":300,"name":"web","node":"n1","history":"nas","bytes":0,"activated":false,
+       "points":[{"id":"00000000000000aa","taken":1,"last":false,"bytes":0}],"needs":%s}
+      """;
   private static final List<VmId> GUESTS = List.of(new VmId(100), new VmId(101));
 
   @TempDir private Path directory;
@@ -68,6 +83,88 @@ class DefinitionTest {
         assertThat(store.read(FirewallPath.CLUSTER).text()).isEqualTo(writes.getLast().text());
       }
     }
+  }
+
+  /** Its rules are the other cluster's, so a rename cannot change them. */
+  @ParameterizedTest
+  @EnumSource(NameKind.class)
+  void aNameThatAReplicaNeedsIsNeitherDeletedNorRenamed(NameKind kind) throws IOException {
+    try (Tree tree = new Tree(directory, Tree.LIMIT)) {
+      FirewallStore store = new FirewallStore(tree, (_, edit) -> edit.call(), _ -> 1);
+      List<Message> warnings = new ArrayList<>();
+      EditRequest request =
+          new EditRequest(FirewallPath.CLUSTER, Optional.empty(), ChangeGuard.NONE, warnings::add);
+      String cluster = "[ALIASES]\nOld 10.0.0.9\n[IPSET Old]\n[group Old]\n";
+      tree.directories("firewall");
+      tree.directories(ReplicaIndex.DIRECTORY);
+      tree.write(FirewallPath.CLUSTER.path(), cluster);
+      Runnable delete =
+          () -> {
+            switch (kind) {
+              case ALIAS -> new AliasEditor(store).delete(request, "old");
+              case IPSET -> new IpSetEditor(store).delete(request, "old", true);
+              case GROUP -> new SecurityGroupEditor(store).delete(request, "old");
+            }
+          };
+      Runnable rename =
+          () ->
+              store.change(
+                  request,
+                  file ->
+                      new Definition(kind, "old")
+                          .rename(store, file, "new", old -> redefined(kind, old)));
+
+      for (Runnable change : List.of(delete, rename)) {
+        writeReplica(tree, true);
+        assertThatThrownBy(change::run)
+            .isInstanceOf(Refused.class)
+            .hasMessageContaining("the replica of VM 300 from remote 'main'");
+        assertThat(store.read(FirewallPath.CLUSTER).text()).isEqualTo(cluster);
+
+        writeReplica(tree, false);
+        change.run();
+        assertThat(warnings.removeLast().text()).contains("older recovery points", "VM 300");
+
+        tree.write(FirewallPath.CLUSTER.path(), cluster);
+        tree.write(ReplicaIndex.path(new VmId(300)), REPLICA.formatted("null"));
+        change.run();
+        assertThat(warnings.removeLast().text()).contains("unknown", "VM 300");
+        tree.write(FirewallPath.CLUSTER.path(), cluster);
+      }
+      assertThat(warnings).isEmpty();
+    }
+  }
+
+  private static void writeReplica(Tree tree, boolean current) throws IOException {
+    List<RequiredObject> needs =
+        References.clusterNames(FirewallFile.parse(FirewallPath.guest(GUESTS.getFirst()), GUEST))
+            .stream()
+            .map(name -> RequiredObject.of(name, "firewall", current))
+            .toList();
+    tree.write(ReplicaIndex.path(new VmId(300)), REPLICA.formatted(StoredJson.text(needs)));
+  }
+
+  @Test
+  void aGuestsOwnNamesAreNotTheClusters() {
+    String rules =
+        """
+        [ALIASES]
+        own 10.0.0.1
+        both 10.0.0.2
+        [IPSET mine]
+        Member
+        10.0.0.0/8
+        [RULES]
+        IN ACCEPT -source own -dest dc/both
+        |IN DROP -source +mine -dest +Theirs
+        IN ACCEPT -source guest/gone -dest 10.0.0.3
+        GROUP web
+        """;
+    assertThat(
+            References.clusterNames(FirewallFile.parse(FirewallPath.guest(new VmId(100)), rules)))
+        .map(NamedObject::toString)
+        .containsExactly(
+            "alias 'member'", "alias 'both'", "IP set 'theirs'", "security group 'web'");
   }
 
   private static FirewallFile redefined(NameKind kind, FirewallFile file) {

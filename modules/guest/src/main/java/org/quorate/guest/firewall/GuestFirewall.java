@@ -1,5 +1,6 @@
 package org.quorate.guest.firewall;
 
+import org.quorate.tree.reference.NamedObject;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -87,6 +88,11 @@ public interface GuestFirewall {
   /** The first error of such a guest's rules, with this cluster's groups, aliases and IP sets. */
   default Optional<Message> error(VmId vmid, String rules) throws IOException {
     return Optional.empty();
+  }
+
+  /** The cluster's groups, aliases and IP sets that such a guest's rules refer to. */
+  default List<NamedObject> clusterNames(VmId vmid, String rules) {
+    return List.of();
   }
 
   /** Why an admitted guest is not filtered as its file says, for the log of its start. */

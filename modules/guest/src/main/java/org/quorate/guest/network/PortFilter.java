@@ -1,5 +1,6 @@
 package org.quorate.guest.network;
 
+import org.quorate.tree.reference.NamedObject;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -105,6 +106,11 @@ public final class PortFilter {
   /** As {@link GuestFirewall#error}. */
   public Optional<Message> error(VmId vmid, String rules) throws IOException {
     return firewall.error(vmid, rules);
+  }
+
+  /** See {@link GuestFirewall#clusterNames}. */
+  public List<NamedObject> clusterNames(VmId vmid, String rules) {
+    return firewall.clusterNames(vmid, rules);
   }
 
   /** Call after a start. It logs a plain line: clients treat a task with warnings as failed. */

@@ -1,5 +1,9 @@
 package org.quorate.health.settings;
 
+import org.quorate.tree.reference.ConfigEntry;
+import org.quorate.tree.remote.ReplicaIndex;
+import org.quorate.tree.reference.RequiredObject;
+import java.util.Objects;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -40,6 +44,11 @@ import org.quorate.tree.reference.ReferenceTable;
 public final class SettingsAudit {
   private static final String COROSYNC = "corosync.conf";
 
+  private static final Set<Kind> DEFINED_BY_FILES =
+      ReferenceTable.sharedFiles().stream()
+          .flatMap(path -> ReferenceTable.kindsDefinedBy(path).stream())
+          .collect(Collectors.toUnmodifiableSet());
+
   private record Parsed(String text, FileReferences content) {}
 
   private final Tree tree;
@@ -79,6 +88,7 @@ public final class SettingsAudit {
       reading.defined.addAll(guest.references().defined());
       references.addAll(guest.references().references());
     }
+    ReplicaIndex.all(tree).forEach(replica -> references.addAll(needs(replica)));
     List<IneffectiveSetting> settings = new ArrayList<>(reading.dangling(references));
     if (!reading.unknown.contains(Kind.POOL) && !reading.unknown.contains(Kind.STORAGE)) {
       StorageConfig storages =
@@ -114,6 +124,28 @@ public final class SettingsAudit {
       }
     }
     return new AuditResult(reading.dangling(references), reading.unreadable);
+  }
+
+  /** They count as disabled, and so only warn: the replicas have a health check of their own. */
+  private static List<ConfigReference> needs(ReplicaIndex replica) {
+    List<RequiredObject> needs =
+        new ArrayList<>(Objects.requireNonNullElse(replica.needs(), List.of()));
+    needs.add(RequiredObject.of(Kind.STORAGE.named(replica.history()), "history", true));
+    return needs.stream()
+        .flatMap(need ->
+            need.object().filter(object -> DEFINED_BY_FILES.contains(object.kind())).stream()
+                .map(object ->
+                    new ConfigReference(
+                        ReplicaIndex.path(replica.id()),
+                        0,
+                        0,
+                        new ConfigEntry("", "", true),
+                        replica.description(),
+                        "/vms/" + replica.id(),
+                        need.key(),
+                        object,
+                        true)))
+        .toList();
   }
 
   private Map<VmId, GuestConfigs.Guest> guests() throws IOException {

@@ -38,7 +38,8 @@ class RemoteReplicaCheckTest {
             List.of(),
             kind == null ? null : new ReplicaIndex.Problem(kind, Message.EMPTY),
             List.of(),
-            null)
+            null,
+            List.of())
         .text();
   }
 
@@ -61,7 +62,8 @@ class RemoteReplicaCheckTest {
             List.of(new ReplicaIndex.Point("00000000000000aa", taken.toEpochMilli(), false, 0)),
             null,
             List.of(Message.verbatim("it lacks a snippet")),
-            3600L);
+            3600L,
+            List.of());
     Files.writeString(
         Files.createDirectory(pve.resolve(ReplicaIndex.DIRECTORY)).resolve("100"), index.text());
     Files.createDirectory(pve.resolve(ClaimFiles.DIRECTORY));

@@ -1,5 +1,6 @@
 package org.quorate.offsite.admission;
 
+import org.quorate.tree.reference.NamedObject;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -22,6 +23,14 @@ import org.quorate.vm.lifecycle.StartCheck;
 public record NodeArrivals(
     NodeName node, StartCheck vms, ContainerStartCheck containers, PortFilter filter)
     implements ArrivalCheck {
+
+  @Override
+  public List<NamedObject> firewallNames(GuestDefinition guest) {
+    return guest
+        .firewall()
+        .map(rules -> filter.clusterNames(guest.vmid(), rules))
+        .orElse(List.of());
+  }
 
   @Override
   public Risks risks(GuestDefinition guest) throws IOException, InterruptedException {

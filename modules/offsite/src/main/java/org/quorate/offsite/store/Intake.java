@@ -229,7 +229,7 @@ final class Intake implements ReplicaIntake {
         if (claim.role() == GuestOwnership.Role.SUPERSEDED) {
           standBy(guest, history);
         }
-        KeptReplica.Outlook outlook = replica.check(definition);
+        KeptReplica.Outlook outlook = replica.check(definition, history);
         outlook.warnings().forEach(warning -> progress.warn(warning.text()));
         PointWriter sync =
             new PointWriter(
@@ -397,7 +397,8 @@ final class Intake implements ReplicaIntake {
                 List.of(),
                 null,
                 List.of(),
-                null));
+                null,
+                List.of()));
   }
 
   /**

@@ -1,5 +1,6 @@
 package org.quorate.offsite.store;
 
+import org.quorate.tree.reference.RequiredObject;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -83,8 +84,11 @@ final class KeptReplica {
   @Nullable Outlook outlook;
 
   /** As in {@link ReplicaIndex}. */
-  record Outlook(List<Message> warnings, @Nullable Long intervalSeconds) {
-    static final Outlook NONE = new Outlook(List.of(), null);
+  record Outlook(
+      List<Message> warnings,
+      @Nullable Long intervalSeconds,
+      @Nullable List<RequiredObject> needs) {
+    static final Outlook NONE = new Outlook(List.of(), null, List.of());
   }
 
   KeptReplica(StoreContext context, VmId vmid) {
@@ -130,9 +134,13 @@ final class KeptReplica {
     return () -> readers.remove(segments);
   }
 
-  Outlook check(GuestDefinition guest) throws IOException, InterruptedException {
+  Outlook check(GuestDefinition guest, ReplicaHistory history)
+      throws IOException, InterruptedException {
     long interval = guest.sender().intervalSeconds();
-    return new Outlook(context.arrivals().risks(guest).all(), interval == 0 ? null : interval);
+    return new Outlook(
+        context.arrivals().risks(guest).all(),
+        interval == 0 ? null : interval,
+        ReplicaNeeds.of(guest, history, context.arrivals()));
   }
 
   void endSync() {
@@ -219,7 +227,7 @@ final class KeptReplica {
         manifest.activation() != null
             ? Outlook.NONE
             : Objects.requireNonNullElse(
-                outlook, new Outlook(old.warnings(), old.intervalSeconds()));
+                outlook, new Outlook(old.warnings(), old.intervalSeconds(), old.needs()));
     context
         .indexes()
         .write(
@@ -242,7 +250,8 @@ final class KeptReplica {
                     .toList(),
                 problem(manifest),
                 next.warnings(),
-                next.intervalSeconds()));
+                next.intervalSeconds(),
+                next.needs()));
   }
 
   private ReplicaIndex.@Nullable Problem problem(ReplicaManifest manifest) {

@@ -127,9 +127,9 @@ final class Upkeep {
     Optional<StoredPoint> newest = history.manifest().newest();
     if (newest.isPresent() && history.manifest().activation() == null) {
       try {
-        replica.outlook = replica.check(history.definition(newest.get()));
+        replica.outlook = replica.check(history.definition(newest.get()), history);
       } catch (DamagedHistory damage) {
-        replica.outlook = new KeptReplica.Outlook(List.of(damage.message()), null);
+        replica.outlook = new KeptReplica.Outlook(List.of(damage.message()), null, null);
       }
     }
   }

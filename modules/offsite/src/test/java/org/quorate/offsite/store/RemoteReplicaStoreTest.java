@@ -551,6 +551,23 @@ class RemoteReplicaStoreTest {
     assertThat(node.index().warnings()).isEmpty();
   }
 
+  @Test
+  void theIndexListsWhatItsPointsNeedInThisCluster() throws Exception {
+    String before = node.config;
+    node.config = "cicustom: user=store:snippets/a.yml\nusb0: mapping=key\n" + before;
+    var first = syncChange(0, 9);
+    node.config = "usb0: mapping=key\n" + before;
+    var second = syncChange(0, 10);
+    node.restart();
+    node.store.survey();
+
+    assertThat(node.index().needs())
+        .extracting(need -> need.kind() + " " + need.name() + " " + need.current())
+        .contains(
+            "STORAGE store true", "USB_MAPPING key true", "SNIPPET store:snippets/a.yml false")
+        .anyMatch(need -> need.matches("BRIDGE vmbr. true"));
+  }
+
   /** Continues on node2, with node1 offline. */
   private NodeName loseTheNode(String... sharedStorages) throws IOException {
     NodeName second = new NodeName("node2");

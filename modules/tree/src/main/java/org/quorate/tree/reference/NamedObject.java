@@ -24,7 +24,13 @@ public record NamedObject(Kind kind, String name) {
     USB_MAPPING(Message.of("reference.noun.usb-mapping", "USB mapping"), "/mapping/usb/*"),
     DIRECTORY_MAPPING(
         Message.of("reference.noun.directory-mapping", "directory mapping"), "/mapping/dir/*"),
-    CPU_MODEL(Message.of("reference.noun.cpu-model", "CPU model"), "/mapping/cpu/*");
+    CPU_MODEL(Message.of("reference.noun.cpu-model", "CPU model"), "/mapping/cpu/*"),
+    BRIDGE(Message.of("reference.noun.bridge", "bridge"), "/"),
+    SNIPPET(Message.of("reference.noun.snippet", "snippet"), "/"),
+    /** Its name is in lower case, as are those of the next two. */
+    ALIAS(Message.of("reference.noun.alias", "alias"), "/"),
+    IP_SET(Message.of("reference.noun.ip-set", "IP set"), "/"),
+    SECURITY_GROUP(Message.of("reference.noun.security-group", "security group"), "/");
 
     private final Message noun;
     private final String accessPath;

@@ -1,5 +1,6 @@
 package org.quorate.tree.remote;
 
+import org.quorate.tree.reference.NamedObject;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -51,4 +52,9 @@ public interface ArrivalCheck {
    * @param guest as {@link Admission} has returned it; its disks need not exist
    */
   Risks risks(GuestDefinition guest) throws IOException, InterruptedException;
+
+  /** The cluster's aliases, IP sets and security groups that the guest's rules refer to. */
+  default List<NamedObject> firewallNames(GuestDefinition guest) {
+    return List.of();
+  }
 }

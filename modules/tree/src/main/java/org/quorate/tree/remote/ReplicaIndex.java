@@ -1,5 +1,9 @@
 package org.quorate.tree.remote;
 
+import org.quorate.tree.reference.RequiredObject;
+import org.quorate.tree.reference.NamedObject;
+import org.quorate.tree.Tree;
+import java.util.ArrayList;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -30,6 +34,7 @@ import tools.jackson.core.JacksonException;
  * @param points the newest first
  * @param warnings the {@link ArrivalCheck.Risks} of the newest point
  * @param intervalSeconds the longest time between two syncs of the job that has sent that point
+ * @param needs what its points refer to; null until its node has listed that, as 0.4.0 does not
  */
 public record ReplicaIndex(
     int format,
@@ -46,7 +51,8 @@ public record ReplicaIndex(
     List<Point> points,
     @Nullable Problem problem,
     List<Message> warnings,
-    @Nullable Long intervalSeconds) {
+    @Nullable Long intervalSeconds,
+    @Nullable List<RequiredObject> needs) {
   public static final String DIRECTORY = "remote-replicas";
   public static final int FORMAT = 1;
 
@@ -74,6 +80,30 @@ public record ReplicaIndex(
   public ReplicaIndex {
     points = List.copyOf(points);
     warnings = List.copyOf(Objects.requireNonNullElse(warnings, List.of()));
+    needs = needs == null ? null : List.copyOf(needs);
+  }
+
+  /** A damaged file hides only its own replica. */
+  public static List<ReplicaIndex> all(Tree tree) throws IOException {
+    List<ReplicaIndex> all = new ArrayList<>();
+    for (String name : tree.list(DIRECTORY)) {
+      if (VmId.isValid(name)) {
+        tree.read(path(VmId.parse(name))).flatMap(ReplicaIndex::parse).ifPresent(all::add);
+      }
+    }
+    return all;
+  }
+
+  public Optional<RequiredObject> need(NamedObject object) {
+    return needs == null
+        ? Optional.empty()
+        : needs.stream().filter(one -> one.is(object)).findAny();
+  }
+
+  /** As in messages: {@code the replica of VM 100 from remote 'main'}. */
+  public Message description() {
+    return Message.of(
+        "reference.replica", "the replica of {guest} from remote '{remote}'", label(), remote);
   }
 
   public static String path(VmId vmid) {
@@ -192,6 +222,7 @@ public record ReplicaIndex(
         points,
         newProblem,
         warnings,
-        intervalSeconds);
+        intervalSeconds,
+        needs);
   }
 }

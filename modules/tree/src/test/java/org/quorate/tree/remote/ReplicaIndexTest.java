@@ -1,5 +1,6 @@
 package org.quorate.tree.remote;
 
+import org.quorate.tree.reference.RequiredObject;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -27,7 +28,8 @@ class ReplicaIndexTest {
           List.of(new ReplicaIndex.Point("00000000000000aa", 1_800_000_000_000L, false, 4096)),
           new ReplicaIndex.Problem(ReplicaIndex.Kind.FULL, ReplicaIndex.reserved(new VmId(100))),
           List.of(ReplicaIndex.reserved(new VmId(101))),
-          60L);
+          60L,
+          List.of(new RequiredObject("ALIAS", "gateway", "firewall", true)));
 
   @Test
   void itKeepsTheCodeOfItsProblem() {
