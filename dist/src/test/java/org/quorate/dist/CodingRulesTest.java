@@ -59,6 +59,8 @@ class CodingRulesTest {
   /** The classes that write files without {@code DurableFile}, and why they can. */
   private static final Map<String, String> WRITE_IN_PLACE =
       Map.ofEntries(
+          Map.entry(
+              "ClusterIdentity", "only one node may create it, and readers wait for its content"),
           Map.entry("ApiTraining", "a temporary directory, at build time"),
           Map.entry("BitmapImage", "a temporary file for QEMU"),
           Map.entry("BlockLayer", "an empty marker in /run"),
