@@ -141,6 +141,7 @@ class RemoteContainerMigrationTest {
       assertThat(small).isDirectoryNotContaining(file -> !file.endsWith(".quorate-identity"));
     } finally {
       program("umount", small.toString());
+      west.run("pvesm init local --force 1");
     }
     assertThat(east.run("pct config 202")).doesNotContain("lock");
     awaitAbsent(west, 602);

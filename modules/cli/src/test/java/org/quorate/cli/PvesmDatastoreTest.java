@@ -84,9 +84,7 @@ class PvesmDatastoreTest {
 
   private StorageStatus status(String node) {
     return new StorageStatus(
-        storages,
-        new NodeName(node),
-        Optional.of(new NewDirectories(storages, dir.resolve(node), dir.resolve("fstab"))));
+        storages, new NodeName(node), Optional.of(new NewDirectories(storages, dir.resolve(node))));
   }
 
   /** Why the storage is inactive for a daemon that has just started; empty if it is active. */

@@ -1,5 +1,7 @@
 package org.quorate.storage;
 
+import org.quorate.storage.mount.ExpectedMounts;
+import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -119,7 +121,12 @@ class StorageContractTest {
   private void mount(StorageDefinition definition) throws IOException {
     Path secrets = Files.createDirectories(dir.resolve("priv/storage"));
     Files.writeString(secrets.resolve("store.pw"), "username=root\npassword=secret\n");
-    new Mounts(ProgramRunner.REAL, Path.of("/proc/self/mountinfo"), secrets.getParent(), dir)
+    new Mounts(
+            ProgramRunner.REAL,
+            Path.of("/proc/self/mountinfo"),
+            secrets.getParent(),
+            dir,
+            ExpectedMounts.ofHost(Optional.empty()))
         .require(definition);
     mounted = true;
     ProgramRunner.REAL.run(List.of("rm", "-rf", images().toString()));

@@ -1,5 +1,7 @@
 package org.quorate.storage;
 
+import org.quorate.storage.mount.ExpectedMounts;
+import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -152,7 +154,13 @@ class StorageTypesTest {
     Path info =
         Files.writeString(
             directory.resolve("mountinfo"), "36 35 0:49 / /mnt/usb rw - ext4 /dev/sdb1 rw\n");
-    Mounts mounts = new Mounts(answering("mount", ""), info, directory, directory.resolve("run"));
+    Mounts mounts =
+        new Mounts(
+            answering("mount", ""),
+            info,
+            directory,
+            directory.resolve("run"),
+            ExpectedMounts.ofHost(Optional.empty()));
     String below = "dir: usb\n\tpath /mnt/usb/vms\n\tis_mountpoint ";
     for (String value : List.of("/mnt/usb", "/mnt/usb/", "off", "false", "0")) {
       mounts.require(definition(below + value + "\n"));
@@ -176,7 +184,13 @@ class StorageTypesTest {
     StorageDefinition nfs =
         definition(
             "nfs: filer\n\tserver fd00::5\n\texport /vms\n\toptions vers=4.2\n\tpath " + at + "\n");
-    Mounts mounts = new Mounts(answering("mount", ""), info, secrets, directory.resolve("run"));
+    Mounts mounts =
+        new Mounts(
+            answering("mount", ""),
+            info,
+            secrets,
+            directory.resolve("run"),
+            ExpectedMounts.ofHost(Optional.empty()));
     mounts.require(nfs);
     assertThat(called).containsExactly("mount -t nfs -o vers=4.2 [fd00::5]:/vms " + at);
     Files.writeString(

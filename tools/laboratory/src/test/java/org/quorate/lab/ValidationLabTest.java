@@ -269,8 +269,7 @@ class ValidationLabTest {
     new FenceDevices(LAB.plan, LAB.paths).awaitVerified();
 
     bash(NODE1, "umount --lazy /var/lib/nas/images");
-    awaitOutput(
-        NODE2, "quorate doctor", "storage 'nas' is configured as shared, but what node1 has");
+    awaitOutput(NODE2, "quorate doctor", "mounted at '/var/lib/nas/images' is gone");
     var unused = new SupervisorClient(LAB.paths).power(Request.Operation.OFF, NODE1);
 
     LAB.waitFor(

@@ -1,5 +1,6 @@
 package org.quorate.api.daemon;
 
+import org.quorate.storage.mount.ExpectedMounts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -45,10 +46,13 @@ final class StorageWiring {
   StorageWiring(NodeContext node, GuestConfigs configs) {
     this.node = node;
     Path etcPve = node.settings().etcPve();
-    storages = new Storages(etcPve.resolve("storage.cfg"), node.name());
+    storages =
+        new Storages(
+            etcPve.resolve("storage.cfg"),
+            node.name(),
+            ExpectedMounts.ofHost(Optional.of(node.settings().state())));
     owners = new VolumeOwners(configs::texts);
-    NewDirectories directories =
-        new NewDirectories(storages, node.settings().state(), Path.of("/etc/fstab"));
+    NewDirectories directories = new NewDirectories(storages, node.settings().state());
     storageMethods =
         new StorageMethods(
             storages,

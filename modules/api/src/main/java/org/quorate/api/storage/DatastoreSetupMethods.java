@@ -89,7 +89,12 @@ public final class DatastoreSetupMethods implements MethodSet {
             Verb.POST,
             INITIALIZE,
             "Create an empty datastore in a storage's directory, such as on a replaced disk. An existing one is not changed.",
-            Parameters.none(),
+            Parameters.builder()
+                .optional(
+                    "force",
+                    Type.BOOLEAN,
+                    "Use the directory on this node although the file system that held it is no longer mounted; also for storages that are no datastores")
+                .build(),
             Permission.on("/storage", "Datastore.Allocate"),
             this::initialize));
   }
@@ -122,7 +127,11 @@ public final class DatastoreSetupMethods implements MethodSet {
   }
 
   private @Nullable Object initialize(Call call) throws IOException {
-    storages.datastores().initialize(storages.definition(id(call)));
+    if (call.flag("force", false)) {
+      storages.forgetMounts(storages.definition(id(call)));
+    } else {
+      storages.datastores().initialize(storages.definition(id(call)));
+    }
     return null;
   }
 }

@@ -140,9 +140,7 @@ class ReleasedSettingsTest {
 
     var row =
         new StorageStatus(
-                storages,
-                node.name(),
-                Optional.of(new NewDirectories(storages, node.state(), directory.resolve("fstab"))))
+                storages, node.name(), Optional.of(new NewDirectories(storages, node.state())))
             .row(storages.definition(new StorageId("vault")), StorageStatus.Parts.NONE);
 
     assertThat(Files.exists(vault)).isEqualTo(!recorded);

@@ -317,6 +317,11 @@ public record BackupRequest(
             ? storages.dumpDirectory(dumpDirectory.get())
             : storages.stored(target(storages.config(), false).id());
     files.requireNewBackups();
+    Optional<Path> temporary =
+        this.files.temporaryDirectory().filter(path -> path.matches("/\\P{Cntrl}*")).map(Path::of);
+    if (temporary.isPresent()) {
+      storages.requireMounted("tmpdir", temporary.get());
+    }
     return files;
   }
 

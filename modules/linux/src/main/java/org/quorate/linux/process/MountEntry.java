@@ -68,8 +68,8 @@ public record MountEntry(
     return read(table).stream().anyMatch(mount -> mount.point.equals(point.toString()));
   }
 
-  /** Containers choose names that need not be UTF-8. */
-  private static List<MountEntry> read(Path file) throws IOException {
+  /** Reads a mountinfo file. Containers choose names that need not be UTF-8. */
+  public static List<MountEntry> read(Path file) throws IOException {
     byte[] table = ReadLimit.mebibytes(32).readBytes(file);
     return Stream.of(
             new String(table, StandardCharsets.UTF_8).split("\n")) // a name may contain a CR

@@ -1,5 +1,10 @@
 package org.quorate.storage.mount;
 
+import org.quorate.model.config.StorageTrait;
+import org.quorate.storage.DirectoryLayout;
+import org.quorate.storage.Content;
+import java.util.stream.Stream;
+import java.util.function.Predicate;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +30,7 @@ public final class Mounts {
   private final Path mountInfo;
   private final Path secrets;
   private final Path run;
+  private final ExpectedMounts expected;
 
   /**
    * The mount points of network file systems used since this process started, until they are
@@ -37,7 +43,9 @@ public final class Mounts {
    * @param secrets normally {@code /etc/pve/priv}
    * @param run normally {@link CephClient#DIRECTORY}
    */
-  public Mounts(ProgramRunner programs, Path mountInfo, Path secrets, Path run) {
+  public Mounts(
+      ProgramRunner programs, Path mountInfo, Path secrets, Path run, ExpectedMounts expected) {
+    this.expected = expected;
     this.run = run;
     this.programs = programs;
     this.mountInfo = mountInfo;
@@ -58,6 +66,7 @@ public final class Mounts {
             storage.id(),
             Message.of("storage.not-mounted", "nothing is mounted at '{path}'", point.get()));
       }
+      expected.require(storage.id(), List.of(storage.directory()));
       return;
     }
     Path directory = storage.directory();
@@ -80,6 +89,30 @@ public final class Mounts {
             "storage '" + storage.id() + "': " + ErrorText.describe(failed), failed);
       }
     }
+  }
+
+  /**
+   * As {@link #require(StorageDefinition)}, also for the directories of some content types, each of
+   * which may be a mount point.
+   */
+  public void require(StorageDefinition storage, Predicate<Content> used) throws IOException {
+    require(storage);
+    if (!storage.isNetworkFileSystem() && !storage.has(StorageTrait.DEDUPLICATED)) {
+      expected.require(storage.id(), directories(storage, used));
+    }
+  }
+
+  /** Accepts that the storage's data is no longer on the file systems that are not mounted. */
+  public void forget(StorageDefinition storage) throws IOException {
+    expected.forget(directories(storage, _ -> true));
+  }
+
+  private static List<Path> directories(StorageDefinition storage, Predicate<Content> used) {
+    DirectoryLayout layout = DirectoryLayout.with(storage.option("content-dirs").orElse(""));
+    return Stream.of(Content.values())
+        .filter(used)
+        .map(content -> storage.directory().resolve(layout.directory(content)))
+        .toList();
   }
 
   /** {@code is_mountpoint} is a boolean for the storage's own path, or a path (pvesm(1)). */

@@ -22,7 +22,6 @@ import org.quorate.tree.Tree;
  * a backup's path tells which key and permissions apply.
  */
 record DatastoreDirectories(Storages storages, Mounts mounts, NodeName node) {
-  private static final Path FSTAB = Path.of("/etc/fstab");
 
   static Path root(StorageDefinition storage) {
     return storage.directory().normalize();
@@ -103,14 +102,6 @@ record DatastoreDirectories(Storages storages, Mounts mounts, NodeName node) {
     }
     if (!namespace(storage).isEmpty()) {
       return; // only an existing datastore has namespaces
-    }
-    if (NewDirectories.awaitsMount(storages, FSTAB, root)) {
-      throw new StorageUnavailable(
-          storage.id(),
-          Message.of(
-              "datastore.awaits-mount",
-              "the file system that /etc/fstab has for '{path}' is not mounted: mount it first",
-              root));
     }
     Optional<Path> mountPoint = RootFileSystem.unusedMountPoint(storages, storage);
     if (mountPoint.isPresent()) {

@@ -21,19 +21,16 @@ import org.quorate.storage.StorageDefinition;
 public final class NewDirectories {
   private final Storages storages;
   private final Path record;
-  private final Path fstab;
 
   /** The directories that need not be looked at again by this process; added by any thread. */
   private final Set<String> settled = ConcurrentHashMap.newKeySet();
 
   /**
    * @param state the node's persistent state, normally {@code /var/lib/quorate}
-   * @param fstab normally {@code /etc/fstab}
    */
-  public NewDirectories(Storages storages, Path state, Path fstab) {
+  public NewDirectories(Storages storages, Path state) {
     this.storages = storages;
     this.record = state.resolve("storage-directories");
-    this.fstab = fstab;
   }
 
   /**
@@ -48,9 +45,7 @@ public final class NewDirectories {
     }
     Path directory = storage.directory();
     if (storage.has(StorageTrait.DEDUPLICATED) || Files.notExists(directory)) {
-      if (awaitsMount(storages, fstab, directory)) {
-        return;
-      }
+
       // Release 0.3.0 kept no record, but a guest's volumes show that it had the directory.
       if (!lines(record).contains(entry(storage)) && !storages.usage().isUsedHere(storage.id())) {
         storages.createBasePath(storage);
@@ -87,20 +82,6 @@ public final class NewDirectories {
       DurableFile.write(record, (String.join("\n", known) + "\n").getBytes(StandardCharsets.UTF_8));
     }
     settled.add(entry);
-  }
-
-  /** Whether fstab(5) mounts a file system at or above the directory, and it is not mounted. */
-  static boolean awaitsMount(Storages storages, Path fstab, Path directory) throws IOException {
-    for (String line : lines(fstab)) {
-      String[] fields = line.strip().split("\\s+", -1);
-      if (fields.length > 1 && !fields[0].startsWith("#") && fields[1].matches("/.+")) {
-        Path point = Path.of(fields[1].replace("\\040", " ")).normalize();
-        if (directory.normalize().startsWith(point) && !storages.isMounted(point)) {
-          return true;
-        }
-      }
-    }
-    return false;
   }
 
   private static List<String> lines(Path file) throws IOException {

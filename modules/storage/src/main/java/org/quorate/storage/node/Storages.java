@@ -1,5 +1,7 @@
 package org.quorate.storage.node;
 
+import org.quorate.storage.mount.ExpectedMounts;
+import java.util.HashSet;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -74,6 +76,7 @@ public final class Storages {
   private final NodeName node;
   private final Path locks;
   private final Mounts mounts;
+  private final ExpectedMounts expected;
   private final VolumeProbe probe = new VolumeProbe(this);
   private final StorageSearch search = new StorageSearch(this);
 
@@ -88,6 +91,12 @@ public final class Storages {
    * @param storageCfg normally {@code /etc/pve/storage.cfg}; may be absent
    */
   public Storages(Path storageCfg, NodeName node) {
+    this(storageCfg, node, ExpectedMounts.ofHost(Optional.empty()));
+  }
+
+  /** For the daemon, which remembers the storages' mounts. */
+  public Storages(Path storageCfg, NodeName node, ExpectedMounts expected) {
+    this.expected = expected;
     this.storageCfg = storageCfg;
     this.node = node;
     etcPve = storageCfg.resolveSibling("");
@@ -95,7 +104,11 @@ public final class Storages {
     locks = secrets.resolve("lock");
     mounts =
         new Mounts(
-            ProgramRunner.REAL, Path.of("/proc/self/mountinfo"), secrets, CephClient.DIRECTORY);
+            ProgramRunner.REAL,
+            Path.of("/proc/self/mountinfo"),
+            secrets,
+            CephClient.DIRECTORY,
+            expected);
   }
 
   /** The current content of storage.cfg. */
@@ -759,7 +772,9 @@ public final class Storages {
                   storage,
                   definition.type()));
     }
-    mounts.require(definition);
+    mounts.require(
+        definition,
+        content -> content != Content.IMAGES && definition.content().contains(content.word()));
     return new DirectoryFiles(definition, node, guard()::requireNoDisk);
   }
 
@@ -769,6 +784,7 @@ public final class Storages {
    * @throws InvalidInput if it does not exist, or cannot hold archives
    */
   public DirectoryFiles dumpDirectory(Path directory) throws IOException {
+    requireMounted("dumpdir", directory);
     if (!Files.isDirectory(directory)) {
       throw new InvalidInput(
           Message.of(
@@ -789,6 +805,27 @@ public final class Storages {
   }
 
   /**
+   * Refuses the directory of a backup's option while its file system is not mounted.
+   *
+   * @throws InvalidInput with the reason
+   */
+  public void requireMounted(String option, Path directory) throws IOException {
+    Optional<Message> absence = expected.absence(directory);
+    if (absence.isPresent()) {
+      throw new InvalidInput(
+          Message.of("backup.directory-unmounted", "{option}: {reason}", option, absence.get()));
+    }
+  }
+
+  /** Uses a directory-based storage without the file systems on which this node has seen it. */
+  public void forgetMounts(StorageDefinition definition) throws IOException {
+    if (definition.isDirectory()) {
+      mounts.forget(definition);
+    }
+    prepare(definition);
+  }
+
+  /**
    * Prepares a storage on this node before it is added to storage.cfg.
    *
    * @throws IOException when it is unavailable
@@ -797,6 +834,7 @@ public final class Storages {
     if (definition.refusal(node).isPresent()) {
       return;
     }
+    expected.retain(definedIds());
     createBasePath(definition);
     if (storage(definition).space().total() == 0) {
       throw new ExplainedIOException(
@@ -849,15 +887,24 @@ public final class Storages {
    */
   public void release() throws IOException {
     mounts.release(neededDirectories());
+    expected.retain(definedIds());
   }
 
   /** Whether {@link #release} may have work. */
   public boolean mayHaveObsoleteMounts() {
     try {
-      return mounts.hasObsolete(neededDirectories());
+      return mounts.hasObsolete(neededDirectories()) || expected.hasOthersThan(definedIds());
     } catch (IOException | InvalidInput unknown) {
       return true;
     }
+  }
+
+  /** Also those whose section is invalid, which may be corrected. */
+  private Set<String> definedIds() throws IOException {
+    StorageConfig config = config();
+    Set<String> ids = new HashSet<>(config.skipped().keySet());
+    config.storages().forEach(storage -> ids.add(storage.id().value()));
+    return ids;
   }
 
   private List<Path> neededDirectories() throws IOException {
@@ -992,7 +1039,7 @@ public final class Storages {
       var present = datastores().open(definition, Optional.empty());
     }
     if (definition.isDirectory()) {
-      mounts.require(definition);
+      mounts.require(definition, content -> content == Content.IMAGES && definition.holdsVolumes());
       return new DirectoryStorage(definition);
     }
     if (definition.type().equals("rbd")) {

@@ -1,5 +1,7 @@
 package org.quorate.storage.node;
 
+import org.quorate.storage.mount.ExpectedMounts;
+import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -30,7 +32,13 @@ class DatastoreDirectoriesTest {
         argv -> {
           throw new IOException("failed: " + String.join(" ", argv));
         };
-    Mounts mounts = new Mounts(failing, Files.writeString(dir.resolve("mountinfo"), ""), dir, dir);
+    Mounts mounts =
+        new Mounts(
+            failing,
+            Files.writeString(dir.resolve("mountinfo"), ""),
+            dir,
+            dir,
+            ExpectedMounts.ofHost(Optional.empty()));
     new DatastoreDirectories(storages, mounts, NODE)
         .initialize(storages.definition(new StorageId("ds")));
   }

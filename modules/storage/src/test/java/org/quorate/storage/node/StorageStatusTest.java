@@ -1,5 +1,6 @@
 package org.quorate.storage.node;
 
+import org.quorate.storage.mount.ExpectedMounts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
@@ -35,14 +36,14 @@ class StorageStatusTest {
   private StorageStatus status;
 
   private void start() {
-    storages = new Storages(directory.resolve("storage.cfg"), NODE);
+    storages =
+        new Storages(
+            directory.resolve("storage.cfg"),
+            NODE,
+            new ExpectedMounts(Path.of("/proc/self/mountinfo"), directory, Optional.empty()));
     status =
         new StorageStatus(
-            storages,
-            NODE,
-            Optional.of(
-                new NewDirectories(
-                    storages, directory.resolve("state"), directory.resolve("fstab"))));
+            storages, NODE, Optional.of(new NewDirectories(storages, directory.resolve("state"))));
   }
 
   private void define(String options, Duration fromNow) throws IOException {
