@@ -212,7 +212,7 @@
           ],
           t('If the datastore is encrypted'),
         ).filter(option => job !== undefined || option.value !== '')}
-        hint={t('It is needed to rebuild a lost cluster, and contains its secrets.')}
+        hint={t('It is needed to rebuild a lost cluster. Its secrets are included only with encryption.')}
       />
     {/if}
   </div>

@@ -187,8 +187,8 @@ public final class BackupJobMethods implements MethodSet {
       if (call.flag(DatastoreOptions.CLUSTER_CONFIG, true)) {
         call.warn(
             Message.of(
-                "backup.job.plain-secrets",
-                "this job also backs up the cluster configuration, and stores its keys and passwords unencrypted on storage '{storage}': run 'pvesm key create {storage}' before the first backup, or set the job's option 'cluster-config' to 0",
+                "backup.job.without-secrets",
+                "this job also backs up the cluster configuration, but not its keys and passwords, because storage '{storage}' is not encrypted. To include them, run 'pvesm key create {storage}' before the first backup",
                 storage));
       }
     }

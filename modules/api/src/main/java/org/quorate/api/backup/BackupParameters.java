@@ -91,7 +91,7 @@ final class BackupParameters {
         .optional(
             DatastoreOptions.CLUSTER_CONFIG,
             Type.BOOLEAN,
-            "Datastores: back up the cluster configuration, including its secrets (default: 1 in a job with an encrypted datastore)")
+            "Datastores: back up the cluster configuration, with its secrets only if the datastore is encrypted (default: 1 in a job with an encrypted datastore)")
         .optional("node", Type.NODE, "Only run on this node");
     for (String name :
         new String[] {

@@ -1,5 +1,6 @@
 package org.quorate.api.history;
 
+import org.quorate.datastore.format.Manifest;
 import java.io.IOException;
 import java.time.temporal.ChronoUnit;
 import org.quorate.backup.vm.chunks.DatastoreWorkers;
@@ -35,14 +36,17 @@ public record ConfigBackups(ConfigCopies copies, Storages storages) {
     StallGuard guard = workers.guard();
     Datastore store = guard.call(() -> storages.datastores().openForWriting(storage));
     storages.datastores().configurationTargets().add(storage, log);
-    ConfigCopies.Current config = copies.current();
+    ConfigCopies.Current config = copies.current(store.key().isPresent());
     if (store.key().isEmpty()) {
       log.line(
           "storage '"
               + storage
-              + "' is not encrypted: whoever can read its directory gets the cluster's keys and passwords. Encrypt it, or set cluster-config to 0");
+              + "' is not encrypted, so the backup omits the cluster's keys and passwords");
     }
     BackupWriter writer = guard.call(() -> workers.begin(store));
+    if (store.key().isEmpty()) {
+      writer.attribute(Manifest.WITHOUT_SECRETS, "1");
+    }
     guard.run(() -> writer.addIndex(INDEX, Chunker.store(config.stream(), writer)));
     BackupId name =
         new BackupId(

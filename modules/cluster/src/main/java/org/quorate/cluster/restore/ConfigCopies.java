@@ -1,5 +1,6 @@
 package org.quorate.cluster.restore;
 
+import java.util.SortedMap;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -84,8 +85,12 @@ public record ConfigCopies(
    */
   public record Current(String name, List<ByteBuffer> stream) {}
 
-  /** Refuses an outdated state, which would displace better backups. */
-  public Current current() throws IOException {
+  /**
+   * Refuses an outdated state, which would displace better backups.
+   *
+   * @param encrypted whether the backup is, and may thus have secrets
+   */
+  public Current current(boolean encrypted) throws IOException {
     if (!isCurrent()) {
       throw new Refused(
           Message.of(
@@ -93,9 +98,10 @@ public record ConfigCopies(
               "cannot back up the cluster configuration: this node is not in sync with a quorate cluster. See 'pvecm status'"));
     }
     ClusterInfo info = state.info();
+    SortedMap<String, byte[]> files = SavedDatabase.currentFiles(database);
     return new Current(
         info.clustered() ? info.cluster() : info.node().value(),
-        ConfigStream.encode(SavedDatabase.currentFiles(database)));
+        encrypted ? ConfigStream.encode(files) : ConfigStream.encodeWithoutSecrets(files));
   }
 
   private boolean isCurrent() {

@@ -1,5 +1,7 @@
 package org.quorate.cluster.restore;
 
+import java.util.Map;
+import java.util.HashMap;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.ArrayList;
@@ -52,7 +54,8 @@ public record ConfigRestore(Tree tree, FileLock lock, ClusterState.Source state,
   public List<RestoredFile> run(
       SavedFiles copy, RestoreSelection selection, Consumer<RestoredFile> each) throws IOException {
     check(copy, selection);
-    RestoreRun run = new RestoreRun(this, state.info(), copy, selection);
+    Map<String, List<String>> lacking = new HashMap<>();
+    RestoreRun run = new RestoreRun(this, state.info(), withSecrets(copy, lacking), selection);
     List<RestoredFile> results = new ArrayList<>();
     for (String path :
         copy.select(selection.paths()).stream()
@@ -62,10 +65,57 @@ public record ConfigRestore(Tree tree, FileLock lock, ClusterState.Source state,
         throw new InterruptedIOException("interrupted: repeat the command to restore the rest");
       }
       requireQuorum(selection);
-      results.add(run.restore(path));
+      results.add(run.restore(path).withNotes(lacking.getOrDefault(path, List.of())));
       each.accept(results.getLast());
     }
+    for (String path : copy.omittedAmong(selection.paths())) {
+      boolean named = selection.paths().contains(path);
+      if (named || !tree.exists(path)) {
+        results.add(
+            new RestoredFile(
+                path,
+                named ? RestoredFile.SKIP : RestoredFile.KEEP,
+                List.of(OmittedSecrets.remedy(path)),
+                ""));
+        each.accept(results.getLast());
+      }
+    }
     return results;
+  }
+
+  /**
+   * A backup without secrets must not take them from the cluster.
+   *
+   * @param lacking receives a note for each secret that the cluster lacks too, by path
+   */
+  private SavedFiles withSecrets(SavedFiles copy, Map<String, List<String>> lacking)
+      throws IOException {
+    if (copy.omitted().values().isEmpty()) {
+      return copy;
+    }
+    PresentFiles present = new PresentFiles(tree, nodes);
+    present.refresh();
+    byte[] factors = present.content(OmittedSecrets.FACTORS).orElse(new byte[0]);
+    Map<String, byte[]> whole = new HashMap<>();
+    for (String path : copy.omitted().values().keySet()) {
+      ConfigStream.require(copy.has(path));
+      String now =
+          GuestFile.of(path)
+              .flatMap(guest -> present.guest(guest.vmid().toString()))
+              .map(GuestFile::path)
+              .orElse(path);
+      List<String> notes = lacking.computeIfAbsent(path, _ -> new ArrayList<>());
+      whole.put(
+          path,
+          copy.omitted()
+              .refill(
+                  path,
+                  copy.content(path),
+                  present.content(now).orElse(new byte[0]),
+                  factors,
+                  notes));
+    }
+    return copy.with(whole);
   }
 
   /** As {@link #run}, as a task, which fails if a file was skipped. */

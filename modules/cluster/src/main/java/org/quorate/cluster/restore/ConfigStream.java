@@ -33,11 +33,22 @@ public final class ConfigStream {
 
   private ConfigStream() {}
 
+  /** The parts of a stream that is stored in clear text, and thus has no secrets. */
+  static List<ByteBuffer> encodeWithoutSecrets(SortedMap<String, byte[]> files) {
+    SortedMap<String, byte[]> restorable = new TreeMap<>(files);
+    restorable.keySet().removeIf(ConfigStream::isNeverSaved);
+    return encode(OmittedSecrets.strip(restorable));
+  }
+
+  private static boolean isNeverSaved(String path) {
+    return ENCRYPTION_KEY.matcher(path).matches() || Path.isMigrationSecret(path);
+  }
+
   /** The parts of the stream, without the storages' encryption keys and migrations' tokens. */
   static List<ByteBuffer> encode(SortedMap<String, byte[]> files) {
     List<ByteBuffer> parts = new ArrayList<>();
     files.forEach((path, content) -> {
-      if (!ENCRYPTION_KEY.matcher(path).matches() && !Path.isMigrationSecret(path)) {
+      if (!isNeverSaved(path)) {
         byte[] name = path.getBytes(UTF_8);
         parts.add(
             ByteBuffer.allocate(2 * Integer.BYTES + name.length)
@@ -62,7 +73,12 @@ public final class ConfigStream {
         name.length > 0;
         name = field(in, MAX_PATH_BYTES)) {
       String path = new String(name, UTF_8);
-      byte[] content = field(in, SavedFiles.FILE_LIMIT.maxBytes());
+      byte[] content =
+          field(
+              in,
+              path.equals(OmittedSecrets.PATH)
+                  ? MAX_NAMES_BYTES
+                  : SavedFiles.FILE_LIMIT.maxBytes());
       bytes += name.length + content.length;
       require(Stream.of("//", "/./", "/../", "\0").noneMatch(("/" + path + "/")::contains));
       require(files.put(path, content) == null && files.size() <= View.Usage.ENTRIES_MAX);
@@ -84,12 +100,16 @@ public final class ConfigStream {
     return bytes;
   }
 
-  private static void require(boolean valid) {
+  static void require(boolean valid) {
     if (!valid) {
-      throw new InvalidInput(
-          Message.of(
-              "config-backup.invalid",
-              "the backup is not a valid copy of /etc/pve: use another backup"));
+      throw invalid();
     }
+  }
+
+  static InvalidInput invalid() {
+    return new InvalidInput(
+        Message.of(
+            "config-backup.invalid",
+            "the backup is not a valid copy of /etc/pve: use another backup"));
   }
 }

@@ -19,6 +19,11 @@ public record RestoredFile(String path, String action, List<String> notes, Strin
   /** The file was refused, or its change was not confirmed. */
   public static final String SKIP = "skip";
 
+  RestoredFile withNotes(List<String> more) {
+    return new RestoredFile(
+        path, action, Stream.concat(notes.stream(), more.stream()).toList(), diff);
+  }
+
   /** Whether an administrator needs to see it. */
   public boolean matters() {
     return !action.equals(KEEP) || !notes.isEmpty();

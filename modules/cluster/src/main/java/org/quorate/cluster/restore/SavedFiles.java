@@ -39,6 +39,8 @@ public final class SavedFiles {
 
   private final Optional<StorageId> source;
 
+  private final OmittedSecrets omitted;
+
   private SavedFiles(SortedMap<String, byte[]> files, boolean whole) {
     this(files, whole, Optional.empty());
   }
@@ -47,6 +49,10 @@ public final class SavedFiles {
     this.source = source;
     this.files = files;
     this.whole = whole;
+    omitted =
+        Optional.ofNullable(files.get(OmittedSecrets.PATH))
+            .map(OmittedSecrets::parse)
+            .orElse(OmittedSecrets.NONE);
     guests =
         files.keySet().stream()
             .flatMap(path -> GuestFile.of(path).stream())
@@ -115,6 +121,25 @@ public final class SavedFiles {
     return source;
   }
 
+  OmittedSecrets omitted() {
+    return omitted;
+  }
+
+  /** This copy with other contents for some of its files. */
+  SavedFiles with(Map<String, byte[]> contents) {
+    SortedMap<String, byte[]> changed = new TreeMap<>(files);
+    changed.putAll(contents);
+    return new SavedFiles(changed, whole, source);
+  }
+
+  /** The omitted files that these files and directories stand for; all if there are none. */
+  List<String> omittedAmong(List<String> names) {
+    return omitted.files().stream()
+        .filter(path ->
+            names.isEmpty() || names.stream().anyMatch(name -> (path + "/").startsWith(name + "/")))
+        .toList();
+  }
+
   boolean has(String path) {
     return files.containsKey(path);
   }
@@ -162,7 +187,10 @@ public final class SavedFiles {
               ? List.of(name)
               : vmid.map(id -> guest(id).stream().map(GuestFile::path).toList())
                   .orElseGet(() -> below(name + "/"));
-      if (paths.isEmpty()) {
+      boolean secret =
+          has(OmittedSecrets.PATH)
+              && (name.equals("priv") || !omittedAmong(List.of(name)).isEmpty());
+      if (paths.isEmpty() && !secret) {
         throw new Refused(
             Message.of(
                 "config-restore.no-match",

@@ -408,4 +408,94 @@ groups | group: first>nodes node1 | CT 101
       }
     }
   }
+
+  /** Each secret has the word SECRET. */
+  private static final Map<String, String> WITH_SECRETS =
+      Map.ofEntries(
+          Map.entry(
+              ON_1,
+              "args: -spice password=SECRET\ncipassword: SECRET\nefidisk0: a:b,pre-enrolled-keys=1\n\n[old]\ncipassword: SECRET2\n"),
+          Map.entry(
+              "nodes/node1/lxc/200.conf",
+              "env: A=SECRET\nfeatures: keyctl=1\nlxc.environment = B=SECRET\n"),
+          Map.entry(
+              "ceph.conf", "[client]\n\tkeyring = /k\n\trgw admin password = SECRET\\\nSECRET\n"),
+          Map.entry("datacenter.cfg", "http_proxy: me:SECRET@proxy\nkeyboard: fr\n"),
+          Map.entry(
+              "domains.cfg",
+              "openid: sso\n\tclient-key SECRET\n\ttfa type=yubico,id=1,key=SECRET\n"),
+          Map.entry(
+              "ha/fence.cfg",
+              "device a fence_x password=\"SE\\\"CRET SECRET\" ip=1 password_file=f\n#device b fence_x community=SECRET\n"),
+          Map.entry("ha/quorate-probes.cfg", "probe: vm:100\n\turl https://me:SECRET/@web/\n"),
+          Map.entry(
+              "notifications.cfg",
+              "webhook: chat\n\turl https://chat/SECRET\n\theader name=A,value=SECRET\n\tmethod post\n"),
+          Map.entry(
+              "status.cfg",
+              "opentelemetry: otel\n\totel-headers SECRET\n\ttoken SECRET\n\tport 1\n"),
+          Map.entry(
+              "storage.cfg",
+              "cifs: nas\n\toptions user=me%SECRET\n\tshare a\n\ndatastore: far\n\tpath /far\n\tencryption-key 01\n"),
+          Map.entry(
+              "user.cfg",
+              "user:ann@pam:1:0:::::SECRET:\nuser:bob@pam:1:0::::::\nuser:eve@pam:1:0::::::\ntoken:ann@pam!t:0:1::\n"),
+          Map.entry("priv/quorate-tfa.json", "{\"bob@pam\": [{\"key\": \"SECRET\"}]}"),
+          Map.entry("priv/pve-root-ca.key", "SECRET"),
+          Map.entry("priv/shadow.cfg", "SECRET"),
+          Map.entry("pve-www.key", "SECRET"),
+          Map.entry("nodes/node1/pve-ssl.key", "SECRET"),
+          Map.entry("nodes/node1/pveproxy-ssl.key", "SECRET"),
+          Map.entry("corosync.conf", "totem {\n  key: SECRET\n  token: 3000\n}\n"),
+          Map.entry("sdn/dns.cfg", "SECRET"),
+          Map.entry("own-script.env", "SECRET"));
+
+  private String storeWithoutSecrets() throws IOException {
+    SortedMap<String, byte[]> files = new TreeMap<>();
+    WITH_SECRETS.forEach((path, text) -> files.put(path, text.getBytes(UTF_8)));
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    ConfigStream.encodeWithoutSecrets(files).forEach(part -> out.writeBytes(part.array()));
+    stored = Optional.of(decode(out.toByteArray()));
+    return out.toString(UTF_8);
+  }
+
+  @Test
+  void anUnencryptedBackupHasNoSecret() throws IOException {
+    assertThat(storeWithoutSecrets())
+        .doesNotContain("CRET")
+        .contains("pre-enrolled-keys=1", "keyctl=1", "keyring = /k", "keyboard: fr", "token: 3000")
+        .contains("ip=1 password_file=f", "encryption-key 01", "token:ann@pam!t");
+  }
+
+  @Test
+  void aRestoreWithoutSecretsKeepsThoseOfTheCluster() throws IOException {
+    storeWithoutSecrets();
+    for (Map.Entry<String, String> file : WITH_SECRETS.entrySet()) {
+      put(pve, file.getKey(), file.getValue());
+    }
+    put(pve, "ha/fence.cfg", "device a fence_x ip=2 password=new");
+    put(pve, "status.cfg", "opentelemetry: otel\n\tport 2\n\ttoken new");
+    assertThat(restore().lines().filter(line -> !line.startsWith(" ")))
+        .containsExactly("change status.cfg", "change ha/fence.cfg");
+    assertThat(pve.resolve("ha/fence.cfg"))
+        .content()
+        .startsWith("device a fence_x password=new ip=1");
+    assertThat(pve.resolve("status.cfg"))
+        .hasContent("opentelemetry: otel\n\ttoken new\n\tport 1\n");
+  }
+
+  @Test
+  void aRebuildWithoutSecretsNamesThemAndAdmitsNobodyWithoutTheirSecondFactor() throws IOException {
+    storeWithoutSecrets();
+    assertThat(restore("priv", "storage.cfg"))
+        .contains("create storage.cfg", "'options' of 'cifs: nas': enter it again", "pveum passwd")
+        .doesNotContain("skip", "pve-root-ca.key");
+    assertThat(restore())
+        .contains("'cipassword'", "'password' of 'device a'", "own-script.env", "'bob@pam'")
+        .doesNotContain("skip", "eve@pam");
+    assertThat(pve.resolve("user.cfg"))
+        .content()
+        .contains("ann@pam:1:0:::::x:", "bob@pam:1:0:::::x:", "eve@pam:1:0::::::");
+    assertThat(restore("priv/shadow.cfg")).startsWith("skip");
+  }
 }

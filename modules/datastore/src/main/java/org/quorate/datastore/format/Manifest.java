@@ -37,6 +37,9 @@ public record Manifest(
   public static final String FILE = "index.json.blob";
   public static final int FORMAT = 1;
 
+  /** The attribute of a cluster's configuration from which the secrets were left out. */
+  public static final String WITHOUT_SECRETS = "without-secrets";
+
   /** Far more than the entries of all disks that a guest can have. */
   public static final int MAX_BYTES = 1 << 20;
 
@@ -106,6 +109,11 @@ public record Manifest(
 
   public boolean encrypted() {
     return !fingerprint.isEmpty();
+  }
+
+  /** Whether it is a cluster's configuration with keys and passwords in clear text. */
+  public boolean exposesSecrets() {
+    return backup.startsWith("host/") && !encrypted() && !attributes.containsKey(WITHOUT_SECRETS);
   }
 
   public Manifest signed(DatastoreKey key) {

@@ -59,6 +59,9 @@ final class DatastoreFindings {
                 .ifPresent(backup -> add.accept(suspect(state, suspects, backup)));
           }
           survey.writers().forEach(writer -> add.accept(unfinished(state, writer)));
+          if (survey.exposing() > 0) {
+            add.accept(exposed(state, survey.exposing()));
+          }
           if (!survey.unaccounted().isEmpty()) {
             add.accept(unaccounted(state, survey.unaccounted()));
           }
@@ -163,6 +166,20 @@ final class DatastoreFindings {
             .about(Finding.VMID, backup.id())
             .about(Finding.ACCESS, "/vms/" + backup.id() + " /storage/" + storage)
         : finding;
+  }
+
+  private static Finding exposed(DatastoreState state, int count) {
+    return Finding.warning(
+        id(state, "secrets"),
+        Message.of(
+            "finding.datastores.secrets",
+            "{datastore} has {count} unencrypted {count|backup|backups} with a cluster's keys and passwords",
+            state.instance().label(),
+            count),
+        Message.of(
+            "remedy.datastores.secrets",
+            "Run 'vzdump --cluster-config 1 --storage {storage}', which omits them. Remove the older backups with the format cluster-config, and run 'pvesm gc {storage}'. If others could read the datastore, renew the cluster's keys and passwords.",
+            state.instance().id()));
   }
 
   private static Finding unaccounted(DatastoreState state, List<Message> found) {

@@ -35,6 +35,7 @@ import org.quorate.storage.tracking.SuspectBackups;
  * @param bootTests the last one of each group of backups
  * @param suspects those of each guest; apart from the problems, whose kinds older nodes must know
  * @param unaccounted the first of {@link Datastore#unaccounted}
+ * @param exposing the number of backups with a cluster's secrets in clear text
  */
 public record DatastoreSurvey(
     boolean readOnly,
@@ -48,7 +49,8 @@ public record DatastoreSurvey(
     Map<String, LastBoot> bootTests,
     Optional<DatastoreUsage> usage,
     List<Suspects> suspects,
-    List<Message> unaccounted) {
+    List<Message> unaccounted,
+    Integer exposing) {
   /** For each kind, since {@code /etc/pve} is small. The counts are complete. */
   private static final int MAX_PROBLEMS = 20;
 
@@ -102,6 +104,7 @@ public record DatastoreSurvey(
       Optional<Message> damage,
       Optional<Message> mismatch,
       boolean suspect,
+      boolean exposing,
       Optional<BootTest> boot) {
     Problem problem(Kind kind, Message reason) {
       return new Problem(kind, id.toString(), reason.shortened(MAX_REASON_CHARS));
@@ -114,6 +117,7 @@ public record DatastoreSurvey(
     unaccounted = List.copyOf(Objects.requireNonNullElse(unaccounted, List.of()));
     configurations = Collections.unmodifiableMap(new TreeMap<>(configurations));
     // Earlier records have none.
+    exposing = Objects.requireNonNullElse(exposing, 0);
     bootTests =
         Collections.unmodifiableMap(new TreeMap<>(Objects.requireNonNullElse(bootTests, Map.of())));
     suspects = List.copyOf(Objects.requireNonNullElse(suspects, List.of()));
@@ -136,7 +140,8 @@ public record DatastoreSurvey(
           Map.of(),
           Optional.empty(),
           List.of(),
-          List.of());
+          List.of(),
+          0);
     }
     if (!readOnly) {
       store.clearDeadWriters();
@@ -186,7 +191,8 @@ public record DatastoreSurvey(
             .limit(MAX_PROBLEMS)
             .toList(),
         (readOnly ? store.unaccounted() : store.takeInventory())
-            .stream().limit(MAX_UNACCOUNTED).toList());
+            .stream().limit(MAX_UNACCOUNTED).toList(),
+        (int) all.stream().filter(Examined::exposing).count());
   }
 
   private static Optional<Suspects> suspectsOf(List<Examined> newestFirst) {
@@ -235,7 +241,9 @@ public record DatastoreSurvey(
             .filter(last -> last.state() == Verification.State.DAMAGED)
             .map(Verification.Status::reason);
     Optional<Message> mismatch = Optional.empty();
+    boolean exposing = false;
     try {
+      exposing = id.type().equals(BackupId.HOST) && store.backup(id).manifest().exposesSecrets();
       if (id.time().isAfter(now.minus(MISMATCH_SHOWN))) {
         mismatch =
             Optional.ofNullable(
@@ -255,6 +263,7 @@ public record DatastoreSurvey(
             damage,
             mismatch,
             suspects.reason(id).isPresent(),
+            exposing,
             BootTest.read(store, id).filter(test -> test.state() != BootTest.State.NOT_TESTED)));
   }
 

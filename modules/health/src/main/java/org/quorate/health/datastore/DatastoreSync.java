@@ -55,16 +55,19 @@ public record DatastoreSync(StorageId source, StorageId target, boolean again, b
     Set<BackupId> chosen = new HashSet<>();
     List<BackupFailure> failed = new ArrayList<>();
     int withheld = 0;
-    boolean withSecrets = false;
+    int exposing = 0;
+    boolean withConfiguration = false;
     for (BackupId id : from.list()) {
       if (isSavedByAnotherNode(id, from, to)) {
         continue;
       }
       try {
-        if (isWithoutSecrets(id, from)) {
+        if (isFreeToCopy(id, from)) {
           chosen.add(id);
+        } else if (exposesSecrets(id, from)) {
+          exposing++;
         } else if (byRoot) {
-          withSecrets = true;
+          withConfiguration = true;
           chosen.add(id);
         } else if (!to.contains(id)) {
           withheld++;
@@ -73,7 +76,12 @@ public record DatastoreSync(StorageId source, StorageId target, boolean again, b
         failed.add(new BackupFailure(id.toString(), ErrorText.message(unreadable)));
       }
     }
-    if (withSecrets) {
+    if (exposing > 0) {
+      log.line(
+          "backups of the cluster configuration that are never copied, because they have its secrets in clear text: "
+              + exposing);
+    }
+    if (withConfiguration) {
       storages.datastores().configurationTargets().add(target, log);
     }
     if (withheld > 0) {
@@ -103,8 +111,17 @@ public record DatastoreSync(StorageId source, StorageId target, boolean again, b
     }
   }
 
-  /** The cluster's secrets must not become readable by whoever controls the target's directory. */
-  private static boolean isWithoutSecrets(BackupId id, Datastore from) throws IOException {
+  /** The sync itself reports a damaged backup, and copies nothing of it. */
+  private static boolean exposesSecrets(BackupId id, Datastore from) throws IOException {
+    try {
+      return from.backup(id).manifest().exposesSecrets();
+    } catch (DamagedData | InvalidInput damagedOrRemoved) {
+      return false;
+    }
+  }
+
+  /** The configuration must not become readable by whoever controls the target's directory. */
+  private static boolean isFreeToCopy(BackupId id, Datastore from) throws IOException {
     try {
       return !id.type().equals(BackupId.HOST) || from.backup(id).manifest().encrypted();
     } catch (DamagedData | InvalidInput damagedOrRemoved) {

@@ -1,5 +1,6 @@
 package org.quorate.health.checks;
 
+import org.quorate.datastore.format.Manifest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -530,12 +531,12 @@ class DatastoreMaintenanceTest {
   }
 
   @Test
-  void aSyncPrunesOnlyItsGuestsAndOnlyRootCopiesPlainSecrets() throws Exception {
+  void aSyncPrunesOnlyItsGuestsAndOnlyRootCopiesAPlainConfiguration() throws Exception {
     define(NO_JOBS + "\tsync-to copy\n", NO_JOBS + "\tprune-backups keep-last=1\n");
     backUp(MAIN, "vm", "100");
     List<BackupId> kept =
         List.of(backUp(MAIN, "vm", "100"), backUp(COPY, "vm", "101"), backUp(COPY, "vm", "101"));
-    BackupId secrets = backUp(MAIN, "host", "test");
+    BackupId secrets = backUp(MAIN, "host", "test", Manifest.WITHOUT_SECRETS);
     reach(1, "main");
     assertThat(after(DAY)).containsExactly("node2 datastore-sync main");
     List<String> lines = new ArrayList<>();
@@ -563,6 +564,20 @@ class DatastoreMaintenanceTest {
     finish();
     assertThat(store(COPY).list()).hasSize(4).contains(secrets);
     assertThat(guarded.contains(COPY)).isTrue();
+  }
+
+  @Test
+  void secretsInClearTextAreReportedAndNeverSynced() throws Exception {
+    define(NO_JOBS, NO_JOBS);
+    BackupId old = backUp(MAIN, "host", "test");
+    node(2)
+        .maintenance()
+        .sync(node(2).tasks(), UserId.ROOT, new DatastoreSync(MAIN, COPY, false, true));
+    finish();
+    assertThat(store(COPY).list()).isEmpty();
+    after(Duration.ofMinutes(1));
+    assertThat(findings()).containsExactly("warning secrets");
+    assertThat(store(MAIN).list()).containsExactly(old);
   }
 
   @Test
