@@ -222,7 +222,7 @@ export const watchdog: Kind = {
   matches: key => key === 'watchdog',
   label: labelOf,
   text: config =>
-    listed(valueAt(config, 'watchdog.model') || 'i6300esb', nameIn(watchdogActions(), valueAt(config, 'watchdog.action') || 'none')),
+    listed(valueAt(config, 'watchdog.model') || 'i6300esb', nameIn(watchdogActions(), valueAt(config, 'watchdog.action') || 'reset')),
   privileges: HARDWARE_TYPE,
   initial: { 'watchdog.model': 'i6300esb', 'watchdog.action': 'reset' },
   inputs: () => [
@@ -230,7 +230,7 @@ export const watchdog: Kind = {
     {
       at: 'watchdog.action',
       label: t('Action'),
-      options: named(withDefault(watchdogActions(), 'none')),
+      options: named(withDefault(watchdogActions(), 'reset')),
       hint: t('What happens when the guest stops feeding the watchdog.'),
     },
   ],

@@ -453,7 +453,7 @@ public final class VmOptionTable {
               0,
               TEXT,
               "A watchdog device, and what happens when it expires: `i6300esb,action=reset`. "
-                  + "Without `action`, nothing happens.",
+                  + "The default action is `reset`.",
               NONE));
 
   private static final List<VmOption> DISPLAY =

@@ -15,7 +15,7 @@ public record WatchdogOption(String model, String action) {
     PropertyString given = PropertyString.parse(text, "model");
     WatchdogOption dog =
         new WatchdogOption(
-            given.get("model").orElse("i6300esb"), given.get("action").orElse("none"));
+            given.get("model").orElse("i6300esb"), given.get("action").orElse("reset"));
     if (!dog.model.matches("i6300esb|ib700")
         || !dog.action.matches("reset|shutdown|poweroff|pause|debug|none")) {
       throw new InvalidInput(

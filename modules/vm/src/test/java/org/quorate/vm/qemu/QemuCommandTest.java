@@ -66,7 +66,12 @@ class QemuCommandTest {
     assertThat(launch.argv()).anyMatch(word -> word.contains("/virtio-win (1).iso"));
   }
 
-  private static String shown(LaunchSpec launch) {
+  @Test
+void aWatchdogWithoutAnActionResets() {
+assertThat(build(values("watchdog: i6300esb\n"), host("7.2.22", false)).argv()).contains("watchdog=reset");
+}
+
+private static String shown(LaunchSpec launch) {
     StringBuilder text = new StringBuilder();
     for (String word : launch.argv()) {
       text.append(word.startsWith("-") || text.isEmpty() ? "" : "    ").append(word).append('\n');
