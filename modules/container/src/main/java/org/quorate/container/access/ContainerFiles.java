@@ -53,15 +53,21 @@ public record ContainerFiles(ContainerCommands commands) {
     }
   }
 
-  /** Arguments: file, owner, mode. Owner and mode are set before the content is there to read. */
+  /**
+ * Arguments: file, owner, mode, and the mode of a new file if none is given. A new file is private
+ * until it has its owner and content.
+ */
   private static final String RECEIVE =
       """
       set -e; \
-      if [ -n "$3" ]; then umask 077; else umask 022; fi; \
+      mode=$3; \
+      [ -n "$mode" ] || [ -e "$1" ] || mode=$4; \
+      umask 077; \
       : >"$1"; \
       [ -z "$2" ] || chown "$2" "$1"; \
+      [ -z "$3" ] || chmod 600 "$1"; \
       cat >"$1"; \
-      [ -z "$3" ] || chmod "$3" "$1"\
+      [ -z "$mode" ] || chmod "$mode" "$1"\
       """;
 
   /** Prints a line with the file's mode, then its content. */
@@ -105,8 +111,8 @@ public record ContainerFiles(ContainerCommands commands) {
   private static final double SHARE_OF_FREE_SPACE = 0.9;
 
   /**
-   * Copies a file of the host to a path in the container. Without a mode, a new file gets 0644
-   * whatever the source has, which scripts written for 0.3.0 may rely on.
+   * Copies a file of the host to a path in the container. Without a mode, the copy gets the one that
+ * cp(1) would give it with the umask 022, but no set-ID bits.
    */
   public void push(VmId vmid, Path file, String destination, Attributes attributes)
       throws IOException, InterruptedException {
@@ -122,7 +128,7 @@ public record ContainerFiles(ContainerCommands commands) {
             RECEIVE,
             absolute(destination),
             attributes.owner(),
-            attributes.permissions().orElse("")));
+            attributes.permissions().orElse(""), Integer.toOctalString((int) Files.getAttribute(file, "unix:mode") & 0755)));
     run(failure, PUSH, arguments);
   }
 

@@ -220,16 +220,17 @@ class ContainerOptionsTest {
     assertThat(dir.resolve("key")).hasContent("tool");
   }
 
-  /** Scripts push files from mktemp(1), which the container's services must be able to read. */
   @Test
-  void aPushedFileDoesNotGetTheModeOfItsSource() throws Exception {
+void aPushedFileGetsTheModeOfItsSourceUnlessItExists() throws Exception {
     host.start("unprivileged: 1");
     host.inside("touch /old; chmod 640 /old");
     Path source = Files.createTempFile(dir, "private", "");
     for (String path : List.of("/new", "/old")) {
       host.containers.files().push(CT, source, path, ContainerFiles.Attributes.DEFAULT);
     }
-    assertThat(host.inside("stat -c %a /new /old")).isEqualTo("644\n640");
+    Files.setAttribute(source, "unix:mode", 04775);
+host.containers.files().push(CT, source, "/program", ContainerFiles.Attributes.DEFAULT);
+assertThat(host.inside("stat -c %a /new /old /program")).isEqualTo("600\n640\n755");
   }
 
   /** Returns the copy's mode. */
