@@ -39,7 +39,9 @@
     if (relative.length) {
       throw new ApiError(0, '', Object.fromEntries(relative.map(at => [at, t('Enter an absolute path.')])));
     }
-    return allocates ? { [`${key}.volume`]: newVolume(required(storage), 'size', size) } : {};
+    // Without the property, a new mount point is backed up, and an existing one stays as it is.
+    const excluded = draft.typed[`${key}.backup`] === '' ? { [`${key}.backup`]: '0' } : {};
+    return allocates ? { ...excluded, [`${key}.volume`]: newVolume(required(storage), 'size', size) } : excluded;
   }
 </script>
 

@@ -85,7 +85,7 @@ scenario('a volume is added, resized, moved, detached, attached and destroyed', 
   await submit('Add', put(WIKI, { mp1: 'vmstore:4,backup=1,mp=/var/log' }));
   await click('Edit: Mount point mp0');
   await fill({ 'Include in backups': false, noatime: true });
-  await submit('Save', put(WIKI, { mp0: 'vmstore:151/vm-151-disk-1.raw,mp=/srv/data,acl=1,size=32G,mountoptions=noatime' }));
+  await submit('Save', put(WIKI, { mp0: 'vmstore:151/vm-151-disk-1.raw,mp=/srv/data,backup=0,acl=1,size=32G,mountoptions=noatime' }));
   await main.getByText('not backed up').waitFor();
 
   await choose('Actions: Root disk', 'Resize…');

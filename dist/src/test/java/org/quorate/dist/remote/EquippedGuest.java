@@ -269,7 +269,7 @@ final class EquippedGuest {
 
   private void setMountPoints() throws IOException {
     option(Belonging.DISKS, "mp0", "HOME:0.008,mp=/data,backup=1");
-    option(Belonging.NOT_BACKED_UP, "mp1", "HOME:0.008,mp=/cache");
+    option(Belonging.NOT_BACKED_UP, "mp1", "HOME:0.008,mp=/cache,backup=0");
     option(Belonging.NOT_REPLICATED, "mp2", "HOME:0.008,mp=/scratch,backup=1,replicate=0");
     removeSnapshots();
     removeUnused();

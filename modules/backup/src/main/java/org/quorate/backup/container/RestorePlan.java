@@ -117,7 +117,11 @@ record RestorePlan(
                 "option '{option}' cannot be set by a restore: use 'pct set' afterwards",
                 option.getKey()));
       }
-      config = config.withOption(option.getKey(), option.getValue());
+      String value = option.getValue();
+      if (MountPoint.isKey(option.getKey()) && !value.isEmpty()) {
+        value = MountPoint.parse(option.getKey(), value).withBackupDefault(old.values()).toString();
+      }
+      config = config.withOption(option.getKey(), value);
     }
     if (config.rootfs().flatMap(MountPoint::newVolume).isEmpty()) {
       throw new InvalidInput(

@@ -1,5 +1,6 @@
 package org.quorate.backup.container;
 
+import org.quorate.container.config.MountPoint;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -109,5 +110,15 @@ class RestorePlanTest {
             Map.of("mp1", "fast:1,mp=/a"));
     assertThatThrownBy(() -> plan.config((_, was) -> was))
         .hasMessageContaining("both have the path '/a'");
+  }
+
+  @Test
+  void aVolumeThatAnOptionAddsIsBackedUp() throws Exception {
+    RestorePlan plan =
+        plan(SAFE + "mp0: tank:subvol-100-disk-1,mp=/a\n", "", Map.of("mp1", "fast:1,mp=/b"));
+    assertThat(plan.config((_, was) -> was).mountPoints())
+        .filteredOn(MountPoint::backup)
+        .extracting(MountPoint::key)
+        .containsExactly("rootfs", "mp1");
   }
 }

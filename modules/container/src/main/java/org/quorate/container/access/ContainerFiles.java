@@ -54,9 +54,9 @@ public record ContainerFiles(ContainerCommands commands) {
   }
 
   /**
- * Arguments: file, owner, mode, and the mode of a new file if none is given. A new file is private
- * until it has its owner and content.
- */
+   * Arguments: file, owner, mode, and the mode of a new file if none is given. A new file is
+   * private until it has its owner and content.
+   */
   private static final String RECEIVE =
       """
       set -e; \
@@ -111,8 +111,8 @@ public record ContainerFiles(ContainerCommands commands) {
   private static final double SHARE_OF_FREE_SPACE = 0.9;
 
   /**
-   * Copies a file of the host to a path in the container. Without a mode, the copy gets the one that
- * cp(1) would give it with the umask 022, but no set-ID bits.
+   * Copies a file of the host to a path in the container. Without a mode, the copy gets the one
+   * that cp(1) would give it with the umask 022, but no set-ID bits.
    */
   public void push(VmId vmid, Path file, String destination, Attributes attributes)
       throws IOException, InterruptedException {
@@ -128,7 +128,8 @@ public record ContainerFiles(ContainerCommands commands) {
             RECEIVE,
             absolute(destination),
             attributes.owner(),
-            attributes.permissions().orElse(""), Integer.toOctalString((int) Files.getAttribute(file, "unix:mode") & 0755)));
+            attributes.permissions().orElse(""),
+            Integer.toOctalString((int) Files.getAttribute(file, "unix:mode") & 0755)));
     run(failure, PUSH, arguments);
   }
 

@@ -46,6 +46,10 @@ public record MountPoint(String key, PropertyString properties) {
 
   private static final String VOLUME = "volume";
   private static final Pattern NEW = Pattern.compile("([^:/]+):([0-9]+(?:\\.[0-9]+)?)");
+
+  /** Also finds the property in a line that is invalid otherwise. */
+  private static final Pattern BACKUP = Pattern.compile("(?:^|,)\\s*backup\\s*=\\s*(\\w+)");
+
   private static final List<String> MOUNT_OPTIONS =
       List.of("discard", "lazytime", "noatime", "nodev", "noexec", "nosuid");
   private static final Pattern WITH_UNIT = Pattern.compile("(?:[^:/]+:)?[0-9.]+ ?(?i:[KMGT]i?B?)");
@@ -257,6 +261,35 @@ public record MountPoint(String key, PropertyString properties) {
   /** This mount point with its volume allocated. */
   public MountPoint allocated(VolumeId volume, DiskSize size) {
     return withVolume(volume).withSize(size);
+  }
+
+  /**
+   * A value that a user has given. Unless it says otherwise, a volume that becomes a mount point is
+   * backed up, and one that is mounted already stays as it is. Proxmox VE's format reads a missing
+   * {@code backup} as 0, so the default must be written.
+   *
+   * @param present the container's options
+   */
+  public MountPoint withBackupDefault(Map<String, String> present) {
+    if (isRoot() || hostPath().isPresent() || hasBackupChoice()) {
+      return this;
+    }
+    for (Map.Entry<String, String> option : present.entrySet()) {
+      if (option.getKey().startsWith("mp")
+          && isKey(option.getKey())
+          && volumeIn(option.getValue())
+              .flatMap(old -> volume().filter(old::isSameAs))
+              .isPresent()) {
+        Matcher former = BACKUP.matcher(option.getValue());
+        return former.find() ? with("backup", Flag.text(!Flag.isOff(former.group(1)))) : this;
+      }
+    }
+    return with("backup", Flag.text(true));
+  }
+
+  /** Whether it has the property {@code backup}, with either value. */
+  public boolean hasBackupChoice() {
+    return properties.get("backup").filter(value -> !value.isEmpty()).isPresent();
   }
 
   public MountPoint with(String property, String value) {

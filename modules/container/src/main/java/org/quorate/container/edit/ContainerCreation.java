@@ -106,6 +106,8 @@ public record ContainerCreation(
     }
     SortedMap<String, String> values = edit.checked(vmid, request.volumeOptions());
     values.values().removeIf(String::isEmpty);
+    MountPoint.in(values)
+        .forEach(mount -> values.put(mount.key(), mount.withBackupDefault(Map.of()).toString()));
     values.putIfAbsent("unprivileged", Flag.text(true));
     values.putIfAbsent("hostname", ContainerConfig.empty().hostname(vmid));
     values.putIfAbsent("memory", DEFAULT_MIB);

@@ -108,7 +108,10 @@ public record ContainerEdit(
       Progress progress)
       throws IOException, InterruptedException {
     SortedMap<String, String> complete = new TreeMap<>(values);
-    for (MountPoint mount : MountPoint.in(values)) {
+    Map<String, String> present = new TreeMap<>(config.values());
+    present.putAll(config.pending().values());
+    for (MountPoint asked : MountPoint.in(values)) {
+      MountPoint mount = asked.withBackupDefault(present);
       if (mount.kind() == MountPoint.Kind.NEW) {
         MountPoint made = volumes.allocate(vmid, mount, config.idMap(), recorder, progress);
         complete.put(mount.key(), ContainerOption.normal(mount.key(), made.toString()));

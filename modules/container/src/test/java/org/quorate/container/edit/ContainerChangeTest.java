@@ -118,11 +118,25 @@ class ContainerChangeTest implements LiveEditor {
   @Test
   void aNewVolumeIsAllocatedAndFormatted() throws Exception {
     set("mp1", "store:0.02,mp=/new");
-    assertThat(node.config().get("mp1").orElseThrow()).startsWith(THIRD + ",mp=/new,size=");
+    assertThat(node.config().get("mp1").orElseThrow())
+        .startsWith(THIRD + ",mp=/new,backup=1,size=");
     byte[] image = Files.readAllBytes(node.path(THIRD.replace(":", "/images/")));
     assertThat(Arrays.copyOfRange(image, 1080, 1082))
         .as("ext4's magic")
         .containsExactly(0x53, 0xef);
+  }
+
+  @Test
+  void onlyAnExplicitOptionChangesWhetherAMountedVolumeIsBackedUp() throws Exception {
+    set("mp0", DATA + ",mp=/other");
+    assertThat(node.config().get("mp0").orElseThrow()).doesNotContain("backup");
+    for (String choice : List.of("backup=1", "backup=0")) {
+      set("mp0", DATA + ",mp=/data," + choice);
+      set("mp0", DATA + ",mp=/other");
+      assertThat(node.config().get("mp0").orElseThrow()).contains(choice);
+    }
+    set("mp1", "store:0.02,mp=/cache,backup=0");
+    assertThat(node.config().get("mp1").orElseThrow()).contains("backup=0");
   }
 
   @Test
@@ -178,7 +192,7 @@ class ContainerChangeTest implements LiveEditor {
     assertThat(node.config().get("unused0")).contains(DATA);
     set("mp5", DATA + ",mp=/again");
     assertThat(node.config().values())
-        .containsEntry("mp5", DATA + ",mp=/again,size=1M")
+        .containsEntry("mp5", DATA + ",mp=/again,backup=1,size=1M")
         .doesNotContainKey("unused0");
     apply(ConfigChange.delete("mp5"));
     apply(ConfigChange.delete("unused0"));
@@ -387,6 +401,7 @@ class ContainerChangeTest implements LiveEditor {
     node.existing("\n[pve:pending]\nmemory: lots\nmp1: store:0.02,mp=/new\n");
     restart();
     assertThat(node.config().mountedVolumes()).containsEntry("mp1", VolumeId.parse(THIRD));
+    assertThat(node.config().get("mp1").orElseThrow()).contains("backup=1");
     assertThat(node.config().get("memory")).contains("64");
     assertThat(node.config().pending().values()).containsOnlyKeys("memory");
   }

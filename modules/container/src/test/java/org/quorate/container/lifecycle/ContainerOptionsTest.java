@@ -221,7 +221,7 @@ class ContainerOptionsTest {
   }
 
   @Test
-void aPushedFileGetsTheModeOfItsSourceUnlessItExists() throws Exception {
+  void aPushedFileGetsTheModeOfItsSourceUnlessItExists() throws Exception {
     host.start("unprivileged: 1");
     host.inside("touch /old; chmod 640 /old");
     Path source = Files.createTempFile(dir, "private", "");
@@ -229,8 +229,8 @@ void aPushedFileGetsTheModeOfItsSourceUnlessItExists() throws Exception {
       host.containers.files().push(CT, source, path, ContainerFiles.Attributes.DEFAULT);
     }
     Files.setAttribute(source, "unix:mode", 04775);
-host.containers.files().push(CT, source, "/program", ContainerFiles.Attributes.DEFAULT);
-assertThat(host.inside("stat -c %a /new /old /program")).isEqualTo("600\n640\n755");
+    host.containers.files().push(CT, source, "/program", ContainerFiles.Attributes.DEFAULT);
+    assertThat(host.inside("stat -c %a /new /old /program")).isEqualTo("600\n640\n755");
   }
 
   /** Returns the copy's mode. */

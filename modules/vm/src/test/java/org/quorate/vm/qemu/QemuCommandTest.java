@@ -67,11 +67,12 @@ class QemuCommandTest {
   }
 
   @Test
-void aWatchdogWithoutAnActionResets() {
-assertThat(build(values("watchdog: i6300esb\n"), host("7.2.22", false)).argv()).contains("watchdog=reset");
-}
+  void aWatchdogWithoutAnActionResets() {
+    assertThat(build(values("watchdog: i6300esb\n"), host("7.2.22", false)).argv())
+        .contains("watchdog=reset");
+  }
 
-private static String shown(LaunchSpec launch) {
+  private static String shown(LaunchSpec launch) {
     StringBuilder text = new StringBuilder();
     for (String word : launch.argv()) {
       text.append(word.startsWith("-") || text.isEmpty() ? "" : "    ").append(word).append('\n');
