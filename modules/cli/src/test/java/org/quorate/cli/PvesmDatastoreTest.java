@@ -1,5 +1,6 @@
 package org.quorate.cli;
 
+import org.quorate.storage.mount.ExpectedMounts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -69,7 +70,11 @@ class PvesmDatastoreTest {
     pve = Files.createDirectory(dir.resolve(name));
     Files.writeString(
         pve.resolve("storage.cfg"), "dir: local\n\tpath " + dir + "/local\n\tcontent iso\n");
-    storages = new Storages(pve.resolve("storage.cfg"), NODE);
+    storages =
+        new Storages(
+            pve.resolve("storage.cfg"),
+            NODE,
+            new ExpectedMounts(Path.of("/proc/self/mountinfo"), dir, Optional.empty()));
     table =
         new MethodTable(
             List.of(

@@ -141,7 +141,7 @@ public final class ExpectedMounts {
     }
   }
 
-  /** Forgets the mounts of all other storages, so that one that is added again starts anew. */
+  /** Forgets the mounts of all other storages, so that one that is added again is new. */
   public void retain(Set<String> storages) throws IOException {
     if (record.isPresent()) {
       record.get().remove(entry -> isObsolete(entry, storages));
