@@ -37,7 +37,7 @@ import org.quorate.ha.status.NodeState;
  * | active              | maintenance         | mode maintenance                                     |
  * | active              | wait_for_agent_lock | no service here for 61 rounds, or disarmed; released |
  * | maintenance         | lost_agent_lock     | fence request, or lock not kept or not taken again   |
- * | maintenance         | active              | mode maintenance is over, lock taken                 |
+ * | maintenance         | active              | mode maintenance is over or postponed, lock taken    |
  * | maintenance         | wait_for_agent_lock | disarmed, nothing active; lock released              |
  * </pre>
  *
@@ -228,18 +228,34 @@ public final class Lrm {
   /** The master freezes nothing for a restart while it disarms HA, so the disarming comes first. */
   private boolean awaitsDisarming() {
     ManagerStatus status = newestStatus();
-    boolean leased = state == LrmState.ACTIVE || inheritedLock();
+    boolean leased =
+        state == LrmState.ACTIVE
+            || state == LrmState.MAINTENANCE && hasGuestsLeft()
+            || inheritedLock();
     return reading.armsFirst()
         && status.disarm() != null
         && leased
         && (runsGuests() || watchdogOpen && status.active(reading.self()) > 0);
   }
 
-  /** The master neither unfreezes nor evacuates the frozen guests of a node in maintenance. */
+  /**
+   * In mode maintenance, frozen guests would be neither unfrozen nor evacuated, and a disarming
+   * that ignores the guests would wait for them to leave. The master keeps the node in maintenance
+   * meanwhile, because of the request.
+   */
   private boolean postponesMaintenance() {
-    boolean begun =
-        mode == LrmMode.MAINTENANCE || seen.node(reading.self()) == NodeState.MAINTENANCE;
-    return seen.disarm() == null && (begun ? awaitsUnfreezing() : guests().mayRunFrozen());
+    Disarm disarm = seen.disarm();
+    return disarm == null
+        ? guests().anyFrozen()
+        : disarm.mode() == Disarm.Mode.IGNORE && hasGuestsLeft();
+  }
+
+  /**
+   * Whether services need the lease of this node although it is in maintenance. In scenarios the
+   * LRM waits for them to leave, as Proxmox VE's does.
+   */
+  private boolean hasGuestsLeft() {
+    return reading.armsFirst() && newestStatus().active(reading.self()) > 0;
   }
 
   private boolean inheritedLock() {
@@ -329,7 +345,8 @@ public final class Lrm {
       become(LrmState.LOST_AGENT_LOCK);
     } else if (mode == LrmMode.DISARM && active() == 0 && noWorkLeft() && mayEndLease()) {
       letGo(true);
-    } else if (reading.armsFirst() && mode == LrmMode.ACTIVE) {
+    } else if (reading.armsFirst() && mode == LrmMode.ACTIVE
+        || mode == LrmMode.DISARM && hasGuestsLeft()) {
       // Guests may have returned before this round.
       become(takeLock() ? LrmState.ACTIVE : LrmState.LOST_AGENT_LOCK);
     } else if (active() > 0 || !noWorkLeft() || needsLockWhenEvacuated()) {
@@ -370,7 +387,7 @@ public final class Lrm {
             || !watchdogOpen && (now.disarm() != null || still));
   }
 
-  /** The master freezes nothing for a daemon that stops in maintenance. */
+  /** The master freezes no guest that runs although its service is stopped or in state error. */
   private boolean leavesGuestsInMaintenance() {
     return state == LrmState.MAINTENANCE
         && shutdown != null
@@ -599,7 +616,9 @@ public final class Lrm {
         jobs.queueStopsOfAll(seen);
       }
     }
-    LrmMode before = mode;
+    // The master freezes only for mode restart, and guests may be unable to leave.
+    boolean freezes = !request.nodeGoesDown() && mode == LrmMode.MAINTENANCE && hasGuestsLeft();
+    LrmMode before = freezes ? LrmMode.ACTIVE : mode;
     mode = ShutdownPlan.mode(before, request);
     report(ShutdownPlan.event(before, mode, request.kind()));
     if (!writeStatus()) {

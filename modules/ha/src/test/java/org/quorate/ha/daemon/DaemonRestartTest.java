@@ -113,6 +113,62 @@ class DaemonRestartTest {
     assertThat(states()).doesNotContain(ServiceState.FREEZE);
   }
 
+  @Test
+  @Execution(CONCURRENT)
+  void guestsThatCannotLeaveANodeInMaintenanceAreFrozenUntilItsDaemonIsBack() throws Exception {
+    enterMaintenanceWithTheGuests();
+
+    stopNode1();
+    assertThat(states()).containsOnly(ServiceState.FREEZE);
+    assertThat(files.managerStatus().node(NODE1)).isEqualTo(NodeState.MAINTENANCE);
+
+    cluster.start(1);
+    until("the guests are unfrozen", () -> states().allMatch(ServiceState.STARTED::equals));
+    awaitMaintenance();
+    assertThat(cluster.watchdogs).contains(1);
+    cluster.migrates = true;
+    pinGuestsTo("node2");
+    until("the VM has left", () -> cluster.running.getOrDefault(VM, 0) == 2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"freeze", "ignore"})
+  @Execution(CONCURRENT)
+  void disarmingReleasesTheWatchdogOfANodeInMaintenance(String mode) throws Exception {
+    enterMaintenanceWithTheGuests();
+
+    files.queueCommand("disarm-ha " + mode);
+    until("node1 is disarmed", () -> !cluster.watchdogs.contains(1));
+    stopNode1();
+
+    cluster.start(1);
+    files.queueCommand("arm-ha");
+    until("node1 is armed", () -> cluster.watchdogs.contains(1));
+    until("the guests are unfrozen", () -> states().allMatch(ServiceState.STARTED::equals));
+    awaitMaintenance();
+  }
+
+  private void pinGuestsTo(String node) throws IOException {
+    Files.writeString(
+        cluster.etcPve.resolve("ha/rules.cfg"),
+        "node-affinity: pinned\n\tresources vm:100,ct:200\n\tstrict 1\n\tnodes " + node + "\n");
+  }
+
+  private void enterMaintenanceWithTheGuests() throws IOException {
+    pinGuestsTo("node1");
+    startWithAnotherMaster();
+    files.queueCommand("enable-node-maintenance node1");
+    awaitMaintenance();
+  }
+
+  private void awaitMaintenance() {
+    until(
+        "node1 is in maintenance",
+        () ->
+            files.managerStatus().node(NODE1) == NodeState.MAINTENANCE
+                && files.lrmStatus(NODE1).orElseThrow().state() == LrmState.MAINTENANCE);
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   @Execution(CONCURRENT)
