@@ -158,9 +158,9 @@ class TrueStatementsTest {
     site.run("vzdump 120 122 --storage local");
     for (String action : List.of("startall", "stopall", "suspendall")) {
       assertThat(site.refusal("pvesh create /nodes/east1/" + action + " --vms 120,999"))
-          .contains("for no guest");
+          .contains("failed for guest 120, 999");
     }
-    site.run("pvenode stopall --vms 120,122");
+    assertThat(site.refusal("pvenode stopall --vms 120,122")).contains("failed for guest 120:");
     assertThat(site.refusal("pvenode startall --vms 122")).contains("--force");
     assertThat(site.refusal("vzdump --pool none --storage local")).contains("does not exist");
     assertThat(site.refusal("vzdump 122 --node east2 --storage local"))

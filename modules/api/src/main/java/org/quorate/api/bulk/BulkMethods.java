@@ -23,7 +23,6 @@ import org.quorate.api.Verb;
 import org.quorate.guest.GuestDriver;
 import org.quorate.guest.GuestWaits;
 import org.quorate.guest.bulk.action.BulkActions;
-import org.quorate.guest.bulk.action.BulkOutcome;
 import org.quorate.guest.bulk.action.GuestSelection;
 import org.quorate.migration.check.MigrationPreconditions;
 import org.quorate.model.InvalidInput;
@@ -223,14 +222,13 @@ public final class BulkMethods implements MethodSet {
     return (vmid, node, log) -> {
       Map<String, String> parameters = new HashMap<>(call.all());
       parameters.put("vms", vmid.toString());
-      if (!node.value().equals(parameters.get("target"))) {
-        new RemoteTask(nodes, call.onward(), node, log).run(action, parameters);
-      }
+      return node.value().equals(parameters.get("target"))
+          || new RemoteTask(nodes, call.onward(), node, log).run(action, parameters);
     };
   }
 
   private static Object task(Call call, String type, TaskBody body) {
-    return call.tasks().start(type, "", call.user(), BulkOutcome.judged(body)).toString();
+    return call.tasks().start(type, "", call.user(), body).toString();
   }
 
   /** The guests that a call names, or all, with its {@code max-workers}. */

@@ -7,13 +7,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
@@ -26,12 +29,12 @@ import org.quorate.api.Permission;
 import org.quorate.api.Request;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
-import org.quorate.guest.bulk.action.BulkOutcome;
 import org.quorate.guest.bulk.action.GuestSelection;
 import org.quorate.guest.bulk.action.MovedGuests;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.WatchedProgress;
 
@@ -178,8 +181,7 @@ public final class ClusterBulkMethods implements MethodSet {
             "bulk" + name,
             "",
             call.user(),
-            BulkOutcome.judged(
-                log -> follow(call.onward(), action, wish, selected, selection.everything(), log)))
+            log -> follow(call.onward(), action, wish, selected, selection.everything(), log))
         .toString();
   }
 
@@ -194,7 +196,7 @@ public final class ClusterBulkMethods implements MethodSet {
       throws IOException, InterruptedException, ExecutionException {
     MovedGuests moved = new MovedGuests(selected);
     Progress watched = new WatchedProgress(log, moved::read);
-    run(caller, byNode(selected, wish, !all), action, watched);
+    SortedSet<NodeName> failed = run(caller, byNode(selected, wish, !all), action, watched, moved);
     if (all && action.equals("stopall")) {
       wish.putIfAbsent("lockwait", "0");
     }
@@ -208,16 +210,24 @@ public final class ClusterBulkMethods implements MethodSet {
       }
       SortedMap<NodeName, Map<String, String>> wishes = byNode(missed, wish, true);
       if (wishes.isEmpty()) {
-        return;
+        break;
       }
       if (pass == PASSES_MAX) {
         log.warn(
             "guests " + missed.keySet() + " keep moving between nodes: repeat the action for them");
-        return;
+        failed.addAll(wishes.keySet());
+        break;
       }
       wishes.forEach(
           (node, own) -> log.line("following guests to node '" + node + "': " + own.get("vms")));
-      run(caller, wishes, action, watched);
+      failed.addAll(run(caller, wishes, action, watched, moved));
+    }
+    if (!failed.isEmpty()) {
+      throw new Refused(
+          Message.of(
+              "bulk.failed-on-nodes",
+              "the action did not succeed on {nodes}: see the warnings",
+              failed.stream().map(NodeName::value).collect(Collectors.joining(", "))));
     }
   }
 
@@ -236,20 +246,30 @@ public final class ClusterBulkMethods implements MethodSet {
     return wishes;
   }
 
-  /** Runs on all nodes in parallel; an interrupt cancels the work on each. */
-  private void run(
-      Caller caller, SortedMap<NodeName, Map<String, String>> wishes, String action, Progress log)
-      throws InterruptedException, ExecutionException {
+  /**
+   * Runs on all nodes in parallel; an interrupt cancels the work on each.
+   *
+   * @return the nodes that have failed, unless only for guests that have left them
+   */
+  private SortedSet<NodeName> run(
+      Caller caller,
+      SortedMap<NodeName, Map<String, String>> wishes,
+      String action,
+      Progress log,
+      MovedGuests moved)
+      throws IOException, InterruptedException, ExecutionException {
+    SortedSet<NodeName> failed = new ConcurrentSkipListSet<>();
     List<Callable<Boolean>> works = new ArrayList<>();
     wishes.forEach((node, wish) ->
-        works.add(() -> {
-          new RemoteTask(nodes, caller, node, log).run(action, wish);
-          return true;
-        }));
+        works.add(
+            () -> new RemoteTask(nodes, caller, node, log).run(action, wish) || failed.add(node)));
     try (ExecutorService each = Executors.newVirtualThreadPerTaskExecutor()) {
       for (Future<Boolean> work : each.invokeAll(works)) {
         var unused = work.get();
       }
     }
+    SortedMap<VmId, NodeName> now = places.get();
+    failed.removeIf(node -> !moved.lacksResult(node, now));
+    return failed;
   }
 }

@@ -1,7 +1,6 @@
 package org.quorate.api.bulk;
 
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -33,34 +32,31 @@ public record RemoteTask(
   private static final int LINES = 1000;
   private static final String WARNING = "WARN: ";
 
-  /** Returns when the node's task ended; an interrupt stops it. */
-  public void run(String action, Map<String, String> parameters) throws InterruptedException {
+  /**
+   * Returns when the node's task has ended; an interrupt stops it.
+   *
+   * @return whether it is known to have succeeded; if not, the log has the reason
+   */
+  public boolean run(String action, Map<String, String> parameters) throws InterruptedException {
     String upid;
     try {
       upid = String.valueOf(ask(Verb.POST, "/" + action, parameters));
     } catch (ApiException refused) {
-      if (refused.errors().containsKey("lockwait") && parameters.containsKey("lockwait")) {
-        log.line("node '" + node + "' runs 0.3.0 or older, and does not wait for locked guests");
-        Map<String, String> known = new HashMap<>(parameters);
-        known.remove("lockwait");
-        run(action, known);
-        return;
-      }
       log.warn("node '" + node + "': " + refused.sentence());
-      return;
+      return false;
     }
-    follow(upid);
+    return follow(upid);
   }
 
   /** The same for a task that has been started. */
-  public void follow(String upid) throws InterruptedException {
-    follow(upid, System::nanoTime);
+  public boolean follow(String upid) throws InterruptedException {
+    return follow(upid, System::nanoTime);
   }
 
-  void follow(String upid, LongSupplier nanoTime) throws InterruptedException {
+  boolean follow(String upid, LongSupplier nanoTime) throws InterruptedException {
     String task = "/tasks/" + Upid.pathSegment(upid);
     try {
-      watch(task, nanoTime);
+      return watch(task, nanoTime);
     } catch (InterruptedException stop) {
       try {
         var unused = ask(Verb.DELETE, task, Map.of());
@@ -71,21 +67,20 @@ public record RemoteTask(
     }
   }
 
-  private void watch(String task, LongSupplier nanoTime) throws InterruptedException {
+  private boolean watch(String task, LongSupplier nanoTime) throws InterruptedException {
     long seen = 0;
     OptionalLong silentSince = OptionalLong.empty();
     while (true) {
       try {
-        boolean ended =
-            ask(Verb.GET, task + "/status", Map.of()) instanceof Map<?, ?> status
-                && "stopped".equals(status.get("status"));
+        Map<?, ?> state =
+            ask(Verb.GET, task + "/status", Map.of()) instanceof Map<?, ?> known ? known : Map.of();
         long before;
         do {
           before = seen;
           seen = copy(task, seen);
         } while (seen - before == LINES);
-        if (ended) {
-          return;
+        if ("stopped".equals(state.get("status"))) {
+          return isSuccess(String.valueOf(state.get("exitstatus")));
         }
         silentSince = OptionalLong.empty();
       } catch (ApiException away) {
@@ -95,11 +90,16 @@ public record RemoteTask(
           silentSince = OptionalLong.of(now);
         } else if (now - silentSince.getAsLong() >= SILENT_MAX.toNanos()) {
           log.warn("node '" + node + "' became unreachable: " + away.sentence());
-          return;
+          return false;
         }
       }
       Thread.sleep(EVERY);
     }
+  }
+
+  /** Whether a task with this {@code exitstatus} has reached its goal. */
+  static boolean isSuccess(String status) {
+    return status.equals("OK") || status.startsWith("WARNINGS:");
   }
 
   /** Copies the new log lines and returns the number of lines seen so far. */

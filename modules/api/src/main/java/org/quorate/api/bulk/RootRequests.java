@@ -55,7 +55,7 @@ public record RootRequests(Function<Request, @Nullable Object> api) {
             .exitstatus()
             .orElseGet(() ->
                 Message.of("remote.task-unknown", "the result of task {upid} is unknown", upid));
-    if (!status.text().equals("OK") && !status.text().startsWith("WARNINGS:")) {
+    if (!RemoteTask.isSuccess(status.text())) {
       throw new ExplainedIOException(status);
     }
   }

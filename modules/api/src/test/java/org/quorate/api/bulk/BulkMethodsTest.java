@@ -286,6 +286,10 @@ class BulkMethodsTest {
     start.schedule(new Scheduler(InstantSource.system()), this::run);
   }
 
+  private static String failureFor(int vmid) {
+    return "TASK ERROR: the action failed for guest " + vmid + ": see the warnings";
+  }
+
   private List<Integer> running() throws IOException {
     return guests.vms.driver.runningHere().stream().map(VmId::value).toList();
   }
@@ -310,7 +314,8 @@ class BulkMethodsTest {
     assertThat(log)
         .anyMatch(
             line -> line.startsWith("WARN: VM 103 was not migrated: VM 103 is locked (backup)"))
-        .contains("2 VMs remain on this node");
+        .contains("2 VMs remain on this node")
+        .endsWith(failureFor(103));
     call("migrateall", Map.of("vms", "102,103", "target", "node4"));
     assertThat(asked).contains("vm:102 to node4");
   }
@@ -442,7 +447,7 @@ class BulkMethodsTest {
         locked, guests.vms.runtime.store.require(locked).without("lock"));
     journal.remove(reassignment.kind(), reassignment.subject());
 
-    await().atMost(LIMIT).until(() -> log.contains("startall ended"));
+    await().atMost(LIMIT).until(() -> log.contains(failureFor(103)));
     assertThat(running()).containsExactly(100, 101);
     assertThat(log).anyMatch(line -> line.contains("VM 103 is locked (clone)"));
   }
@@ -590,7 +595,7 @@ class BulkMethodsTest {
     call("startall", Map.of("vms", "100,101,999", "force", "1"));
     assertThat(asked).containsExactly("vm:100 STARTED");
     assertThat(running()).containsExactly(101);
-    assertThat(log).contains("WARN: VM 999 is not on this node");
+    assertThat(log).contains("WARN: VM 999 is not on this node").endsWith(failureFor(999));
     call("suspendall", Map.of("vms", "100,101", "to-disk", "0"));
     assertThat(log).contains("VM 100 is not running on this node", "VM 101: paused");
     Files.writeString(
@@ -685,7 +690,9 @@ class BulkMethodsTest {
         _ -> guests.vms.runtime.store.handOver(new VmId(100), new NodeName("node2")));
     assertThat(sent).extracting(Request::path).containsExactly("/nodes/node2/" + action);
     assertThat(sent.getFirst().parameters()).isEqualTo(parameters);
-    assertThat(log).contains("WARN: node 'node2': Permission check failed (/vms/100)");
+    assertThat(log)
+        .contains("WARN: node 'node2': Permission check failed (/vms/100)")
+        .endsWith(failureFor(100));
   }
 
   @Test

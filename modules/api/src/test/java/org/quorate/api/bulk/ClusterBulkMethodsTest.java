@@ -32,6 +32,9 @@ class ClusterBulkMethodsTest {
   /** Where guests are once a node has been asked. */
   private final Map<VmId, NodeName> later = new HashMap<>();
 
+  /** How the task of each node ends. */
+  private String exitStatus = "WARNINGS: 1";
+
   private SortedMap<VmId, NodeName> places() {
     SortedMap<VmId, NodeName> places = new TreeMap<>();
     places.put(new VmId(100), new NodeName("node1"));
@@ -55,7 +58,7 @@ class ClusterBulkMethodsTest {
       return "UPID:" + path[2];
     }
     if (path[4].endsWith("/status")) {
-      return Map.of("status", "stopped");
+      return Map.of("status", "stopped", "exitstatus", exitStatus);
     }
     List<Map<String, Object>> lines =
         List.of(
@@ -98,7 +101,18 @@ class ClusterBulkMethodsTest {
             "WARN: node1: VM 101: no such disk",
             "node2: VM 100: started",
             "WARN: node2: VM 101: no such disk",
-            "WARN: node 'node3': node3: Connection timed out");
+            "WARN: node 'node3': node3: Connection timed out",
+            "TASK ERROR: the action did not succeed on node3: see the warnings");
+  }
+
+  @Test
+  void oneNodeThatFailsForAGuestFailsTheAction() {
+    call("start", Map.of("vms", "100"));
+    assertThat(log).noneMatch(line -> line.startsWith("TASK ERROR"));
+
+    exitStatus = "the action failed for guest 101: see the warnings";
+    call("start", Map.of("vms", "100,101"));
+    assertThat(log).endsWith("TASK ERROR: the action did not succeed on node2: see the warnings");
   }
 
   @Test

@@ -41,6 +41,7 @@ public final class BootRounds {
   private final Ownership ownership;
   private final BootQueue queue;
   private final Progress log;
+  private final BulkOutcome outcome;
   private final Consumer<String> clusterLog;
   private final long holdEndNanos;
 
@@ -62,11 +63,12 @@ public final class BootRounds {
     this.ownership = node.ownership();
     this.queue = queue;
     this.log = log;
+    this.outcome = new BulkOutcome(log);
     this.clusterLog = clusterLog;
     holdEndNanos = System.nanoTime() + hold.toNanos();
   }
 
-  /** Returns when the queue is empty. */
+  /** Ends when the queue is empty, and fails then if a guest has failed to start. */
   void run() throws IOException, InterruptedException {
     while (!queue.waiting().isEmpty()) {
       awaitQuorum();
@@ -80,6 +82,7 @@ public final class BootRounds {
         Thread.sleep(RETRY);
       }
     }
+    outcome.requireSuccess();
   }
 
   void awaitQuorum() throws IOException, InterruptedException {
@@ -113,7 +116,8 @@ public final class BootRounds {
         }
       } catch (IOException | Refused | InvalidInput unreadable) {
         if (ownership.isPresent()) { // else /etc/pve is restarting
-          log.warn("skipping " + guest(vmid).label() + ": " + ErrorText.describe(unreadable));
+          outcome.fail(
+              vmid, "skipping " + guest(vmid).label() + ": " + ErrorText.describe(unreadable));
           queue.dequeue(vmid);
         }
       }
@@ -154,7 +158,7 @@ public final class BootRounds {
         return false;
       }
     } catch (IOException | RuntimeException failed) {
-      log.warn(guest(vmid).label() + ": " + ErrorText.describe(failed));
+      outcome.fail(vmid, guest(vmid).label() + ": " + ErrorText.describe(failed));
       queue.dequeue(vmid);
       return false;
     }

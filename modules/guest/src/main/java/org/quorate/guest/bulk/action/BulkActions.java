@@ -33,6 +33,7 @@ import org.quorate.model.io.ErrorText;
  * is named explicitly, the request is passed to HA.
  */
 public final class BulkActions {
+  private static final String NOT_RUNNING = " is not running on this node";
 
   private static final long POLL_MS = 50;
 
@@ -130,11 +131,10 @@ public final class BulkActions {
     try {
       ownership.await(log::line);
 
+      BulkOutcome outcome = new BulkOutcome(log);
       SortedMap<VmId, Startup> wanted = new TreeMap<>();
       SortedMap<VmId, BulkGuest> local = guests.local();
-      selection.named().stream()
-          .filter(vmid -> !local.containsKey(vmid))
-          .forEach(vmid -> log.warn("VM " + vmid + " is not on this node"));
+      selection.named().stream().filter(vmid -> !local.containsKey(vmid)).forEach(outcome::notHere);
       for (BulkGuest guest : local.values()) {
         try {
           BootOptions options = BootOptions.read(guest);
@@ -145,7 +145,8 @@ public final class BulkActions {
           } else if (selection.named().contains(guest.vmid())
               && !isWanted(guest, options, selection)
               && !isRunning(guest, selection, log)) {
-            log.warn(
+            outcome.fail(
+                guest.vmid(),
                 "skipping "
                     + guest.label()
                     + (options.template()
@@ -153,12 +154,16 @@ public final class BulkActions {
                         : ": it does not start at boot; add --force 1"));
           }
         } catch (IOException | Refused | InvalidInput unreadable) {
-          log.warn("skipping " + guest.label() + ": " + ErrorText.describe(unreadable));
+          if (selection.has(guest.vmid())) {
+            outcome.fail(
+                guest.vmid(), "skipping " + guest.label() + ": " + ErrorText.describe(unreadable));
+          }
         }
       }
       int workers = workers(selection).starts();
-      new BulkPasses(local, selection, ": ", log)
+      new BulkPasses(local, selection, ": ", outcome, log)
           .run(wanted, due -> BulkScheduler.toStart(due, workers), guest -> start(guest, log));
+      outcome.requireSuccess();
     } finally {
       starting.remove(Thread.currentThread());
     }
@@ -263,8 +268,8 @@ public final class BulkActions {
   }
 
   /** The selected guests that run here; a selection of all excludes those that HA stops itself. */
-  private SortedMap<VmId, BulkGuest> running(GuestSelection selection, Progress log)
-      throws IOException {
+  private SortedMap<VmId, BulkGuest> running(
+      GuestSelection selection, BulkOutcome outcome, Progress log) throws IOException {
     SortedMap<VmId, BulkGuest> running = guests.running();
     if (!selection.lockWait().isZero()) {
       running.putAll(guests.locked(selection));
@@ -273,7 +278,7 @@ public final class BulkActions {
         .values()
         .removeIf(guest ->
             !selection.has(guest.vmid()) || (selection.everything() && isLeftToHa(guest, log)));
-    sayWhichDoNotRun(selection, running.keySet(), log);
+    sayWhichDoNotRun(selection, running.keySet(), outcome, log);
     return running;
   }
 
@@ -282,12 +287,16 @@ public final class BulkActions {
   }
 
   private void inReverseOrder(
-      SortedMap<VmId, BulkGuest> running, GuestSelection selection, Progress log, Turn turn)
+      SortedMap<VmId, BulkGuest> running,
+      GuestSelection selection,
+      BulkOutcome outcome,
+      Progress log,
+      Turn turn)
       throws InterruptedException {
     SortedMap<VmId, Startup> order = new TreeMap<>();
     running.forEach((vmid, guest) -> order.put(vmid, startupOf(guest, log)));
     int workers = workers(selection).others();
-    new BulkPasses(running, selection, ": ", log)
+    new BulkPasses(running, selection, ": ", outcome, log)
         .run(
             order,
             due -> BulkScheduler.toShutDown(due, workers),
@@ -295,7 +304,7 @@ public final class BulkActions {
               if (selection.lockWait().isZero() || guest.driver().running(guest.vmid())) {
                 turn.take(guest, order.getOrDefault(guest.vmid(), Startup.UNSAID));
               } else {
-                log.line(guest.label() + BulkOutcome.NOT_RUNNING);
+                log.line(guest.label() + NOT_RUNNING);
               }
             });
   }
@@ -320,17 +329,19 @@ public final class BulkActions {
             }
           }
         };
+    BulkOutcome outcome = new BulkOutcome(log);
     Set<VmId> known = new HashSet<>(guests.running().keySet());
-    SortedMap<VmId, BulkGuest> running = running(selection, log);
+    SortedMap<VmId, BulkGuest> running = running(selection, outcome, log);
     known.addAll(running.keySet());
-    inReverseOrder(running, selection, log, turn);
+    inReverseOrder(running, selection, outcome, log, turn);
     if (selection.everything()) { // only once, so that the delay of the host stays bounded
       SortedMap<VmId, BulkGuest> arrived = guests.running();
       arrived.values().removeIf(guest -> known.contains(guest.vmid()) || isLeftToHa(guest, log));
       if (!arrived.isEmpty()) {
-        inReverseOrder(arrived, selection, log, turn);
+        inReverseOrder(arrived, selection, outcome, log, turn);
       }
     }
+    outcome.requireSuccess();
   }
 
   /** Shuts the named guests down, those under HA too, while HA is paused on this node. */
@@ -339,12 +350,15 @@ public final class BulkActions {
     endStarts();
     SortedMap<VmId, BulkGuest> running = guests.running();
     running.keySet().removeIf(vmid -> !selection.has(vmid));
+    BulkOutcome outcome = new BulkOutcome(log);
     inReverseOrder(
         running,
         selection,
+        outcome,
         log,
         (guest, startup) ->
             new GuestShutdown(guest, startup.downSeconds().orElse(seconds), true, log).run());
+    outcome.requireSuccess();
   }
 
   /**
@@ -355,9 +369,11 @@ public final class BulkActions {
   public void suspendAll(
       GuestSelection selection, boolean toDisk, Optional<StorageId> storage, Progress log)
       throws IOException, InterruptedException {
+    BulkOutcome outcome = new BulkOutcome(log);
     inReverseOrder(
-        running(selection, log),
+        running(selection, outcome, log),
         selection,
+        outcome,
         log,
         (guest, _) -> {
           if (!toDisk) {
@@ -375,18 +391,20 @@ public final class BulkActions {
             log.line(BulkResult.HIBERNATED.line(guest.label()));
           }
         });
+    outcome.requireSuccess();
   }
 
-  private void sayWhichDoNotRun(GuestSelection selection, Set<VmId> running, Progress log)
+  private void sayWhichDoNotRun(
+      GuestSelection selection, Set<VmId> running, BulkOutcome outcome, Progress log)
       throws IOException {
     for (VmId vmid : selection.named()) {
       if (running.contains(vmid)) {
         continue;
       }
       if (local().contains(vmid)) {
-        log.line("VM " + vmid + BulkOutcome.NOT_RUNNING);
+        log.line("VM " + vmid + NOT_RUNNING);
       } else {
-        log.warn("VM " + vmid + " is not on this node");
+        outcome.notHere(vmid);
       }
     }
   }

@@ -31,6 +31,7 @@ final class BulkPasses {
   private final Map<VmId, BulkGuest> guests;
   private final GuestSelection selection;
   private final String failure;
+  private final BulkOutcome outcome;
   private final Progress log;
   private final GuestWaits waits;
 
@@ -40,10 +41,16 @@ final class BulkPasses {
   /**
    * @param failure the text between a guest's name and the reason of its failure
    */
-  BulkPasses(Map<VmId, BulkGuest> guests, GuestSelection selection, String failure, Progress log) {
+  BulkPasses(
+      Map<VmId, BulkGuest> guests,
+      GuestSelection selection,
+      String failure,
+      BulkOutcome outcome,
+      Progress log) {
     this.guests = guests;
     this.selection = selection;
     this.failure = failure;
+    this.outcome = outcome;
     this.log = log;
     this.waits = new GuestWaits(selection.lockWait(), log::line);
   }
@@ -101,11 +108,12 @@ final class BulkPasses {
   private void follow(BulkGuest guest, NodeName node) throws InterruptedException {
     log.line(guest.label() + " has moved to node '" + node + "'");
     try {
-      if (selection.follower().isPresent()) {
-        selection.follower().get().follow(guest.vmid(), node, log);
+      if (selection.follower().isPresent()
+          && !selection.follower().get().follow(guest.vmid(), node, log)) {
+        outcome.fail(guest.vmid(), guest.label() + failure + "no success on node '" + node + "'");
       }
     } catch (RuntimeException failed) {
-      log.warn(guest.label() + failure + ErrorText.describe(failed));
+      outcome.fail(guest.vmid(), guest.label() + failure + ErrorText.describe(failed));
     }
   }
 
@@ -119,7 +127,7 @@ final class BulkPasses {
           && waits.explains(failed, guest.driver(), guest.vmid())) {
         postponed.add(guest.vmid());
       } else {
-        log.warn(guest.label() + failure + ErrorText.describe(failed));
+        outcome.fail(guest.vmid(), guest.label() + failure + ErrorText.describe(failed));
       }
       return false;
     }

@@ -34,10 +34,11 @@ public record GuestSelection(
     this(named, anyway, workers, Duration.ZERO, Optional.empty());
   }
 
-  /** Runs the action for one guest on another node, as the same user. A failure is a warning. */
+  /** Runs the action for one guest on another node, as the same user. */
   @FunctionalInterface
   public interface Follower {
-    void follow(VmId vmid, NodeName node, Progress log) throws InterruptedException;
+    /** Returns whether it is known to have succeeded. */
+    boolean follow(VmId vmid, NodeName node, Progress log) throws InterruptedException;
   }
 
   public boolean everything() {

@@ -25,6 +25,12 @@ public final class MovedGuests {
     BulkResult.guestOf(line).ifPresent(expected::remove);
   }
 
+  /** Whether a guest that the node was asked to handle has no result, and has not moved. */
+  public boolean lacksResult(NodeName node, Map<VmId, NodeName> places) {
+    return expected.entrySet().stream()
+        .anyMatch(one -> one.getValue().equals(node) && node.equals(places.get(one.getKey())));
+  }
+
   /** Those that are on another node now, which the caller asks next. */
   public SortedMap<VmId, NodeName> missed(Map<VmId, NodeName> places) {
     SortedMap<VmId, NodeName> missed = new TreeMap<>(places);

@@ -55,6 +55,7 @@ final class NodeEvacuation {
    */
   void run(GuestSelection selection, Optional<NodeName> target, int workers, Progress log)
       throws IOException, InterruptedException {
+    BulkOutcome outcome = new BulkOutcome(log);
     SortedMap<VmId, Startup> leaving = new TreeMap<>();
     SortedMap<VmId, BulkGuest> local = guests.local();
     for (VmId vmid : local.keySet()) {
@@ -62,10 +63,8 @@ final class NodeEvacuation {
         leaving.put(vmid, Startup.UNSAID);
       }
     }
-    selection.named().stream()
-        .filter(vmid -> !leaving.containsKey(vmid))
-        .forEach(vmid -> log.warn("VM " + vmid + " is not on this node"));
-    new BulkPasses(local, selection, " was not migrated: ", log)
+    selection.named().stream().filter(vmid -> !leaving.containsKey(vmid)).forEach(outcome::notHere);
+    new BulkPasses(local, selection, " was not migrated: ", outcome, log)
         .run(
             leaving, due -> BulkScheduler.toStart(due, workers), guest -> move(guest, target, log));
     List<BulkGuest> left =
@@ -75,6 +74,7 @@ final class NodeEvacuation {
         left.stream().allMatch(guest -> guest.driver().type() == usual) ? usual.label() : "guest";
     String count = left.isEmpty() ? "no" : Integer.toString(left.size());
     log.line(count + " " + noun + (left.size() == 1 ? " remains" : "s remain") + " on this node");
+    outcome.requireSuccess();
   }
 
   private void move(BulkGuest leaving, Optional<NodeName> target, Progress log)
