@@ -1,5 +1,7 @@
 package org.quorate.blocks;
 
+import org.quorate.linux.kernel.PathHandle;
+import java.util.Optional;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -33,7 +35,8 @@ import org.quorate.model.io.ErrorText;
  *   <tr><td>block node<td>any<td>a job or a reopen that flushes the node, then that fsync
  * </table>
  *
- * None of them needs O_DIRECT.
+ * None of them needs O_DIRECT. An fsync also succeeds for a deleted file, so a file must still be
+ * found under its name afterwards.
  */
 public final class DurableWrites implements AutoCloseable {
   /** A volume's directory and those above it that allocating may have created. */
@@ -46,11 +49,23 @@ public final class DurableWrites implements AutoCloseable {
   private final String cacheMode;
   private final @Nullable FileChannel descriptor;
 
+  /** What tells the open file from another of its name; empty for any other target. */
+  private final Optional<String> file;
+
   private DurableWrites(String address, String localCacheMode) throws IOException {
     this.address = address;
     boolean local = address.startsWith("/");
     cacheMode = local ? localCacheMode : "directsync";
     descriptor = local ? FileChannel.open(Path.of(address), StandardOpenOption.READ) : null;
+    try {
+      file =
+          local && Files.isRegularFile(Path.of(address))
+              ? PathHandle.identity(Path.of(address))
+              : Optional.empty();
+    } catch (IOException unknown) {
+      close();
+      throw unknown;
+    }
   }
 
   /**
@@ -153,6 +168,14 @@ public final class DurableWrites implements AutoCloseable {
    * has no cache of its own, or whose flush was checked, as a mirror job's is.
    */
   public void confirm() throws IOException {
+    confirmUnnamed();
+    if (file.isPresent() && !file.equals(PathHandle.identity(Path.of(address)))) {
+      throw new IOException("'" + address + "' was removed or replaced while it was being written");
+    }
+  }
+
+  /** As {@link #confirm()}, for a temporary file that is deleted while it is in use. */
+  public void confirmUnnamed() throws IOException {
     FileChannel open = descriptor;
     if (open == null) {
       return;
@@ -169,11 +192,11 @@ public final class DurableWrites implements AutoCloseable {
 
   /** A new file is durable only with its name. */
   private void syncDirectories() throws IOException {
-    Path file = Path.of(address);
-    if (!Files.isRegularFile(file)) {
+    Path path = Path.of(address);
+    if (!Files.isRegularFile(path)) {
       return;
     }
-    Path directory = file.getParent();
+    Path directory = path.getParent();
     for (int level = 0; level < DIRECTORY_LEVELS && directory != null; level++) {
       try {
         DurableFile.sync(directory);

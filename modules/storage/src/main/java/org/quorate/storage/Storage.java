@@ -13,6 +13,9 @@ import org.quorate.model.VmId;
 
 /** A storage of any type, as seen from this node. */
 public interface Storage {
+  /** The {@link #fingerprint} of every volume where the storage cannot tell them apart. */
+  String UNDISTINGUISHED = "-";
+
   /**
    * The volume's path; the volume need not exist.
    *
@@ -64,6 +67,16 @@ public interface Storage {
 
   /** Looks up the volume; empty if it does not exist. */
   Optional<Volume> find(VolumeId volume) throws IOException;
+
+  /**
+   * A word that tells the volume from a later one of its name, as far as the storage can. It
+   * survives writes, renames and reboots.
+   *
+   * @return empty if the volume does not exist
+   */
+  default Optional<String> fingerprint(VolumeId volume) throws IOException {
+    return find(volume).map(_ -> UNDISTINGUISHED);
+  }
 
   /** Whether the volume is a linked clone whose base has been removed, so that its data is lost. */
   default boolean lacksBase(VolumeId volume) {

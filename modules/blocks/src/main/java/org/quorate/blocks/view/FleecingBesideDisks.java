@@ -79,7 +79,7 @@ public record FleecingBesideDisks(Path fallback, Storages storages, Optional<Str
     DurableWrites writes = DurableWrites.toNew(path.toString());
     return new Temporary(
         path,
-        writes::confirm,
+        writes::confirmUnnamed,
         () -> {
           try (writes) {
             Files.deleteIfExists(path);

@@ -1,5 +1,6 @@
 package org.quorate.container.edit;
 
+import org.quorate.storage.VolumeId;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -166,7 +167,11 @@ public record ContainerChange(
         disks.requireFreeable(applied.freed());
       }
       fresh.replace(applied.freed());
-      fresh.name(applied.config(), stored);
+      List<VolumeId> gained =
+          ContainerConfig.volumesIn(change.set()).values().stream()
+              .filter(volume -> !stored.volumes().contains(volume))
+              .toList();
+      fresh.name(applied.config(), stored, gained);
       written = true;
       applied.notes().forEach(progress::line);
     } finally {

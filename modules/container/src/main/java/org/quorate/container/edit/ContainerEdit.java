@@ -79,6 +79,7 @@ public record ContainerEdit(
         store.read(vmid).filter(config -> config.volumes().contains(volume)).isPresent();
     if (!known) {
       storages.requireContainers(volume.storage());
+      storages.reservations().requireIdle(volume);
     }
     if (storages.find(volume).isEmpty()) {
       throw new InvalidInput(

@@ -1,5 +1,6 @@
 package org.quorate.guest.disk;
 
+import org.quorate.storage.node.VolumeReservations.User;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,7 +69,15 @@ record VolumeRescan<C extends GuestConfig>(GuestVolumes<C> guests, DiskOperation
 
   /** Those of a guest's volumes that no configuration names under any alias, each once. */
   private List<VolumeId> unreferenced(VmId vmid, Progress progress) throws IOException {
-    List<VolumeId> volumes = guests.stored(vmid, progress);
+    List<VolumeId> volumes = new ArrayList<>();
+    for (VolumeId volume : guests.stored(vmid, progress)) {
+      var writer = guests.storages().reservations().writer(volume).filter(User::certain);
+      if (writer.isPresent()) {
+        progress.line("skipped: " + writer.get().explain(volume));
+      } else {
+        volumes.add(volume);
+      }
+    }
     VolumeUsage usage = guests.storages().usage();
     List<VolumeId> found = new ArrayList<>();
     for (VolumeId volume : volumes) {

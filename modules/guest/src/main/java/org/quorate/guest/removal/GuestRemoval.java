@@ -86,6 +86,7 @@ public abstract class GuestRemoval<C extends GuestConfig> {
       if (unreferenced) {
         for (VolumeId found : guests.stored(vmid, progress)) {
           if (volumes.stream().noneMatch(found::isSameAs)) {
+            guests.storages().reservations().requireNoActiveWriter(found);
             volumes.add(found);
           }
         }

@@ -173,6 +173,7 @@ public abstract class GuestSnapshots<C extends EditableConfig<C>> {
         try {
           begin(vmid, begun, name, PREPARE);
           capture.run();
+          fresh.requireIntact();
         } catch (IOException | InterruptedException | RuntimeException failed) {
           // What cannot be deleted stays listed, so that it can be deleted later.
           boolean gone = deleteFrom(vmid, volumes, name, true, progress);

@@ -67,6 +67,7 @@ public record AllocationRecovery<C extends GuestConfig>(
       Optional<Operation> current = context.journal().find(context.kind(), operation.subject());
       if (current.isPresent()) { // else it was finished meanwhile
         undo(current.get(), progress);
+        context.storages().reservations().release(operation.id());
         // Before its names can be reused.
         context.journal().remove(context.kind(), operation.subject());
       }

@@ -1,5 +1,9 @@
 package org.quorate.guest.volume;
 
+import org.quorate.model.ObjectKind;
+import org.quorate.storage.node.WrittenVolume;
+import java.util.stream.Stream;
+import java.nio.file.AccessDeniedException;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.util.ArrayList;
@@ -34,8 +38,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The disks that an operation allocates, and the new guest that they may be for. Each is recorded
- * before it exists, so that recovery can remove what a dead daemon has left. Finish with {@link
- * #keep} or {@link #undo} on the same thread; after a plain close, recovery decides.
+ * and reserved before it exists, so that recovery can remove what a dead daemon has left, and
+ * nobody else does. Finish with {@link #keep} or {@link #undo} on the same thread; after a plain
+ * close, recovery decides.
  *
  * @param <C> the configuration of the type of guest
  */
@@ -57,6 +62,12 @@ public abstract class RecordedVolumes<C extends GuestConfig>
 
   private final List<VolumeId> disks = new ArrayList<>();
   private final List<VolumeId> replaced = new ArrayList<>();
+
+  /** Those of {@link #disks} that were created successfully, to be recognized later. */
+  private final List<WrittenVolume> written = new ArrayList<>();
+
+  /** Whether a reservation may exist; set before the first, and reset by {@link #keep}. */
+  private boolean reserved;
 
   /** The name that a storage is creating; set and reset by {@link #create}. */
   private Optional<VolumeId> claimed = Optional.empty();
@@ -208,14 +219,41 @@ public abstract class RecordedVolumes<C extends GuestConfig>
       }
       throw failed;
     }
+    boolean fresh = claimed.isPresent();
     settle(claimed.map(_ -> made.id()));
+    if (fresh) {
+      written.add(WrittenVolume.of(storages, made.id()));
+    }
     return made;
   }
 
   private boolean claim(VolumeId volume) throws IOException {
     claimed = Optional.of(volume);
     note();
-    return true;
+    reserved = true;
+    try {
+      List<VolumeId> all = Stream.concat(disks.stream(), claimed.stream()).toList();
+      storages.reservations().reserve(operation.id(), operation.task(), all);
+    } catch (IOException failed) {
+      claimed = Optional.empty();
+      throw failed.getCause() instanceof AccessDeniedException
+          ? new NoQuorumException(store.type(), vmid, failed)
+          : failed;
+    }
+    if (storages.reservations().isBeingRemoved(volume)) {
+      claimed = Optional.empty();
+    }
+    return claimed.isPresent();
+  }
+
+  /**
+   * Fails unless each new volume is still the one that was created. Call it after the last write,
+   * and before giving up what the volumes replace; {@link #name} does.
+   */
+  public void requireIntact() throws IOException {
+    for (WrittenVolume volume : written) {
+      volume.require(storages, volume.id().asBase());
+    }
   }
 
   /** Replaces the claimed name with the volume that was created, if any. */
@@ -252,9 +290,30 @@ public abstract class RecordedVolumes<C extends GuestConfig>
       // A new disk takes the name of a replaced one that was missing from its storage.
       List<VolumeId> old =
           replaced.stream().filter(one -> disks.stream().noneMatch(one::isSameAs)).toList();
+      requireReplaced(old);
       free(old, progress);
     } finally { // one that cannot be freed is referenced again
       keep();
+    }
+  }
+
+  /** The old volumes become unused ones if a new volume was lost after it was named. */
+  private void requireReplaced(List<VolumeId> old) throws IOException {
+    if (old.isEmpty()) {
+      return;
+    }
+    try {
+      requireIntact();
+    } catch (IOException | InvalidInput lost) {
+      C config = store.require(vmid);
+      for (VolumeId volume : old) {
+        config = withUnused(config, volume);
+      }
+      store.write(vmid, config);
+      throw new IOException(
+          "the former volumes of %s are kept as unused: %s"
+              .formatted(label(), ErrorText.describe(lost)),
+          lost);
     }
   }
 
@@ -296,6 +355,7 @@ public abstract class RecordedVolumes<C extends GuestConfig>
    * can be rolled back only after the former configuration is written again.
    */
   public void name(C naming, C former) throws IOException {
+    requireIntact();
     mayBeNamed = true;
     try {
       store.write(vmid, naming);
@@ -311,6 +371,30 @@ public abstract class RecordedVolumes<C extends GuestConfig>
   /** As {@link #name(GuestConfig, GuestConfig)}, replacing the guest's current file. */
   public void name(C naming) throws IOException {
     name(naming, store.require(vmid));
+  }
+
+  /**
+   * As {@link #name(GuestConfig, GuestConfig)}, for a configuration that also gains existing
+   * volumes. They are checked again once it is visible to all, when no removal can begin any more.
+   */
+  public void name(C naming, C former, Collection<VolumeId> gained) throws IOException {
+    requireAttachable(gained);
+    name(naming, former);
+    try {
+      requireAttachable(gained);
+    } catch (IOException | InvalidInput | Refused lost) {
+      withdraw(former);
+      throw lost;
+    }
+  }
+
+  private void requireAttachable(Collection<VolumeId> volumes) throws IOException {
+    for (VolumeId volume : volumes) {
+      storages.reservations().requireIdle(volume);
+      if (storages.find(volume).isEmpty()) {
+        throw ObjectKind.VOLUME.missing(volume);
+      }
+    }
   }
 
   /** Takes {@link #name} back, so that {@link #undo} frees the new disks. */
@@ -336,6 +420,10 @@ public abstract class RecordedVolumes<C extends GuestConfig>
   /** Keeps the disks: a configuration references them, and those that they replace are freed. */
   public void keep() {
     try {
+      if (reserved) {
+        reserved = false;
+        storages.reservations().release(operation.id());
+      }
       journal.remove(operation.kind(), operation.subject());
     } catch (IOException harmless) { // referenced disks are kept
       log.warn(
@@ -370,6 +458,9 @@ public abstract class RecordedVolumes<C extends GuestConfig>
         return;
       }
       for (VolumeId disk : disks) {
+        if (isAnothers(disk)) {
+          continue;
+        }
         detach(vmid, disk);
         try {
           storages.freeReplaced(disk, vmid);
@@ -390,6 +481,15 @@ public abstract class RecordedVolumes<C extends GuestConfig>
     } finally {
       close();
     }
+  }
+
+  private boolean isAnothers(VolumeId disk) throws IOException {
+    for (WrittenVolume volume : written) {
+      if (volume.id().equals(disk) && volume.isReplaced(storages)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** A cancelled read leaves the thread interrupted, which would also end the cleanup. */

@@ -1,5 +1,6 @@
 package org.quorate.linux.kernel;
 
+import java.util.Optional;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
@@ -35,6 +36,7 @@ public final class PathHandle implements AutoCloseable {
   private static final int AT_STATX_FORCE_SYNC = 0x2000;
   private static final int AT_STATX_DONT_SYNC = 0x4000;
   private static final int STATX_BASIC_STATS = 0x7ff;
+  private static final int STATX_BTIME = 0x800;
   private static final int MAX_SECTOR_BYTES = 4096;
   private static final int STATX_BYTES = 256;
   private static final long SYS_OPENAT2 = 437;
@@ -156,6 +158,29 @@ public final class PathHandle implements AutoCloseable {
     }
   }
 
+  /**
+   * A word that tells a file from a later one of its name: its inode number and, where the file
+   * system records it, its creation time, because inode numbers are reused. A network file system
+   * asks its server.
+   *
+   * @return empty if there is no such file
+   */
+  public static Optional<String> identity(Path path) throws KernelException {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment statx =
+          statx(arena, AT_FDCWD, path.toString(), path.toString(), AT_STATX_FORCE_SYNC);
+      String inode = Long.toUnsignedString(statx.get(JAVA_LONG, 32));
+      boolean born = (statx.get(JAVA_INT, 0) & STATX_BTIME) != 0;
+      return Optional.of(
+          born ? inode + "-" + statx.get(JAVA_LONG, 80) + "." + statx.get(JAVA_INT, 88) : inode);
+    } catch (KernelException failed) {
+      if (failed.is(KernelException.ENOENT) || failed.is(KernelException.ESTALE)) {
+        return Optional.empty();
+      }
+      throw failed;
+    }
+  }
+
   private static MemorySegment statx(Arena arena, int from, String path, String name, int sync)
       throws KernelException {
     MemorySegment statx = arena.allocate(STATX_BYTES, Long.BYTES);
@@ -164,7 +189,7 @@ public final class PathHandle implements AutoCloseable {
         from,
         arena.allocateFrom(path).address(),
         AT_EMPTY_PATH | sync,
-        STATX_BASIC_STATS,
+        STATX_BASIC_STATS | STATX_BTIME,
         statx.address());
     return statx;
   }

@@ -1,5 +1,6 @@
 package org.quorate.migration.arrival;
 
+import org.quorate.storage.node.WrittenVolume;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -24,15 +25,24 @@ import org.quorate.storage.VolumeId;
  * ID.
  *
  * @param live whether a QEMU was started to receive a running VM
+ * @param written the copies as they were first seen; a record of an earlier release has none
  */
 public record IncomingCopies(
-    GuestType type, Migration migration, List<Copy> copies, CopyState state, boolean live) {
+    GuestType type,
+    Migration migration,
+    List<Copy> copies,
+    CopyState state,
+    boolean live,
+    List<WrittenVolume> written) {
   private static final OperationKind CONTAINER =
       OperationKind.persistent(
               "container-arrival", "receiving", "complete", "outdated", "discarded")
           .retriedEvery(Duration.ofSeconds(5));
 
   private static final String LIVE = "live";
+
+  /** Lines of {@code VOLUME FINGERPRINT}. */
+  private static final String WRITTEN = "written";
 
   /**
    * One volume. Its line is {@code [KEY] TEMPORARY END [REQUEST]}.
@@ -76,6 +86,13 @@ public record IncomingCopies(
 
   public IncomingCopies {
     copies = List.copyOf(copies);
+    written = List.copyOf(written);
+  }
+
+  /** The record before any copy exists. */
+  public IncomingCopies(
+      GuestType type, Migration migration, List<Copy> copies, CopyState state, boolean live) {
+    this(type, migration, copies, state, live, List.of());
   }
 
   public static OperationKind kind(GuestType type) {
@@ -99,7 +116,14 @@ public record IncomingCopies(
             .filter(state -> state.phase().equals(operation.phase()))
             .findFirst()
             .orElseThrow(),
-        operation.details().containsKey(LIVE));
+        operation.details().containsKey(LIVE),
+        operation
+            .details()
+            .getOrDefault(WRITTEN, "")
+            .lines()
+            .map(line -> line.split(" ", 2))
+            .map(words -> new WrittenVolume(VolumeId.parse(words[0]), words[words.length - 1]))
+            .toList());
   }
 
   Operation toOperation() {
@@ -113,6 +137,14 @@ public record IncomingCopies(
                 volumesKey(type),
                 copies.stream().map(copy -> copy.line(type)).collect(Collectors.joining("\n")))
             .withAllocated(copies.stream().map(Copy::temporary).toList());
+    if (!written.isEmpty()) {
+      operation =
+          operation.with(
+              WRITTEN,
+              written.stream()
+                  .map(one -> one.id() + " " + one.fingerprint())
+                  .collect(Collectors.joining("\n")));
+    }
     return live ? operation.with(LIVE, 1) : operation;
   }
 
@@ -121,11 +153,19 @@ public record IncomingCopies(
   }
 
   IncomingCopies in(CopyState next) {
-    return new IncomingCopies(type, migration, copies, next, live);
+    return new IncomingCopies(type, migration, copies, next, live, written);
+  }
+
+  IncomingCopies with(List<WrittenVolume> seen) {
+    return new IncomingCopies(type, migration, copies, state, live, seen);
+  }
+
+  Optional<WrittenVolume> written(Copy copy) {
+    return written.stream().filter(one -> one.id().equals(copy.temporary())).findAny();
   }
 
   public IncomingCopies asLive() {
-    return new IncomingCopies(type, migration, copies, state, true);
+    return new IncomingCopies(type, migration, copies, state, true, written);
   }
 
   /** Why the guest lacks these originals on the target, and the remedy. */

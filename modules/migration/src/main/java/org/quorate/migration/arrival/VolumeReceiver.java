@@ -1,5 +1,8 @@
 package org.quorate.migration.arrival;
 
+import org.quorate.model.io.ErrorText;
+import org.quorate.storage.node.WrittenVolume;
+import java.util.stream.Stream;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -169,6 +172,53 @@ public abstract class VolumeReceiver<C extends EditableConfig<C>> {
     return incoming;
   }
 
+  /** Creates the empty volume of a copy, unless its transfer does that. */
+  @FunctionalInterface
+  protected interface Creation {
+    void create(Copy copy) throws IOException, InterruptedException;
+  }
+
+  /** Records a migration, reserves both names of each copy, and creates the copies. */
+  protected final void begin(IncomingCopies incoming, Creation creation)
+      throws IOException, InterruptedException {
+    Operation record = write(incoming).toOperation();
+    List<VolumeId> names =
+        incoming.copies().stream().flatMap(one -> Stream.of(one.temporary(), one.end())).toList();
+    if (names.isEmpty()) {
+      return;
+    }
+    node.storages().reservations().reserve(record.id(), record.task(), names);
+    List<WrittenVolume> written = new ArrayList<>();
+    for (Copy copy : incoming.copies()) {
+      creation.create(copy);
+      if (!copy.isGenerated()) {
+        node.storages()
+            .fingerprint(copy.temporary())
+            .ifPresent(found -> written.add(new WrittenVolume(copy.temporary(), found)));
+      }
+    }
+    var unused = write(incoming.with(written));
+  }
+
+  /**
+   * Fails unless each copy is still the volume that was written.
+   *
+   * @return the record, also with the copies that their transfer has created
+   */
+  private IncomingCopies requireIntact(IncomingCopies incoming) throws IOException {
+    List<WrittenVolume> written = new ArrayList<>();
+    for (Copy copy : incoming.copies()) {
+      Optional<WrittenVolume> known = incoming.written(copy);
+      if (known.isPresent()) {
+        known.get().require(node.storages(), copy.temporary());
+        written.add(known.get());
+      } else if (!copy.isGenerated()) {
+        written.add(WrittenVolume.of(node.storages(), copy.temporary()));
+      }
+    }
+    return incoming.with(written);
+  }
+
   /** Whether volumes arrive with that migration. */
   public final boolean has(VmId vmid, MigrationId id) throws IOException {
     return read(vmid, id).isPresent();
@@ -213,7 +263,11 @@ public abstract class VolumeReceiver<C extends EditableConfig<C>> {
                         "not all volumes have arrived on node '{node}'",
                         node.name()));
               }
-              return complete(incoming);
+              try {
+                return complete(requireIntact(incoming));
+              } catch (IOException lost) {
+                throw new Refused(ErrorText.message(lost), lost);
+              }
             });
   }
 
@@ -408,6 +462,12 @@ public abstract class VolumeReceiver<C extends EditableConfig<C>> {
   private void adopt(IncomingCopies incoming) throws IOException {
     VmId vmid = incoming.vmid();
     C config = node.store().require(vmid);
+    for (Copy copy : incoming.copies()) { // before the first rename, or after an interrupted one
+      Optional<WrittenVolume> written = incoming.written(copy);
+      if (written.isPresent() && original(config, copy).isPresent()) {
+        written.get().require(node.storages(), copy.end());
+      }
+    }
     for (Copy copy : incoming.copies()) {
       if (original(config, copy).isPresent()) {
         config = adopt(vmid, config, copy, node.storages().renamed(copy.temporary(), copy.end()));
@@ -417,10 +477,12 @@ public abstract class VolumeReceiver<C extends EditableConfig<C>> {
     leave(incoming, log(vmid));
   }
 
+  /** From here on the copies are an administrator's to attach or free. */
   private void outdate(IncomingCopies incoming) throws IOException {
     if (incoming.state() == CopyState.COMPLETE) {
       var unused = write(incoming.in(CopyState.OUTDATED));
     }
+    releaseNames(incoming);
   }
 
   /** A lock that the guest has after this belongs to another migration. */
@@ -433,6 +495,7 @@ public abstract class VolumeReceiver<C extends EditableConfig<C>> {
     if (here.filter(ConfigLock::isMigrating).isPresent()) {
       node.store().write(incoming.vmid(), here.get().without("lock"));
     }
+    releaseNames(incoming);
     var unused = write(incoming.in(CopyState.DISCARDED));
   }
 
@@ -460,7 +523,14 @@ public abstract class VolumeReceiver<C extends EditableConfig<C>> {
     forget(incoming);
   }
 
+  private void releaseNames(IncomingCopies incoming) {
+    if (!incoming.copies().isEmpty()) {
+      node.storages().reservations().release(incoming.toOperation().id());
+    }
+  }
+
   private void forget(IncomingCopies incoming) throws IOException {
+    releaseNames(incoming);
     node.journal().remove(kind(), incoming.vmid().toString());
   }
 

@@ -95,13 +95,9 @@ public final class ContainerReceiver extends VolumeReceiver<ContainerConfig> {
       }
       supersede(migration);
       List<Copy> copies = new CopyNames(node.storages(), node.name()).choose(migration, requests);
-      var unused =
-          write(
-              new IncomingCopies(
-                  GuestType.CONTAINER, migration, copies, CopyState.RECEIVING, false));
-      for (Copy copy : copies) {
-        transfers.allocate(copy.request().orElseThrow(), copy.temporary());
-      }
+      begin(
+          new IncomingCopies(GuestType.CONTAINER, migration, copies, CopyState.RECEIVING, false),
+          copy -> transfers.allocate(copy.request().orElseThrow(), copy.temporary()));
     }
   }
 

@@ -160,6 +160,14 @@ public abstract class Departures<C extends EditableConfig<C>> {
     return true;
   }
 
+  /** For the task of a migration whose guest was handed over, and whose copies are in doubt. */
+  public static String notAdopted(String guest, NodeName source, NodeName target) {
+    return ("%s is on node '%s', which has not confirmed that it has the copied volumes. The"
+            + " originals are kept on node '%s' until it does: see 'quorate operations' on both"
+            + " nodes")
+        .formatted(guest, target, source);
+  }
+
   /** For the task of a migration whose configuration file somebody else has moved. */
   public static String movedAway(String guest, NodeName source, Collection<?> originals) {
     return ("the configuration of %s was moved or removed during its migration. Its original volumes"

@@ -1,5 +1,6 @@
 package org.quorate.migration.departure;
 
+import org.quorate.operations.journal.Operation;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.Collection;
@@ -179,6 +180,17 @@ public abstract class OutgoingGuest<C extends EditableConfig<C>> {
         throw failed;
       }
       Uninterruptible.run(() -> end(operation));
+      requireAdopted(operation.operation());
+    }
+  }
+
+  /** The record leaves this phase when the target has confirmed that it has all volumes. */
+  private void requireAdopted(Operation record) throws IOException {
+    if (node.journal()
+        .find(record.kind(), record.subject())
+        .filter(left -> left.phase().equals(DepartureRecords.HANDING_OVER))
+        .isPresent()) {
+      throw new IOException(Departures.notAdopted(guest, node.name(), there));
     }
   }
 

@@ -1,5 +1,8 @@
 package org.quorate.migration.disks;
 
+import org.quorate.migration.nodes.ClusterPeers;
+import org.quorate.guest.ConfigLock;
+import java.util.Set;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,9 +53,36 @@ public final class SourceDiskCleanup {
     diskRecords.remove(Side.LEAVING, vmid);
   }
 
+  /** Whether volumes of the guest are recorded to be freed. */
+  public boolean has(VmId vmid) throws IOException {
+    return diskRecords.read(Side.LEAVING, vmid).isPresent();
+  }
+
   /**
-   * Frees the volumes once the target has their copies. One that cannot be freed stays recorded and
-   * is retried later.
+   * Whether the target has adopted the copies: it has unlocked the guest, whose configuration has
+   * either other volumes, or volumes of these names that the target finds on its own storage.
+   */
+  public boolean isAdopted(VmId vmid, ClusterPeers cluster) throws IOException {
+    Move move = diskRecords.read(Side.LEAVING, vmid).orElse(null);
+    VmConfig there = move == null ? null : store.read(move.other(), vmid).orElse(null);
+    if (move == null || there == null || ConfigLock.isMigrating(there)) {
+      return false;
+    }
+    Set<VolumeId> named = ConfiguredDisks.named(there);
+    for (Disk disk : move.disks()) {
+      VolumeId volume = disk.volume();
+      if (named.contains(volume)
+          && (storages.definition(volume.storage()).shared()
+              || cluster.target(move.other()).findVolume(vmid, volume).isEmpty())) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /**
+   * Frees the volumes; call it only if {@link #isAdopted}. One that cannot be freed stays recorded
+   * and is retried later.
    */
   public void free(VmId vmid, Progress progress) throws IOException {
     Optional<Move> move = diskRecords.read(Side.LEAVING, vmid);

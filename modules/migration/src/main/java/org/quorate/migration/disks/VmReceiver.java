@@ -87,10 +87,9 @@ public final class VmReceiver extends VolumeReceiver<VmConfig> {
     try {
       CopyState state = confirms ? CopyState.RECEIVING : CopyState.UNVERIFIED;
       List<Copy> copies = plan(migration, config, rooms);
-      var unused = write(new IncomingCopies(GuestType.VM, migration, copies, state, false));
-      for (Copy disk : copies) {
-        make(vmid, disk, new DiskSize(disk.request().orElseThrow().bytes()));
-      }
+      begin(
+          new IncomingCopies(GuestType.VM, migration, copies, state, false),
+          disk -> make(vmid, disk, new DiskSize(disk.request().orElseThrow().bytes())));
       done = true;
     } catch (InvalidInput no) {
       throw new Refused(ErrorText.message(no));

@@ -84,8 +84,11 @@ record ConfigHandover(
     return guest.silent(new IOException("the cluster has no quorum"));
   }
 
-  /** Waits for the unlock, which overlaps with QEMU's exit here. */
-  void awaitArrival() throws IOException, InterruptedException {
+  /**
+   * Gives the target time to unlock the guest, for the sake of the next command. Nothing may be
+   * concluded from its return: the target's journal repeats an unlock that has failed.
+   */
+  void awaitUnlock() throws IOException, InterruptedException {
     long end = TargetHeartbeat.now() + UNLOCKED_WITHIN.toMillis();
     while (TargetHeartbeat.now() < end
         && store.read(there, vmid()).filter(ConfigLock::isMigrating).isPresent()) {

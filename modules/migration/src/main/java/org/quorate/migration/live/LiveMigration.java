@@ -146,6 +146,7 @@ public final class LiveMigration {
                 migration, Optional.of(vm.hardware()), mark, terms, progress);
         judge(
             vmid, target, source.run(OutgoingState.begin(System.nanoTime() / 1_000_000)), progress);
+        source.requireAdopted();
       }
     }
     long seconds = (System.nanoTime() - began) / 1_000_000_000;

@@ -210,6 +210,11 @@ public final class MigrationSource {
     };
   }
 
+  /** As {@link OutgoingDisks#requireAdopted}, after {@link #run} has moved the guest. */
+  void requireAdopted() throws IOException {
+    disks.requireAdopted();
+  }
+
   private void askAhead() {
     resumeRequest.ifPresent(ResumeRequest::send);
   }
@@ -342,7 +347,8 @@ public final class MigrationSource {
       guestStop.stop(vmid, progress);
       if (runs && handover.isPresent()) {
         disks.keepReplica();
-        handover.get().awaitArrival(); // until then the configuration names the former volumes
+        handover.get().awaitUnlock();
+        disks.awaitAdoption(); // until then the configuration names the former volumes
         bitmaps.send();
         disks.free();
       }

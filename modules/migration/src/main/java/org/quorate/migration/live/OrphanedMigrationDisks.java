@@ -3,11 +3,9 @@ package org.quorate.migration.live;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.Set;
 import org.quorate.guest.ConfigLock;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.moving.records.MigrationDiskRecords;
-import org.quorate.guest.moving.records.MigrationDiskRecords.Disk;
 import org.quorate.guest.moving.records.MigrationDiskRecords.Move;
 import org.quorate.guest.moving.records.MigrationDiskRecords.Side;
 import org.quorate.guest.settings.GuestSettings;
@@ -18,15 +16,12 @@ import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.operations.journal.Operation;
 import org.quorate.operations.journal.Recovery.Outcome;
-import org.quorate.storage.VolumeId;
-import org.quorate.storage.node.Storages;
 import org.quorate.vm.config.VmConfig;
 import org.quorate.vm.diskmove.OrphanedDiskAction;
 import org.quorate.vm.diskmove.OrphanedDiskAction.GuestLocation;
 import org.quorate.vm.files.VmConfigStore;
 import org.quorate.vm.runtime.MigrationRecords;
 import org.quorate.vm.runtime.QemuProcesses;
-import org.quorate.vm.volume.ConfiguredDisks;
 
 /**
  * Cleans up the source volumes of abandoned migrations by executing the decisions of {@link
@@ -39,7 +34,6 @@ public final class OrphanedMigrationDisks {
 
   private final GuestSettings settings;
   private final VmConfigStore store;
-  private final Storages storages;
   private final GuestLocks locks;
   private final QemuProcesses processes;
   private final MigrationDiskRecords diskRecords;
@@ -50,7 +44,6 @@ public final class OrphanedMigrationDisks {
   public OrphanedMigrationDisks(
       GuestSettings settings,
       VmConfigStore store,
-      Storages storages,
       GuestLocks locks,
       QemuProcesses processes,
       MigrationDiskRecords diskRecords,
@@ -59,7 +52,6 @@ public final class OrphanedMigrationDisks {
       ClusterPeers cluster) {
     this.settings = settings;
     this.store = store;
-    this.storages = storages;
     this.locks = locks;
     this.processes = processes;
     this.diskRecords = diskRecords;
@@ -115,16 +107,7 @@ public final class OrphanedMigrationDisks {
    * volumes.
    */
   private boolean hasCopies(VmId vmid, Move move) throws IOException {
-    Optional<VmConfig> there = store.read(move.other(), vmid);
-    if (there.isEmpty()) {
-      return false;
-    }
-    Set<VolumeId> named = ConfiguredDisks.named(there.get());
-    for (Disk disk : move.disks()) {
-      if (named.contains(disk.volume()) && storages.definition(disk.volume().storage()).shared()) {
-        return false;
-      }
-    }
-    return cluster.target(move.other()).obstacles(vmid, false).isEmpty();
+    return sourceDiskCleanup.isAdopted(vmid, cluster)
+        && cluster.target(move.other()).obstacles(vmid, false).isEmpty();
   }
 }

@@ -1,5 +1,9 @@
 package org.quorate.migration.live;
 
+import org.quorate.migration.departure.Departures;
+import org.quorate.model.Refused;
+import org.quorate.linux.process.Deadline;
+import java.time.Duration;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +40,11 @@ import org.quorate.vm.volume.OpenVolumes;
 
 /** The disks that a live migration copies, on the source. */
 public final class OutgoingDisks {
+  /** The target renames each copy and writes the configuration, which takes seconds on LVM. */
+  private static final Duration ADOPTED_WITHIN = Duration.ofSeconds(30);
+
+  private static final Duration ADOPTION_POLL = Duration.ofMillis(100);
+
   private final GuestSettings settings;
   private final VmConfigStore store;
   private final Storages nodeStorages;
@@ -63,6 +72,12 @@ public final class OutgoingDisks {
 
   /** Set once, when the stream was continued. */
   private boolean finished;
+
+  /** Set once, by {@link #awaitAdoption}. */
+  private boolean adopted;
+
+  /** Why the target last failed to answer {@link #awaitAdoption}; empty if it never did. */
+  private String unconfirmed = "";
 
   /** Set when the last blocks have been sent, and replaced for the last step. */
   private @Nullable DiskConfirmation confirmation;
@@ -220,9 +235,37 @@ public final class OutgoingDisks {
     }
   }
 
-  /** Frees the others. */
+  /** Waits until the target has adopted the copies, or leaves the originals to the journal. */
+  void awaitAdoption() throws IOException, InterruptedException {
+    Deadline deadline = Deadline.after(ADOPTED_WITHIN);
+    while (!adopted
+        && sourceDiskCleanup.has(vmid)
+        && !deadline.hasPassed()
+        && cluster.online().contains(there)) {
+      try {
+        adopted = sourceDiskCleanup.isAdopted(vmid, cluster);
+      } catch (IOException | Refused unanswered) {
+        unconfirmed = " (" + ErrorText.describe(unanswered) + ")";
+      }
+      if (!adopted) {
+        Thread.sleep(ADOPTION_POLL);
+      }
+    }
+  }
+
+  /** Frees the originals of the copies, if the target has adopted these. */
   void free() throws IOException {
-    sourceDiskCleanup.free(vmid, progress);
+    if (adopted) {
+      sourceDiskCleanup.free(vmid, progress);
+    }
+  }
+
+  /** Fails the task of a guest that has moved, unless the target is known to have its disks. */
+  void requireAdopted() throws IOException {
+    if (!leaving.isEmpty() && !adopted) {
+      throw new IOException(
+          Departures.notAdopted("VM " + vmid, settings.node(), there) + unconfirmed);
+    }
   }
 
   /** Cancels the copies, because the guest stays. */

@@ -123,7 +123,6 @@ public final class MigrationWiring implements VmRecovery.Part {
         new OrphanedMigrationDisks(
             runtime.settings,
             runtime.store,
-            runtime.storages,
             runtime.locks,
             runtime.processes,
             diskRecords,

@@ -1,5 +1,11 @@
 package org.quorate.migration.live;
 
+import static org.assertj.core.api.Assertions.catchThrowable;
+import org.quorate.storage.node.VolumeRemoval;
+import org.quorate.storage.VolumeId;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
+import java.nio.file.StandardCopyOption;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -152,6 +158,85 @@ class LocalDisksTest extends TwoNodes {
 
     assertThat(state(destination)).isEqualTo("running");
     read(NODE2, "-P 5 1M 1M", "vm-100-disk-0.raw");
+  }
+
+  /** The copy of scsi0 on the target, before its adoption. */
+  private Path arriving() throws IOException {
+    try (Stream<Path> files = Files.list(dir.resolve("own-node2/images/100"))) {
+      return files.filter(file -> file.toString().contains("scsi0")).findAny().orElseThrow();
+    }
+  }
+
+  private void migrate(boolean live) throws Exception {
+    if (live) {
+      source.liveMigration().migrate(VM, NODE2, TERMS.withLocalDisks(), false, progress);
+    } else {
+      source.driver().stop(VM, false, Progress.SILENT);
+      source.offlineMigration().migrate(VM, NODE2, TERMS.withLocalDisks(), false, progress);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aCopyCannotBeFreedWhileItArrives(boolean live) throws Exception {
+    withOwnDisks();
+    write(source, "-P 5 1M 1M");
+    VolumeRemoval removal = new VolumeRemoval(destination.runtime.storages, _ -> Optional.empty());
+    AtomicReference<Throwable> answer = new AtomicReference<>();
+    way.set(
+        new Disturbed(way.get(), () -> {}, () -> {}) {
+          @Override
+          public void confirmDisks(Migration migration) throws IOException {
+            VolumeId copy = VolumeId.parse("own:100/" + arriving().getFileName());
+            answer.set(catchThrowable(() -> removal.remove(copy, Progress.SILENT)));
+            super.confirmDisks(migration);
+          }
+        });
+
+    migrate(live);
+
+    assertThat(answer.get()).hasMessageContaining("is in use by");
+    read(NODE2, "-P 5 1M 1M");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aGuestStaysIfItsCopyIsReplacedBeforeTheHandover(boolean live) throws Exception {
+    withOwnDisks();
+    write(source, "-P 5 1M 1M");
+    way.set(
+        new Disturbed(way.get(), () -> {}, () -> {}) {
+          @Override
+          public void confirmDisks(Migration migration) throws IOException {
+            Path other = Files.copy(arriving(), dir.resolve("other-file"));
+            Files.move(other, arriving(), StandardCopyOption.REPLACE_EXISTING);
+            super.confirmDisks(migration);
+          }
+        });
+
+    assertThatThrownBy(() -> migrate(live)).hasMessageContaining("removed or replaced");
+
+    assertThat(source.config(VM).get("lock")).isEmpty();
+    read(NODE1, "-P 5 1M 1M");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void theOriginalsStayIfTheTargetCannotAdoptItsCopies(boolean live) throws Exception {
+    withOwnDisks();
+    write(source, "-P 5 1M 1M");
+    way.set(
+        new Disturbed(way.get(), () -> {}, () -> {}) {
+          @Override
+          public void confirmDisks(Migration migration) throws IOException {
+            super.confirmDisks(migration);
+            Files.delete(arriving());
+          }
+        });
+
+    assertThatThrownBy(() -> migrate(live)).hasMessageContaining("are kept on node 'node1'");
+
+    read(NODE1, "-P 5 1M 1M");
   }
 
   /** Where a disk is, by the guest's configuration. */

@@ -100,7 +100,6 @@ class OrphanedMigrationDisksTest {
         new OrphanedMigrationDisks(
             wiring.runtime.settings,
             wiring.runtime.store,
-            wiring.runtime.storages,
             wiring.runtime.locks,
             wiring.runtime.processes,
             new MigrationDiskRecords(wiring.runtime.journal),

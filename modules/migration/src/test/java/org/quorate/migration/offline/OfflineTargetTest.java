@@ -56,7 +56,9 @@ class OfflineTargetTest extends TwoNodes {
         };
     way.set(new Disturbed(direct, () -> {}, unreachable));
 
-    source.offlineMigration().migrate(STOPPED, NODE2, TERMS, false, progress);
+    assertThatThrownBy(
+            () -> source.offlineMigration().migrate(STOPPED, NODE2, TERMS, false, progress))
+        .hasMessageContaining("The originals are kept on node 'node1'");
     assertThat(originals).isNotEmptyDirectory();
 
     way.set(direct);

@@ -250,6 +250,11 @@ public final class Journal implements AutoCloseable {
     return files.read(kind, subject);
   }
 
+  /** Whether a record of any kind, even an invalid one, may have this {@link Operation#id}. */
+  public boolean mayHave(String id) {
+    return files.mayHave(id);
+  }
+
   /** The records of a kind, sorted by subject. */
   public List<Operation> list(OperationKind kind) throws IOException {
     return files.list(kind);

@@ -142,6 +142,13 @@ final class RecordFiles {
     return readFile(kind, subject).or(() -> inMemory);
   }
 
+  boolean mayHave(String id) {
+    String name = id.replace('/', '.') + SUFFIX;
+    return held.containsKey(id)
+        || !Files.notExists(persistent.resolve(name))
+        || !Files.notExists(untilReboot.resolve(name));
+  }
+
   private Optional<Operation> readFile(OperationKind kind, String subject) throws IOException {
     Path file = directory(kind).resolve(name(kind, subject));
     if (Files.notExists(file)) {

@@ -175,6 +175,11 @@ public final class BlockStorage implements ImageStorage {
   }
 
   @Override
+  public Optional<String> fingerprint(VolumeId volume) throws IOException {
+    return pool.fingerprint(name(volume));
+  }
+
+  @Override
   public List<Volume> list() throws IOException {
     List<Volume> volumes = new ArrayList<>();
     pool.volumes()

@@ -90,6 +90,13 @@ final class LvmPool implements Pool {
     return taken;
   }
 
+  @Override
+  public Optional<String> fingerprint(String name) throws IOException {
+    return Optional.ofNullable(group.volumes().get(name))
+        .filter(this::belongs)
+        .map(LogicalVolume::uuid);
+  }
+
   /** The one check that each operation on an existing volume passes. */
   private Optional<LogicalVolume> own(String name, SortedMap<String, LogicalVolume> all) {
     Optional<LogicalVolume> volume =

@@ -37,6 +37,9 @@ interface Pool {
     return Optional.ofNullable(volumes().get(name));
   }
 
+  /** As {@link Storage#fingerprint}. */
+  Optional<String> fingerprint(String name) throws IOException;
+
   /** The names that a new volume cannot have. */
   default Set<String> takenNames() throws IOException {
     return volumes().keySet();

@@ -149,12 +149,18 @@ final class RbdPool implements Pool {
   /** Queries only this image, since a pool can have thousands. */
   @Override
   public Optional<Cut> volume(String name) throws IOException {
-    for (JsonNode image : json(List.of("ls"))) {
-      if (image.asString("").equals(name)) {
-        return Optional.of(cut(json(List.of("info"), "--image", name)));
-      }
-    }
-    return Optional.empty();
+    return info(name).map(this::cut);
+  }
+
+  @Override
+  public Optional<String> fingerprint(String name) throws IOException {
+    return info(name).map(image -> image.path("id").asString(Storage.UNDISTINGUISHED));
+  }
+
+  private Optional<JsonNode> info(String name) throws IOException {
+    return takenNames().contains(name)
+        ? Optional.of(json(List.of("info"), "--image", name))
+        : Optional.empty();
   }
 
   @Override

@@ -69,6 +69,15 @@ final class ZfsPool implements Pool {
     return volumes;
   }
 
+  @Override
+  public Optional<String> fingerprint(String name) throws IOException {
+    return volume(name).isPresent() ? guid(dataset + "/" + name) : Optional.empty();
+  }
+
+  private Optional<String> guid(String of) throws IOException {
+    return query(List.of("zfs", "get", "-H", "-p", "-o", "value", "guid", of)).lines().findFirst();
+  }
+
   private String query(List<String> argv) throws IOException {
     return ZfsImport.query(programs, dataset, argv);
   }
@@ -258,8 +267,6 @@ final class ZfsPool implements Pool {
 
   @Override
   public Optional<String> identity() throws IOException {
-    return query(List.of("zfs", "get", "-H", "-p", "-o", "value", "guid", dataset))
-        .lines()
-        .findFirst();
+    return guid(dataset);
   }
 }

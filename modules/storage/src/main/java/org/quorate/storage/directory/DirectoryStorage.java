@@ -1,5 +1,7 @@
 package org.quorate.storage.directory;
 
+import org.quorate.linux.kernel.PathHandle;
+import java.util.Set;
 import java.io.IOException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileAlreadyExistsException;
@@ -43,6 +45,10 @@ public final class DirectoryStorage implements ImageStorage {
   private static final int ALLOCATE_ATTEMPTS = 100;
 
   private static final String BTRFS = "btrfs";
+
+  /** File systems on which a file may get another inode number whenever nothing has it open. */
+  private static final Set<String> INVENTED_INODES =
+      Set.of("cifs", "smb3", "vfat", "exfat", "fuse.sshfs", "fuse.rclone", "fuse.s3fs");
 
   private final StorageDefinition definition;
   private final Path root;
@@ -417,6 +423,14 @@ public final class DirectoryStorage implements ImageStorage {
     } catch (NoSuchFileException absent) {
       return Optional.empty();
     }
+  }
+
+  @Override
+  public Optional<String> fingerprint(VolumeId id) throws IOException {
+    Optional<String> identity = PathHandle.identity(path(id));
+    return identity.isPresent() && INVENTED_INODES.contains(Files.getFileStore(images()).type())
+        ? Optional.of(UNDISTINGUISHED)
+        : identity;
   }
 
   /** Every disk in the storage, ordered by id; other files are skipped. */

@@ -29,6 +29,7 @@ final class NfsExport implements AutoCloseable {
   /** Large enough for a struct nfs_stat_64 or statvfs, which are read as 64-bit words. */
   private static final int STRUCT_BYTES = 256;
 
+  private static final int INODE_WORD = 1;
   private static final int SIZE_WORD = 7;
   private static final int TEXT_MAX = 4096;
 
@@ -116,9 +117,17 @@ final class NfsExport implements AutoCloseable {
   }
 
   long size(String file) throws IOException {
+    return stat(file).getAtIndex(JAVA_LONG, SIZE_WORD);
+  }
+
+  long inode(String file) throws IOException {
+    return stat(file).getAtIndex(JAVA_LONG, INODE_WORD);
+  }
+
+  private MemorySegment stat(String file) throws IOException {
     MemorySegment stat = arena.allocate(STRUCT_BYTES, Long.BYTES);
     checked("nfs_stat64", "/" + file, stat);
-    return stat.getAtIndex(JAVA_LONG, SIZE_WORD);
+    return stat;
   }
 
   /** Reads up to this many bytes from the start of a file. */

@@ -147,6 +147,17 @@ public final class NfsStorage implements ImageStorage {
     return there(export -> find(export, volume));
   }
 
+  @Override
+  public Optional<String> fingerprint(VolumeId volume) throws IOException {
+    return there(export -> {
+      try {
+        return Optional.of(Long.toUnsignedString(export.inode(layout.path(volume))));
+      } catch (NoSuchFileException absent) {
+        return Optional.empty();
+      }
+    });
+  }
+
   private Optional<Volume> find(NfsExport export, VolumeId volume) throws IOException {
     DiskFormat format = DirectoryLayout.format(volume);
     try {

@@ -79,6 +79,7 @@ public final class Storages {
   private final ExpectedMounts expected;
   private final VolumeProbe probe = new VolumeProbe(this);
   private final StorageSearch search = new StorageSearch(this);
+  private final VolumeReservations reservations;
 
   /**
    * One operation reads the configuration hundreds of times; it is parsed only when it has changed.
@@ -100,6 +101,7 @@ public final class Storages {
     this.storageCfg = storageCfg;
     this.node = node;
     etcPve = storageCfg.resolveSibling("");
+    reservations = new VolumeReservations(this, etcPve, node);
     Path secrets = storageCfg.resolveSibling("priv");
     locks = secrets.resolve("lock");
     mounts =
@@ -439,6 +441,21 @@ public final class Storages {
   /** Looks up the volume; empty if it does not exist. */
   public Optional<Volume> find(VolumeId volume) throws IOException {
     return storage(volume.storage()).find(volume);
+  }
+
+  /** As {@link Storage#fingerprint}. */
+  public Optional<String> fingerprint(VolumeId volume) throws IOException {
+    return storage(volume.storage()).fingerprint(volume);
+  }
+
+  /** The volumes that operations are writing, on any node. */
+  public VolumeReservations reservations() {
+    return reservations;
+  }
+
+  /** As {@link Aliases#same(VolumeId, VolumeId)}. */
+  boolean isSame(VolumeId volume, VolumeId other) throws IOException {
+    return new Aliases(config(), new Node()).same(volume, other);
   }
 
   /** As {@link Storage#lacksBase}. */

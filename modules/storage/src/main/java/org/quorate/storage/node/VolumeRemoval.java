@@ -23,7 +23,8 @@ public final class VolumeRemoval {
   /**
    * Refuses a volume that is missing, protected or in use.
    *
-   * @param force also accept a stale copy of another node's local disk
+   * @param force also accept a stale copy of another node's local disk, and a volume that an
+   *     offline node was writing
    */
   public void check(VolumeId volume, boolean force) throws IOException {
     boolean file = DirectoryLayout.content(volume).isPresent();
@@ -53,16 +54,28 @@ public final class VolumeRemoval {
     if (file) {
       storages.stored(volume.storage()).requireRemovable(volume);
     } else {
+      requireNoWriter(volume, force);
       storages.requireFreeable(volume);
     }
   }
 
-  /** Removes a volume that {@link #check} has accepted. */
+  private void requireNoWriter(VolumeId volume, boolean force) throws IOException {
+    Optional<VolumeReservations.User> writer =
+        storages.reservations().writer(volume).filter(one -> one.isActive() || !force);
+    if (writer.isPresent()) {
+      throw new Refused(writer.get().explain(volume));
+    }
+  }
+
+  /** Removes a volume that {@link #check} has accepted, unless it has come into use since. */
   public void remove(VolumeId volume, Progress log) throws IOException, InterruptedException {
     if (DirectoryLayout.content(volume).isPresent()) {
       storages.stored(volume.storage()).delete(volume);
     } else {
-      storages.free(volume);
+      try (VolumeReservations.Hold announced = storages.reservations().announceRemoval(volume)) {
+        storages.reservations().requireNoActiveWriter(volume);
+        storages.free(volume);
+      }
     }
     log.line("Removed volume '" + volume + "'");
   }

@@ -1,5 +1,7 @@
 package org.quorate.vm.disk;
 
+import org.quorate.model.InvalidInput;
+import org.quorate.guest.NoQuorumException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -8,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.quorate.blocks.BlockGraph;
 import org.quorate.blocks.BlockLayer;
@@ -73,6 +74,12 @@ public final class DiskMove {
 
   /** The first reason for failure; empty while there is none. */
   private String reason = "";
+
+  /** Set and advanced by {@link #run}. */
+  private Switchover stage = Switchover.FLUSH;
+
+  /** The node that the device used before the switch; set at the flush. */
+  private String former = "";
 
   private DiskMove(Factory factory, VmId vmid, Drive drive, Progress progress) {
     // A unique name each time: the old node exists until the new one is in use.
@@ -182,17 +189,31 @@ public final class DiskMove {
    *
    * @param moved the configuration with the copy
    * @param stayed the configuration with the old volume
+   * @param intact fails unless the copy is still the volume that was allocated
    */
-  Switchover run(Switchover from, VmConfig moved, Uninterruptible.Work<VmConfig> stayed) {
-    Switchover stage = from;
+  Switchover run(
+      Switchover from,
+      VmConfig moved,
+      Uninterruptible.Work<VmConfig> stayed,
+      Uninterruptible.Action intact) {
+    stage = from;
     while (!stage.over()) {
       Switchover now = stage;
       try {
-        stage = now.after(Uninterruptible.get(() -> carryOut(now, moved, stayed)));
-      } catch (IOException unknown) {
-        failed(ErrorText.describe(unknown));
-        stage = now.after(Outcome.UNKNOWN);
+        Uninterruptible.run(() -> {
+          if (now == Switchover.FLUSH) {
+            switchOver(moved, stayed, intact);
+          } else {
+            step(moved, stayed);
+          }
+        });
+      } catch (IOException silent) { // QEMU has not answered, and the guest may still be paused
+        failed(ErrorText.describe(silent));
+        stage = Switchover.LATER;
       }
+    }
+    if (stage == Switchover.MOVED) {
+      closeOld();
     }
     return stage;
   }
@@ -201,75 +222,115 @@ public final class DiskMove {
     reason = reason.isEmpty() ? why : reason;
   }
 
-  private Outcome carryOut(Switchover stage, VmConfig moved, Uninterruptible.Work<VmConfig> stayed)
-      throws IOException, InterruptedException {
-    switch (stage) {
-      case NAME -> store.write(vmid, moved);
-      case SWITCH -> {
-        return use(ConfiguredDisks.volume(moved, drive.key()));
+  /** Carries out any stage but {@link Switchover#FLUSH}. */
+  private Outcome step(VmConfig moved, Uninterruptible.Work<VmConfig> stayed)
+      throws InterruptedException {
+    Outcome outcome = Outcome.DONE;
+    try {
+      switch (stage) {
+        case NAME -> store.write(vmid, moved);
+        case SWITCH -> outcome = use();
+        case RESTORE -> store.writeWithRetry(vmid, stayed.run());
+        case GIVE_UP -> giveUp();
+        case FLUSH, MOVED, STAYED, LATER ->
+            throw new IllegalStateException("the disk move is in stage " + stage);
       }
-      case RESTORE -> store.writeWithRetry(vmid, stayed.run());
-      case GIVE_UP -> giveUp();
-      case MOVED, STAYED, LATER ->
-          throw new IllegalStateException("the disk move has already finished");
+    } catch (IOException unknown) {
+      failed(ErrorText.describe(unknown));
+      outcome = unknown instanceof NoQuorumException ? Outcome.FAILED : Outcome.UNKNOWN;
     }
-    return Outcome.DONE;
+    stage = stage.after(outcome);
+    return outcome;
+  }
+
+  /**
+   * Flushes the copy, names it and switches to it in one pause of the guest: a mirror flushes its
+   * target only when it becomes ready, and the guest's own flushes do not reach it.
+   */
+  private void switchOver(
+      VmConfig moved, Uninterruptible.Work<VmConfig> stayed, Uninterruptible.Action intact)
+      throws IOException, InterruptedException {
+    if (processes.find(vmid).isEmpty()) {
+      flushed("the VM stopped during the disk move"); // it may not have written all of the copy
+      return;
+    }
+    former = blocks.top(drive.key()).orElse("");
+    if (former.equals(fresh)) { // an earlier daemon has switched
+      flushed("");
+      return;
+    }
+    VolumeId copy = ConfiguredDisks.volume(moved, drive.key());
+    Path flushing = blocks.beside(FLUSHING);
+    Map<String, Object> node;
+    DurableWrites opened;
+    try {
+      // A write error is reported only once, so a repeated flush proves nothing.
+      if (Files.exists(flushing) && ReadLimit.DEFAULT.readString(flushing).equals(fresh)) {
+        throw new IOException("the flush of the copy failed or was interrupted");
+      }
+      DurableFile.writeUnsynced(flushing, fresh);
+      intact.run();
+      node = BlockNode.of(drive, storages.image(copy), fresh);
+      opened = DurableWrites.toExisting(storages.address(copy));
+    } catch (IOException | InvalidInput unusable) {
+      flushed(ErrorText.describe(unusable));
+      return;
+    }
+    try (DurableWrites writes = opened) {
+      String early = flushError(writes, node); // most of it while the guest still runs
+      if (!early.isEmpty()) {
+        flushed(early);
+        return;
+      }
+      blocks.whilePaused(() -> {
+        String error = flushError(writes, node);
+        if (error.isEmpty()) {
+          Files.deleteIfExists(flushing);
+        }
+        flushed(error);
+        // After a refused write the copy is certainly not named, and the guest need not wait.
+        boolean mayBeNamed = stage == Switchover.NAME && step(moved, stayed) != Outcome.FAILED;
+        while (mayBeNamed && (stage == Switchover.SWITCH || stage == Switchover.RESTORE)) {
+          var unused = step(moved, stayed);
+        }
+      });
+    }
+  }
+
+  /**
+   * Ends {@link Switchover#FLUSH}.
+   *
+   * @param error empty after a success
+   */
+  private void flushed(String error) {
+    failed(error);
+    stage = stage.after(error.isEmpty() ? Outcome.DONE : Outcome.FAILED);
   }
 
   /** Switches the guest to the new volume. */
-  private Outcome use(VolumeId copy) throws IOException, InterruptedException {
+  private Outcome use() throws IOException, InterruptedException {
     if (processes.find(vmid).isEmpty()) {
       failed("the VM stopped during the disk move");
-      return Outcome.FAILED; // a QEMU that was killed may not have written all of the copy
+      return Outcome.FAILED;
     }
-    String before = blocks.top(drive.key()).orElse("");
-    String error = before.equals(fresh) ? blocks.complete(job) : switchOver(copy);
+    String error = blocks.complete(job);
     if (blocks.top(drive.key()).filter(fresh::equals).isEmpty()) {
       failed(error);
       return Outcome.FAILED;
     }
-    try {
-      blocks.cancel(job);
-      blocks.remove(before);
-    } catch (IOException kept) {
-      progress.line(drive.key() + ": QEMU keeps the old volume open: " + ErrorText.describe(kept));
-    }
     return Outcome.DONE;
   }
 
-  /**
-   * Completes the mirror once the copy is durable: a mirror flushes its target only when it becomes
-   * ready, and the guest's own flushes do not reach it.
-   *
-   * @return why it failed; empty when it did not
-   */
-  private String switchOver(VolumeId copy) throws IOException, InterruptedException {
-    String address = storages.address(copy);
-    Map<String, Object> node = BlockNode.of(drive, storages.image(copy), fresh);
-    // A write error is reported only once, so a repeated flush proves nothing.
-    Path flushing = blocks.beside(FLUSHING);
-    if (Files.exists(flushing) && ReadLimit.DEFAULT.readString(flushing).equals(fresh)) {
-      return "the flush of the copy failed or was interrupted";
-    }
+  /** It flushes the old volume, so the guest is not paused for that. */
+  private void closeOld() {
     try {
-      DurableFile.writeUnsynced(flushing, fresh);
-    } catch (IOException unrecorded) {
-      return "cannot write '" + flushing + "': " + ErrorText.describe(unrecorded);
+      Uninterruptible.run(() -> {
+        blocks.cancel(job);
+        blocks.remove(former);
+      });
+    } catch (IOException kept) {
+      progress.line(drive.key() + ": QEMU keeps the old volume open: " + ErrorText.describe(kept));
     }
-    AtomicReference<String> error = new AtomicReference<>("");
-    try (DurableWrites writes = DurableWrites.toExisting(address)) {
-      error.set(flushError(writes, node)); // most of it while the guest still runs
-      if (error.get().isEmpty()) {
-        blocks.whilePaused(() -> {
-          error.set(flushError(writes, node));
-          if (error.get().isEmpty()) {
-            Files.deleteIfExists(flushing);
-            error.set(blocks.complete(job));
-          }
-        });
-      }
-    }
-    return error.get();
   }
 
   private String flushError(DurableWrites writes, Map<String, Object> node)
@@ -304,7 +365,11 @@ public final class DiskMove {
             && (fresh.equals(used) || !Image.isShownAs(address, blocks.file(used)));
     store.write(vmid, config); // without quorum this fails immediately and blocks nothing
     Switchover end =
-        run(Switchover.takenOver(namesCopy), config, () -> namesCopy ? with(config, used) : config);
+        run(
+            Switchover.takenOver(namesCopy),
+            config,
+            () -> namesCopy ? with(config, used) : config,
+            () -> {});
     if (end == Switchover.LATER) {
       throw new IOException(reason);
     }

@@ -121,7 +121,11 @@ public final class Disks extends DiskOperations<VmConfig> {
     // The configuration is written while both volumes are in sync, so either one is valid.
     VmConfig moved = renamed(config, old.id(), copy);
     Switchover end =
-        mirror.run(Switchover.NAME, ConfiguredDisks.withUnused(moved, old.id()), () -> config);
+        mirror.run(
+            Switchover.FLUSH,
+            ConfiguredDisks.withUnused(moved, old.id()),
+            () -> config,
+            allocated::requireIntact);
     if (end == Switchover.STAYED) {
       throw new IOException(mirror.reason());
     }

@@ -1,12 +1,16 @@
 package org.quorate.vm.diskmove;
 
 /**
- * Switches a running guest to the copy of a disk. QEMU's mirror keeps both volumes in sync, so
- * either name in the configuration is right; it is ended only when the cluster has acknowledged the
- * name of the volume that stays. A write that failed may have been done.
+ * Switches a running guest to the copy of a disk. QEMU's mirror keeps both volumes in sync, but
+ * does not forward the guest's flushes, so the copy is named only after a flush. The mirror is
+ * ended only when the cluster has acknowledged the name of the volume that stays. A write that
+ * failed may have been done.
  *
  * <pre>
  * | from    | outcome | to      | why
+ * | FLUSH   | DONE    | NAME    |
+ * | FLUSH   | FAILED  | RESTORE | an earlier daemon may have named the copy
+ * | FLUSH   | UNKNOWN | LATER   | QEMU is silent
  * | NAME    | DONE    | SWITCH  |
  * | NAME    | FAILED  | RESTORE |
  * | NAME    | UNKNOWN | RESTORE | the others may have the copy's name
@@ -22,6 +26,8 @@ package org.quorate.vm.diskmove;
  * </pre>
  */
 public enum Switchover {
+  /** Makes the copy durable. The guest stays paused while the configuration may name it. */
+  FLUSH,
   /** Writes the configuration with the copy, and the old volume as unused. */
   NAME,
   /** Switches QEMU to the copy. */
@@ -51,7 +57,7 @@ public enum Switchover {
    *     rewritten either way
    */
   public static Switchover takenOver(boolean namesCopy) {
-    return namesCopy ? NAME : RESTORE;
+    return namesCopy ? FLUSH : RESTORE;
   }
 
   public boolean over() {
@@ -62,6 +68,12 @@ public enum Switchover {
   public Switchover after(Outcome outcome) {
     boolean done = outcome == Outcome.DONE;
     return switch (this) {
+      case FLUSH ->
+          switch (outcome) {
+            case DONE -> NAME;
+            case FAILED -> RESTORE;
+            case UNKNOWN -> LATER;
+          };
       case NAME -> done ? SWITCH : RESTORE;
       case SWITCH ->
           switch (outcome) {

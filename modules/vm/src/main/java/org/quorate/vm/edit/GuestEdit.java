@@ -106,6 +106,9 @@ public final class GuestEdit {
       if (key.startsWith("unused")) {
         volume.ifPresent(VolumeId::requireDrive);
       }
+      if (volume.isPresent() && !isNamed(store.read(vmid), volume.get())) {
+        storages.reservations().requireIdle(volume.get());
+      }
       if (volume.flatMap(VolumeId::origin).isPresent()
           && !isNamed(store.read(vmid), volume.get())) {
         storages.requireRealBase(volume.get());
@@ -163,7 +166,12 @@ public final class GuestEdit {
       VmId vmid, SortedMap<String, String> values, VmConfig changed, NewDisks allocated)
       throws IOException {
     VmConfig former = store.require(vmid);
-    allocated.name(changed, former);
+    List<VolumeId> gained =
+        Drive.in(values).stream()
+            .flatMap(drive -> drive.volume().stream())
+            .filter(volume -> volume.owner().isPresent() && !isNamed(Optional.of(former), volume))
+            .toList();
+    allocated.name(changed, former, gained);
     try {
       for (Drive drive : Drive.in(values)) {
         requireUnshared(vmid, Optional.of(former), drive);

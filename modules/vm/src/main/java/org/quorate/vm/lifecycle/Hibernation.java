@@ -183,6 +183,7 @@ public final class Hibernation {
       try (fresh) {
         store.write(vmid, config.with("lock", SAVING).with(STATE, room.volume().toString()));
         save(vmid, room, progress);
+        fresh.requireIntact();
         mayBeValid = true;
         store.write(vmid, store.require(vmid).with("lock", ASLEEP));
         saved = true;

@@ -1,5 +1,6 @@
 package org.quorate.vm.recovery;
 
+import org.quorate.operations.journal.Journal;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -43,6 +44,13 @@ public record StorageRecovery(Storages storages, BooleanSupplier quorate) {
           "cannot check the storage for interrupted operations: " + ErrorText.describe(unusable));
     }
     return Outcome.DONE;
+  }
+
+  /** Ends the reservations that have outlived their operations. */
+  void releaseVolumes(Journal journal) throws IOException {
+    if (storages.reservations().hasLeftovers(journal::mayHave) && quorate.getAsBoolean()) {
+      storages.reservations().sweep(journal::mayHave);
+    }
   }
 
   /** Without quorum, storage.cfg may be outdated. */

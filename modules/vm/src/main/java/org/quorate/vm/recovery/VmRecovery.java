@@ -95,6 +95,8 @@ public record VmRecovery(
     detected.forEach(journal::detected);
     register(guests, new Reports(findings));
     scheduler.every("storage-unmount", UNMOUNT_INTERVAL, storages::unmountRemoved);
+    scheduler.every(
+        "volume-reservations", UNMOUNT_INTERVAL, () -> storages.releaseVolumes(journal));
   }
 
   private interface Detection {

@@ -1,5 +1,10 @@
 package org.quorate.vm.disk;
 
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.quorate.vm.files.VmConfigStore;
+import java.nio.file.StandardCopyOption;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -116,12 +121,15 @@ class RunningDisksTest {
     VolumeId volume =
         VolumeId.parse(node.guests.config(VM).get(disk).orElseThrow().split(",", 2)[0]);
     String path = node.wiring().runtime.storages.path(volume).toString();
-    String format = path.replaceFirst(".*\\.", "");
+    read(path, path.replaceFirst(".*\\.", ""), what);
+  }
+
+  private static void read(String path, String format, String what) throws Exception {
     Program.Result read =
         Program.run(
             List.of("qemu-io", "-r", "-U", "-f", format, "-c", "read " + what, path),
             Duration.ofSeconds(20));
-    assertThat(read.output()).contains("ops").doesNotContain("failed");
+    assertThat(read.output()).as(read.errors()).contains("ops").doesNotContain("failed");
   }
 
   @Test
@@ -492,6 +500,93 @@ class RunningDisksTest {
 
   private String state() throws IOException, InterruptedException {
     return node.guests.driver().status(VM).run().orElseThrow().runState();
+  }
+
+  /** A mirror does not forward the guest's flushes, and qcow2 keeps its tables in memory. */
+  @Test
+  void aCopyIsNamedOnlyWhenItHasEveryFlushedWrite() throws Exception {
+    List<Boolean> seen = new ArrayList<>();
+    Path survivor = dir.resolve("after-a-power-failure.qcow2");
+    StoppedGuests watched =
+        new StoppedGuests(
+            dir,
+            (nodes, self) ->
+                new VmConfigStore(nodes, self) {
+                  @Override
+                  public void write(VmId vmid, VmConfig config) throws IOException {
+                    super.write(vmid, config);
+                    if (seen.isEmpty() && config.text().contains("scsi0: other:")) {
+                      Files.copy(
+                          dir.resolve("other/images/900101/vm-900101-disk-0.qcow2"), survivor);
+                      seen.add(blocks().hasInternalPause());
+                    }
+                  }
+                });
+    Progress writing =
+        when(
+            "in sync",
+            () -> {
+              for (String command : List.of("write -P 7 2M 1M", "flush")) {
+                String line = "qemu-io -d /machine/peripheral/scsi0 \"" + command + "\"";
+                blocks().execute("human-monitor-command", Map.of("command-line", line));
+              }
+            });
+
+    watched
+        .guests
+        .disks()
+        .move(
+            VM, "scsi0", new StorageId("other"), Optional.empty(), true, Optional.empty(), writing);
+
+    read(survivor.toString(), "qcow2", "-P 7 2M 1M");
+    assertThat(seen).as("paused, so that it stays complete").containsExactly(true);
+    assertThat(node.guests.machines().monitor(VM, "info status")).contains("running");
+  }
+
+  @Test
+  void aGuestStaysOnItsDiskIfTheCopyIsReplacedDuringTheMove() throws Exception {
+    write("scsi0", "-P 5 1M 1M");
+    Path copy = dir.resolve("other/images/900101/vm-900101-disk-0.qcow2");
+    Progress replacing =
+        when(
+            "in sync",
+            () ->
+                Files.move(
+                    Files.copy(copy, dir.resolve("twin")),
+                    copy,
+                    StandardCopyOption.REPLACE_EXISTING));
+
+    assertThatThrownBy(() ->
+            node.guests
+                .disks()
+                .move(
+                    VM,
+                    "scsi0",
+                    new StorageId("other"),
+                    Optional.empty(),
+                    true,
+                    Optional.empty(),
+                    replacing))
+        .hasMessageContaining("removed or replaced");
+
+    assertThat(node.guests.config(VM).get("scsi0").orElseThrow()).startsWith("store:");
+    write("scsi0", "-P 6 3M 1M");
+    read("scsi0", "-P 6 3M 1M");
+  }
+
+  /** Acts when a line with this text is logged. */
+  private static Progress when(String logged, ThrowingCallable action) {
+    return new Progress() {
+      @Override
+      public void line(String text) {
+        if (text.contains(logged)) {
+          assertThatCode(action).doesNotThrowAnyException();
+        }
+      }
+
+      @Override
+      public void warn(String text) {}
+    };
   }
 
   @Test

@@ -30,13 +30,16 @@ class SwitchoverTest {
 
   private static final class World {
     final BiFunction<Switchover, Outcome, Switchover> machine;
-    Switchover stage = Switchover.NAME;
+    Switchover stage = Switchover.FLUSH;
     boolean quorum = true;
     boolean namesCopy;
     boolean seesCopy;
     boolean usesCopy;
     boolean mirrors = true;
     boolean broke;
+
+    /** Whether the copy was flushed since the guest last ran. */
+    boolean flushed;
 
     World(BiFunction<Switchover, Outcome, Switchover> machine) {
       this.machine = machine;
@@ -51,6 +54,7 @@ class SwitchoverTest {
       }
       if (stage == Switchover.LATER || (fault == Fault.DAEMON_DIES && !stage.over())) {
         stage = Switchover.takenOver(seesCopy);
+        flushed = false;
       }
       if (!stage.over()) {
         stage = machine.apply(stage, work(fault));
@@ -63,6 +67,7 @@ class SwitchoverTest {
 
     private Outcome work(Fault fault) {
       if (stage == Switchover.NAME || stage == Switchover.RESTORE) {
+        assertThat(flushed || stage != Switchover.NAME).as("a named copy is durable").isTrue();
         namesCopy = quorum ? stage == Switchover.NAME : namesCopy;
         quorum &= fault != Fault.CUT_OFF_WHILE_WRITING;
         seesCopy = quorum ? namesCopy : seesCopy;
@@ -70,6 +75,10 @@ class SwitchoverTest {
       }
       if (fault == Fault.QEMU_SILENT) {
         return Outcome.UNKNOWN;
+      }
+      if (stage == Switchover.FLUSH) {
+        flushed = true;
+        return Outcome.DONE;
       }
       usesCopy = stage == Switchover.SWITCH && mirrors;
       mirrors = false;
@@ -96,7 +105,7 @@ class SwitchoverTest {
     World hasty =
         new World((stage, outcome) ->
             outcome == Outcome.UNKNOWN ? Switchover.GIVE_UP : stage.after(outcome));
-    assertThatThrownBy(() -> hasty.live(List.of(Fault.CUT_OFF_WHILE_WRITING)))
+    assertThatThrownBy(() -> hasty.live(List.of(Fault.NONE, Fault.CUT_OFF_WHILE_WRITING)))
         .hasMessageContaining("every block");
   }
 
@@ -113,7 +122,7 @@ class SwitchoverTest {
   @Test
   void theTablesInTheDocumentsAreTheMachines() throws IOException {
     assertThat(table(Switchover.class))
-        .hasSize(12)
+        .hasSize(15)
         .allSatisfy(row ->
             assertThat(Switchover.valueOf(row.get(0)).after(Outcome.valueOf(row.get(1))))
                 .hasToString(row.get(2)));

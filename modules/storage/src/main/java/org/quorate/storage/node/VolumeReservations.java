@@ -1,0 +1,336 @@
+package org.quorate.storage.node;
+
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Predicate;
+import org.quorate.model.io.ErrorText;
+import org.quorate.model.Message;
+import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
+import org.quorate.model.StorageId;
+import org.quorate.model.Upid;
+import org.quorate.model.io.ExplainedIOException;
+import org.quorate.storage.StorageDefinition;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.ReservationFiles.Entry;
+import org.quorate.storage.node.ReservationFiles.Presence;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The volumes that operations are writing while no configuration names them. They are in use, for
+ * every node.
+ *
+ * <p>A writer reserves a name before it creates the volume, and releases it after the configuration
+ * names the volume. A remover announces itself, then reads the reservations, then the
+ * configurations. Each side writes before it reads, so at least one sees the other. A reservation
+ * has no time limit: it lasts as long as its operation's journal record.
+ */
+public final class VolumeReservations {
+  private static final Logger log = LoggerFactory.getLogger(VolumeReservations.class);
+
+  private final Storages storages;
+  private final String node;
+  private final ReservationFiles files;
+
+  /** The open {@link Hold}s by their names, which no journal record has. */
+  private final Map<String, Entry> holds = new ConcurrentHashMap<>();
+
+  /** Filled while the daemon starts, by {@link #include}. */
+  private final List<LocalWriter> localWriters = new CopyOnWriteArrayList<>();
+
+  /** Keeps {@link #sweep} from removing a file that was written after its decision. */
+  private final ReadWriteLock sweeping = new ReentrantReadWriteLock();
+
+  /** A reservation without a journal record. It ends when it is closed, or with this daemon. */
+  public interface Hold extends AutoCloseable {
+    @Override
+    void close();
+  }
+
+  /** Writes only to local storages, and has a record of its own that says what it writes. */
+  @FunctionalInterface
+  public interface LocalWriter {
+    /** The operation that is writing the volume, as a noun phrase. */
+    Optional<Message> writing(VolumeId volume) throws IOException;
+  }
+
+  /**
+   * The operation that uses a volume.
+   *
+   * @param online false if its node is offline, so that it cannot complete without checking its
+   *     volumes again
+   * @param certain whether it has this very volume, and not one of that name on its own node
+   */
+  public record User(Message operation, String node, boolean online, boolean certain) {
+    /** Why nothing else may be done with the volume, and the remedy. */
+    public Message explain(VolumeId volume) {
+      return online
+          ? Message.of(
+              "volume.reserved",
+              "'{volume}' is in use by {operation} on node '{node}': try again when that has finished, see 'quorate operations' there",
+              volume,
+              operation,
+              node)
+          : Message.of(
+              "volume.reserved-offline",
+              "'{volume}' is in use by {operation} on node '{node}', which is offline: start that node, or free the volume with 'pvesm free --force 1'",
+              volume,
+              operation,
+              node);
+    }
+
+    /** Whether it is known to be at work on the volume, which no option overrides. */
+    public boolean isActive() {
+      return online && certain;
+    }
+  }
+
+  VolumeReservations(Storages storages, Path etcPve, NodeName node) {
+    this.storages = storages;
+    this.node = node.value();
+    this.files = new ReservationFiles(etcPve, node);
+  }
+
+  /**
+   * Sets the volumes of an operation whose journal record is already written.
+   *
+   * @param operation the ID of that record
+   * @throws IOException with an {@link AccessDeniedException} as its cause without quorum
+   */
+  public void reserve(String operation, Optional<Upid> task, Collection<VolumeId> volumes)
+      throws IOException {
+    publish(entry(operation, task, false, volumes));
+  }
+
+  /** Ends an operation's reservation. After a failure, {@link #sweep} repeats that. */
+  public void release(String operation) {
+    try {
+      files.remove(operation);
+    } catch (IOException later) {
+      log.warn(
+          "cannot release the volumes of operation {}, will retry: {}",
+          operation,
+          ErrorText.describe(later));
+    }
+  }
+
+  /**
+   * Reserves volumes for work that has no journal record. On local storages it needs no quorum.
+   *
+   * @throws Refused if one of them is being removed
+   */
+  public Hold hold(Optional<Upid> task, Collection<VolumeId> volumes) throws IOException {
+    Hold hold = open(entry("write/" + UUID.randomUUID(), task, false, volumes));
+    boolean free = false;
+    try {
+      for (VolumeId volume : volumes) {
+        refuse(volume, user(volume, Entry::removal).filter(User::isActive));
+      }
+      free = true;
+      return hold;
+    } finally {
+      if (!free) {
+        hold.close();
+      }
+    }
+  }
+
+  /** Keeps writers away from a name until the result is closed. */
+  Hold announceRemoval(VolumeId volume) throws IOException {
+    return open(entry("removal/" + UUID.randomUUID(), Optional.empty(), true, List.of(volume)));
+  }
+
+  private Hold open(Entry entry) throws IOException {
+    String name = entry.operation();
+    holds.put(name, entry);
+    try {
+      publish(entry);
+    } catch (IOException unpublished) {
+      // Freeing a local volume may be what gives /etc/pve room again.
+      if (entry.ids().stream().anyMatch(this::mayBeShared)) {
+        holds.remove(name);
+        throw unpublished;
+      }
+    }
+    return () -> {
+      release(name);
+      holds.remove(name);
+    };
+  }
+
+  private Entry entry(
+      String operation, Optional<Upid> task, boolean removal, Collection<VolumeId> volumes) {
+    List<String> names = volumes.stream().map(VolumeId::toString).distinct().toList();
+    return new Entry(node, operation, task.map(Upid::toString).orElse(""), removal, names);
+  }
+
+  private void publish(Entry entry) throws IOException {
+    sweeping.readLock().lock();
+    try {
+      files.write(entry);
+    } catch (AccessDeniedException readOnly) {
+      throw new ExplainedIOException(
+          Message.of(
+              "volume.reserve-without-quorum",
+              "cannot reserve {volumes}: the cluster has no quorum (see 'pvecm status')",
+              String.join(", ", entry.volumes())),
+          readOnly);
+    } finally {
+      sweeping.readLock().unlock();
+    }
+  }
+
+  /** Adds a writer that this node's removers ask. */
+  public void include(LocalWriter writer) {
+    localWriters.add(writer);
+  }
+
+  /**
+   * Ends this node's reservations whose operations are over: their release has failed, or their
+   * daemon has died.
+   *
+   * @param recorded whether the journal has a record with this ID
+   */
+  public void sweep(Predicate<String> recorded) throws IOException {
+    sweeping.writeLock().lock();
+    try {
+      for (Entry entry : files.read()) {
+        if (isLeftover(entry, recorded)) {
+          files.remove(entry.operation());
+        }
+      }
+    } finally {
+      sweeping.writeLock().unlock();
+    }
+  }
+
+  /** Whether {@link #sweep} has work; false while that cannot be determined. */
+  public boolean hasLeftovers(Predicate<String> recorded) {
+    try {
+      return files.read().stream().anyMatch(entry -> isLeftover(entry, recorded));
+    } catch (IOException unknown) {
+      return false;
+    }
+  }
+
+  private boolean isLeftover(Entry entry, Predicate<String> recorded) {
+    return entry.node().equals(node)
+        && !holds.containsKey(entry.operation())
+        && !recorded.test(entry.operation());
+  }
+
+  /** The operation that writes the volume, under any of its names. */
+  public Optional<User> writer(VolumeId volume) throws IOException {
+    for (LocalWriter writer : localWriters) {
+      Optional<Message> operation = writer.writing(volume);
+      if (operation.isPresent()) {
+        return Optional.of(new User(operation.get(), node, true, true));
+      }
+    }
+    return user(volume, entry -> !entry.removal());
+  }
+
+  /** Whether a new volume must not get this name, because its removal could hit the new one. */
+  public boolean isBeingRemoved(VolumeId volume) throws IOException {
+    return user(volume, Entry::removal).filter(User::isActive).isPresent();
+  }
+
+  /**
+   * Refuses a volume that is being written or removed.
+   *
+   * @throws Refused with the operation and its node
+   */
+  public void requireIdle(VolumeId volume) throws IOException {
+    refuse(volume, writer(volume).filter(User::certain));
+    refuse(volume, user(volume, Entry::removal).filter(User::isActive));
+  }
+
+  /** For a removal that an offline node must not block. */
+  public void requireNoActiveWriter(VolumeId volume) throws IOException {
+    refuse(volume, writer(volume).filter(User::isActive));
+  }
+
+  /** Refuses a storage to which an operation of an online node writes. */
+  public void requireIdle(StorageId storage) throws IOException {
+    for (Entry entry : entries()) {
+      for (VolumeId volume : entry.ids()) {
+        if (volume.storage().equals(storage)) {
+          refuse(volume, user(entry, volume, volume).filter(User::online));
+        }
+      }
+    }
+  }
+
+  private static void refuse(VolumeId volume, Optional<User> user) {
+    if (user.isPresent()) {
+      throw new Refused(user.get().explain(volume));
+    }
+  }
+
+  private List<Entry> entries() throws IOException {
+    List<Entry> entries = new ArrayList<>(holds.values());
+    entries.addAll(files.read());
+    return entries;
+  }
+
+  /** Prefers a user that is active. */
+  private Optional<User> user(VolumeId volume, Predicate<Entry> kind) throws IOException {
+    List<User> users = new ArrayList<>();
+    for (Entry entry : entries().stream().filter(kind).toList()) {
+      for (VolumeId reserved : entry.ids()) {
+        // Only names that are alike are compared on their storages, which may hang.
+        if (fileName(reserved).equals(fileName(volume)) && storages.isSame(volume, reserved)) {
+          user(entry, volume, reserved).ifPresent(users::add);
+        }
+      }
+    }
+    return users.stream().filter(User::isActive).findFirst().or(() -> users.stream().findFirst());
+  }
+
+  private Optional<User> user(Entry entry, VolumeId volume, VolumeId reserved) throws IOException {
+    boolean own = entry.node().equals(node);
+    Presence presence = own ? Presence.ONLINE : files.presence(entry.node());
+    if (presence == Presence.GONE) {
+      return Optional.empty();
+    }
+    boolean certain = own || mayBeShared(volume) || mayBeShared(reserved);
+    return Optional.of(new User(phrase(entry), entry.node(), presence == Presence.ONLINE, certain));
+  }
+
+  private static Message phrase(Entry entry) {
+    if (entry.removal()) {
+      return Message.of("volume.user.removal", "its removal");
+    }
+    return entry.task().isEmpty()
+        ? Message.of("volume.user.operation", "the operation {id}", entry.operation())
+        : Upid.parse(entry.task()).phrase();
+  }
+
+  private boolean mayBeShared(VolumeId volume) {
+    try {
+      return storages
+          .config()
+          .storage(volume.storage())
+          .filter(StorageDefinition::shared)
+          .isPresent();
+    } catch (IOException unknown) {
+      return true;
+    }
+  }
+
+  private static String fileName(VolumeId volume) {
+    return volume.name().substring(volume.name().lastIndexOf('/') + 1);
+  }
+}

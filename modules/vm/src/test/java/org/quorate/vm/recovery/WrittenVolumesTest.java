@@ -1,0 +1,269 @@
+package org.quorate.vm.recovery;
+
+import org.quorate.storage.node.VolumeReservations;
+import org.quorate.operations.journal.Operation;
+import org.quorate.operations.journal.Journal;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.guest.ConfigChange;
+import org.quorate.guest.disk.DiskOperations;
+import org.quorate.guest.volume.Allocation;
+import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.StorageId;
+import org.quorate.model.VmId;
+import org.quorate.storage.DiskFormat;
+import org.quorate.storage.DiskSize;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.Storages;
+import org.quorate.storage.node.VolumeRemoval;
+import org.quorate.vm.StoppedGuests;
+import org.quorate.vm.volume.NewDisks;
+
+/** A second administrator acts on a volume while an operation is writing it. */
+class WrittenVolumesTest {
+  private static final VmId VM = new VmId(100);
+  private static final VmId OTHER = new VmId(101);
+  private static final StorageId NAS = new StorageId("nas");
+  private static final VolumeId COPY = VolumeId.parse("nas:100/vm-100-disk-0.raw");
+
+  /** A copy logs its progress after a second. */
+  private static final long SLOW = 4 << 20;
+
+  @TempDir Path dir;
+  private StoppedGuests node;
+
+  /** What the second administrator's commands have thrown; null for one that succeeded. */
+  private final List<@Nullable Throwable> answers = new ArrayList<>();
+
+  @BeforeEach
+  void aGuestAndASharedStorageWithTwoNames() throws Exception {
+    node = new StoppedGuests(dir);
+    Path cfg = dir.resolve("pve/storage.cfg");
+    String shared = "dir: %s\n\tpath " + dir.resolve("nas") + "\n\tcontent images\n\tshared 1\n\n";
+    Files.createDirectories(dir.resolve("nas"));
+    Files.writeString(
+        cfg, Files.readString(cfg) + shared.formatted("nas") + shared.formatted("twin"));
+    node.create(VM, Map.of("scsi0", "store:0.0078125"));
+    Files.writeString(original(), "data".repeat(1 << 21));
+  }
+
+  private Path original() {
+    return dir.resolve("store/images/100/vm-100-disk-0.raw");
+  }
+
+  private Path copy() {
+    return dir.resolve("nas/images/100/vm-100-disk-0.raw");
+  }
+
+  private void free(String through, VolumeId volume, boolean force) throws Exception {
+    Storages storages = new Storages(dir.resolve("pve/storage.cfg"), new NodeName(through));
+    VolumeRemoval removal = new VolumeRemoval(storages, _ -> Optional.empty());
+    removal.check(volume, force);
+    removal.remove(volume, Progress.SILENT);
+  }
+
+  /** Runs the commands when the first line with this text is logged. */
+  private Progress at(String text, ThrowingCallable... commands) {
+    return new Progress() {
+      @Override
+      public void line(String line) {
+        if (line.contains(text) && answers.isEmpty()) {
+          for (ThrowingCallable command : commands) {
+            answers.add(catchThrowable(command));
+          }
+        }
+      }
+
+      @Override
+      public void warn(String line) {}
+    };
+  }
+
+  private void move(long bytesPerSecond, Progress progress) throws Exception {
+
+    DiskOperations.Move move =
+        new DiskOperations.Move(VM, "scsi0", NAS, Optional.empty(), true, bytesPerSecond);
+    node.guests.disks().move(move, Optional.empty(), progress);
+  }
+
+  private void assertAllRefused(int commands) {
+    assertThat(answers)
+        .hasSize(commands)
+        .allSatisfy(answer -> assertThat(answer).hasMessageContaining("is in use by"));
+  }
+
+  @Test
+  void theCopyOfAMoveCanNeitherBeFreedNorAttached() throws Exception {
+    node.create(OTHER, Map.of());
+    ConfigChange attach = ConfigChange.set(Map.of("scsi1", COPY.toString()));
+    ConfigChange list = ConfigChange.set(Map.of("unused0", COPY.toString()));
+
+    move(
+        0,
+        at(
+            "copying",
+            () -> free("node1", COPY, true),
+            () -> free("node2", COPY, true),
+            () -> free("node2", VolumeId.parse("twin:" + COPY.name()), false),
+            () -> node.guests.changes().set(OTHER, attach, Progress.SILENT),
+            () -> node.guests.changes().set(OTHER, list, Progress.SILENT)));
+
+    assertAllRefused(5);
+    assertThat(Files.readString(copy()).substring(0, 8)).isEqualTo("datadata");
+    assertThat(original()).doesNotExist();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aMoveWhoseCopyIsRemovedWithRmKeepsTheOriginal(boolean replaced) throws Exception {
+    Progress remover =
+        at(
+            " %",
+            () -> {
+              Files.delete(copy());
+              if (replaced) {
+                Files.write(copy(), new byte[1 << 20]);
+              }
+            });
+
+    assertThatThrownBy(() -> move(SLOW, remover)).hasMessageContaining("removed or replaced");
+
+    assertThat(node.guests.config(VM).get("scsi0").orElseThrow()).startsWith("store:");
+    assertThat(original()).hasSize(8 << 20);
+    assertThat(Files.exists(copy())).as("another's file is not freed").isEqualTo(replaced);
+  }
+
+  @Test
+  void aGuestIsNotCreatedWithADiskThatWasReplacedAfterItWasWritten() throws Exception {
+    Path first = dir.resolve("nas/images/101/vm-101-disk-0.raw");
+    Progress remover =
+        at(
+            "scsi1: allocated",
+            () -> {
+              Path other = Files.write(dir.resolve("nas/other"), new byte[1 << 20]);
+              Files.delete(first);
+              Files.move(other, first);
+            });
+    Map<String, String> disks = Map.of("scsi0", "nas:0.001", "scsi1", "nas:0.001");
+
+    assertThatThrownBy(() -> node.guests.creation().create(OTHER, disks, remover))
+        .hasMessageContaining("'nas:101/vm-101-disk-0.raw' was removed or replaced");
+
+    assertThat(node.file(OTHER)).doesNotExist();
+  }
+
+  /** Leaves what a daemon leaves that dies during a copy. */
+  private void abandonACopy() throws Exception {
+    try (NewDisks disks = node.guests.volumes.newDisksFactory.of(VM)) {
+      var made =
+          disks.create(claim ->
+              node.runtime()
+                  .storages
+                  .allocate(NAS, VM, DiskFormat.RAW, new DiskSize(1 << 20), claim));
+    }
+  }
+
+  @Test
+  void anIncompleteCopyIsInUseUntilItsOperationIsRecovered() throws Exception {
+    abandonACopy();
+
+    node.guests.disks().rescan(Optional.of(VM), false, Progress.SILENT);
+    assertThat(node.guests.config(VM).get("unused0")).isEmpty();
+    assertThatThrownBy(() -> free("node2", COPY, true)).hasMessageContaining("is in use by");
+
+    for (Operation record : node.runtime().journal.list(Allocation.KIND)) {
+      var unused = node.guests.recovery().allocations().recover(record, Progress.SILENT);
+    }
+
+    assertThat(copy()).doesNotExist();
+    assertNameIsFree();
+  }
+
+  private void assertNameIsFree() throws Exception {
+    Files.createDirectories(copy().getParent());
+    Files.write(copy(), new byte[512]);
+    free("node2", COPY, false);
+    assertThat(copy()).doesNotExist();
+  }
+
+  @Test
+  void aReservationEndsWithItsJournalRecord() throws Exception {
+    abandonACopy();
+    Journal journal = node.runtime().journal;
+    VolumeReservations reservations = node.runtime().storages.reservations();
+
+    reservations.sweep(journal::mayHave);
+    assertThatThrownBy(() -> free("node2", COPY, true)).hasMessageContaining("is in use by");
+
+    journal.remove(Allocation.KIND, journal.list(Allocation.KIND).getFirst().subject());
+    reservations.sweep(journal::mayHave);
+    assertNameIsFree();
+  }
+
+  @Test
+  void theVolumeOfAnOfflineNodeIsFreedOnlyByForce() throws Exception {
+    abandonACopy();
+    Files.writeString(
+        dir.resolve("pve/.members"),
+        """
+        {"cluster": {"quorate": 1}, "nodelist": {"node1": {"online": 0}, "node2": {"online": 1}}}
+        """);
+
+    assertThatThrownBy(() -> free("node2", COPY, false)).hasMessageContaining("which is offline");
+    free("node2", COPY, true);
+
+    assertThat(copy()).doesNotExist();
+  }
+
+  @Test
+  void aRemovalChecksAgainWhenItsTaskRuns() throws Exception {
+    Files.createDirectories(copy().getParent());
+    Files.write(copy(), new byte[512]);
+    Storages storages = new Storages(dir.resolve("pve/storage.cfg"), new NodeName("node2"));
+    VolumeRemoval late = new VolumeRemoval(storages, _ -> Optional.empty());
+    late.check(COPY, false);
+    free("node1", COPY, false);
+
+    move(0, at("copying", () -> late.remove(COPY, Progress.SILENT)));
+
+    assertAllRefused(1);
+  }
+
+  @Test
+  void aGuestIsNotDestroyedWithAVolumeThatIsBeingWritten() throws Exception {
+    abandonACopy();
+
+    assertThatThrownBy(() ->
+            node.guests.lifecycle.guestRemoval.destroy(
+                VM, true, true, false, () -> {}, Progress.SILENT))
+        .hasMessageContaining("is in use by");
+
+    assertThat(original()).exists();
+    assertThat(copy()).exists();
+  }
+
+  @Test
+  void theProtectionEndsWithAFailedOperation() throws Exception {
+    assertThatThrownBy(() -> move(0, at("copying", () -> Files.delete(copy()))))
+        .isInstanceOf(IOException.class);
+
+    assertNameIsFree();
+  }
+}
