@@ -10,7 +10,9 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.quorate.clusterfs.difference.UnifiedDiff;
 import org.quorate.model.config.FileText;
 import org.quorate.model.io.DurableFile;
@@ -98,6 +100,15 @@ public final class NetworkFiles {
 
   void discard() throws IOException {
     Files.deleteIfExists(wanted);
+  }
+
+  /** The interfaces that the pending changes add, or give another method or other options. */
+  Set<String> changedInterfaces() throws IOException {
+    List<Stanza> before = InterfacesText.parse(applied()).stanzas();
+    return InterfacesText.parse(text()).stanzas().stream()
+        .filter(stanza -> before.stream().noneMatch(stanza::hasTheSettingsOf))
+        .map(Stanza::name)
+        .collect(Collectors.toSet());
   }
 
   /** Applies {@link InterfacesText#keepingTaps} to both files, since either may be loaded. */

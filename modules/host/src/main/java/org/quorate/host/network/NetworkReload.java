@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -42,7 +43,13 @@ public final class NetworkReload {
 
   /** How ifreload reports a setting that it has skipped, even with exit code 0. */
   private static final Pattern NOT_APPLIED =
-      Pattern.compile("error: |warning: .*(invalid|does not appear to be)");
+      Pattern.compile("error: |warning: .*(invalid|does not appear to be|error while)");
+
+  /** How ifreload reports that it has done nothing. */
+  private static final String BUSY = "instance of this program is already running";
+
+  private static final Pattern MESSAGE_START = Pattern.compile("\\s+(?=error: |warning: )");
+  private static final Pattern BETWEEN_NAMES = Pattern.compile("[\\s:/'(),]+");
 
   private final Path root;
   private final NetworkFiles files;
@@ -97,7 +104,8 @@ public final class NetworkReload {
   }
 
   /**
-   * Applies the staged changes, and rolls them back if the node loses other members.
+   * Applies the staged changes, and rolls them back if one is rejected or the node loses other
+   * members.
    *
    * @param redaction masks credentials in the difference that is logged
    */
@@ -113,10 +121,11 @@ public final class NetworkReload {
   }
 
   private void apply(Set<NodeName> seen, Progress log) throws IOException, InterruptedException {
+    Set<String> changed = files.changedInterfaces();
     files.replace();
     try {
       log.line("ifreload --all");
-      load(log);
+      load(changed, log);
       reconnect(log);
       Set<NodeName> lost = lost(seen);
       if (lost.isEmpty()) {
@@ -141,18 +150,37 @@ public final class NetworkReload {
     }
   }
 
-  /** It also reports errors for unchanged interfaces, and still sets up all others. */
-  private void load(Progress log) throws InterruptedException {
+  /**
+   * ifreload also reports errors for unchanged interfaces, and still sets up all others. So it has
+   * failed only if an error names a changed interface, or if it has not run to its end.
+   */
+  private void load(Set<String> changed, Progress log) throws IOException, InterruptedException {
+    List<String> messages;
     try {
-      for (String line : host.runWithErrors(List.of("ifreload", "--all")).lines().toList()) {
-        if (NOT_APPLIED.matcher(line).lookingAt()) {
-          log.warn(SyntaxCheck.withoutLines(line));
-        } else {
-          log.line(SyntaxCheck.withoutLines(line));
-        }
-      }
+      messages = host.runWithErrors(List.of("ifreload", "--all")).lines().toList();
     } catch (IOException complaint) {
-      log.warn(ErrorText.describe(complaint));
+      String text = ErrorText.describe(complaint);
+      messages = List.of(MESSAGE_START.split(text));
+      if (!text.contains("error: ") || text.contains(BUSY)) {
+        throw complaint;
+      }
+    }
+    List<String> rejected = new ArrayList<>();
+    for (String message : messages) {
+      String shown = SyntaxCheck.withoutLines(message);
+      if (!NOT_APPLIED.matcher(message).lookingAt()) {
+        log.line(shown);
+      } else if (!SyntaxCheck.covers(message)
+          && BETWEEN_NAMES.splitAsStream(message).anyMatch(changed::contains)) {
+        rejected.add(shown);
+      } else {
+        log.warn(shown);
+      }
+    }
+    if (!rejected.isEmpty()) {
+      throw new IOException(
+          "the network change was not applied: %s. Correct it, or revert the pending changes"
+              .formatted(String.join("; ", rejected)));
     }
   }
 
@@ -203,7 +231,7 @@ public final class NetworkReload {
       throws IOException, InterruptedException {
     if (operation.details().containsKey(RESTORING) || files.isHalfRestored()) {
       restoreFile(log);
-      load(log);
+      load(Set.of(), log);
     } else if (files.isApplying()) {
       Thread.sleep(rejoinLimit);
       if (members.get().isEmpty()) {

@@ -2,6 +2,7 @@ package org.quorate.host.network;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * One {@code iface} stanza of an {@link InterfacesText}. An interface may have several, and the
@@ -45,6 +46,16 @@ record Stanza(
     boolean isSix() {
       return firstWord().contains(":");
     }
+  }
+
+  boolean hasTheSettingsOf(Stanza other) {
+    return settings().equals(other.settings());
+  }
+
+  private List<String> settings() {
+    return Stream.concat(
+            Stream.of(name, family, method), options.stream().map(one -> one.key + " " + one.value))
+        .toList();
   }
 
   boolean isSix() {

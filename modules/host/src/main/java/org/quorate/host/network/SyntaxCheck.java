@@ -43,6 +43,11 @@ record SyntaxCheck(HostCommands host) {
     }
   }
 
+  /** Whether {@link #require} has already judged this message of ifupdown2. */
+  static boolean covers(String message) {
+    return ERROR.matcher(message).lookingAt();
+  }
+
   /** A message of ifupdown2 without the line that it quotes. */
   static String withoutLines(String message) {
     return QUOTED_LINE.matcher(message).replaceAll("");

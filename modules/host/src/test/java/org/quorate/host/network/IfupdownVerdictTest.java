@@ -44,7 +44,7 @@ class IfupdownVerdictTest {
 
   @AfterEach
   void removeBridge() throws Exception {
-    sh(dir, "ip link delete vmbr7 || true; rm -rf /var/tmp/network");
+    sh(dir, "ip link delete vmbr7 || true; ip link delete vmbr70 || true; rm -rf /var/tmp/network");
   }
 
   private void apply(String text) throws Exception {
@@ -97,9 +97,25 @@ class IfupdownVerdictTest {
     assertThat(warnings).anyMatch(line -> line.contains("statik"));
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "2.1/, 2.300/, 192.0.2.300",
+    "ports none, ports eth9, eth9 does not exist",
+    "ports none, 'ports none\n\tmtu 99999', vmbr7/mtu"
+  })
+  void aChangeThatTheReloadRejectsIsRolledBack(String valid, String wrong, String reason)
+      throws Exception {
+    assertThatThrownBy(() -> apply(BRIDGE.replace(valid, wrong))).hasMessageContaining(reason);
+    assertThat(ACTIVE).hasContent(LOOPBACK);
+    assertThat(sh(dir, "ip link")).doesNotContain("vmbr7");
+  }
+
   @Test
-  void aValueThatTheReloadRejectsIsAWarning() throws Exception {
-    apply(BRIDGE.replace("2.1/", "2.300/"));
-    assertThat(warnings).anyMatch(line -> line.contains("192.0.2.300"));
+  void aFaultOfAnUnchangedInterfaceIsAWarning() throws Exception {
+    String broken = "auto vmbr70\niface vmbr70 inet manual\n\tbridge-ports eth9\n\n";
+    Files.writeString(ACTIVE, LOOPBACK + broken);
+    apply(broken + BRIDGE);
+    assertThat(sh(dir, "ip address show vmbr7")).contains("192.0.2.1/24");
+    assertThat(warnings).anyMatch(line -> line.contains("eth9"));
   }
 }
