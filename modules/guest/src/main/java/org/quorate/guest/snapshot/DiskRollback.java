@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.Consumer;
 import org.quorate.linux.process.Uninterruptible;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
@@ -29,9 +30,12 @@ public final class DiskRollback {
   /** Replaces {@link #SAFETY} where it is unknown whether an earlier attempt has completed. */
   private static final String RETRY_SAFETY = "before.retry";
 
+  static final List<String> SAFETY_NAMES = List.of(SAFETY, RETRY_SAFETY);
+
   private final StorageSnapshots snapshots;
   private final String name;
   private final boolean resumed;
+  private final Consumer<List<VolumeId>> leftovers;
 
   /** Disks that can return to a safety snapshot. */
   private final List<VolumeId> reversible = new ArrayList<>();
@@ -53,13 +57,19 @@ public final class DiskRollback {
 
   /**
    * @param resumed whether an earlier attempt did not end
+   * @param leftovers is told of disks whose safety snapshot could not be deleted at the end
    */
   public DiskRollback(
-      StorageSnapshots snapshots, Collection<VolumeId> disks, String name, boolean resumed)
+      StorageSnapshots snapshots,
+      Collection<VolumeId> disks,
+      String name,
+      boolean resumed,
+      Consumer<List<VolumeId>> leftovers)
       throws IOException {
     this.snapshots = snapshots;
     this.name = name;
     this.resumed = resumed;
+    this.leftovers = leftovers;
     for (VolumeId volume : disks) {
       (snapshots.of(volume).keepsNewer() ? reversible : irreversible).add(volume);
     }
@@ -163,11 +173,8 @@ public final class DiskRollback {
     try {
       Uninterruptible.run(() -> deleteSafety(volumes, safety));
     } catch (IOException | InvalidInput stays) {
-      progress.warn(
-          "cannot delete snapshot '"
-              + safety
-              + "', which is kept until the next rollback: "
-              + ErrorText.describe(stays));
+      progress.warn("cannot delete snapshot '" + safety + "' yet: " + ErrorText.describe(stays));
+      leftovers.accept(volumes);
     }
   }
 

@@ -9,6 +9,8 @@ import static org.quorate.guest.snapshot.SnapshotTree.withState;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -54,6 +56,9 @@ public abstract class GuestSnapshots<C extends EditableConfig<C>> {
 
   private static final Pattern NAME = Pattern.compile("[A-Za-z][A-Za-z0-9_-]{1,39}");
   private static final String LOCK = "lock";
+
+  /** The detail of a record that remains only for safety snapshots that could not be deleted. */
+  private static final String LEFTOVERS = "leftovers";
 
   /** The configuration's lock in each phase. */
   private static final Map<String, String> LOCKS =
@@ -175,12 +180,18 @@ public abstract class GuestSnapshots<C extends EditableConfig<C>> {
           capture.run();
           fresh.requireIntact();
         } catch (IOException | InterruptedException | RuntimeException failed) {
+          C rest = withState(SnapshotTree.withoutMemory(begun, name), name, DELETE);
+          try {
+            if (options.containsKey(SnapshotTree.MEMORY)) { // first, as in remove
+              store.writeWithRetry(vmid, rest.with(LOCK, requireNonNull(LOCKS.get(DELETE))));
+              fresh.undoEvenIfCancelled();
+            }
+          } catch (IOException | InvalidInput | Refused leftToTheRecovery) {
+            failed.addSuppressed(leftToTheRecovery);
+          }
           // What cannot be deleted stays listed, so that it can be deleted later.
           boolean gone = deleteFrom(vmid, volumes, name, true, progress);
-          store.writeWithRetry(vmid, gone ? config : withState(begun, name, DELETE));
-          if (gone) {
-            fresh.undoEvenIfCancelled();
-          }
+          store.writeWithRetry(vmid, gone ? config : rest);
           throw failed;
         }
         store.writeWithRetry(vmid, withState(begun, name, "").with(SnapshotTree.PARENT, name));
@@ -234,9 +245,23 @@ public abstract class GuestSnapshots<C extends EditableConfig<C>> {
         SnapshotTree.requireComplete(vmid, config, name);
       }
       rights.run();
+      List<VolumeId> leftovers = new ArrayList<>();
       try (TrackedOperation tracked = track(vmid, ROLLBACK)) {
-        applyRollback(vmid, config, name, progress);
+        applyRollback(vmid, config, name, leftovers, progress);
+      } finally {
+        leaveToRecovery(vmid, leftovers, progress);
       }
+    }
+  }
+
+  /** Has the recovery delete the safety snapshots of these volumes. */
+  private void leaveToRecovery(VmId vmid, List<VolumeId> leftovers, Progress progress) {
+    try {
+      if (!leftovers.isEmpty()) {
+        journal.write(kind.of(vmid.toString()).inPhase(ROLLBACK).with(LEFTOVERS, true));
+      }
+    } catch (IOException full) {
+      progress.warn("it is kept until the next rollback: " + ErrorText.describe(full));
     }
   }
 
@@ -258,14 +283,21 @@ public abstract class GuestSnapshots<C extends EditableConfig<C>> {
     return ConfigLock.unfinishedRollback(config).filter(name::equals).isPresent();
   }
 
-  /** The configuration stays locked for as long as the volumes may be a mix of two states. */
-  private void applyRollback(VmId vmid, C found, String name, Progress progress)
+  /**
+   * The configuration stays locked for as long as the volumes may be a mix of two states.
+   *
+   * @param leftovers receives the volumes that keep a needless safety snapshot
+   */
+  private void applyRollback(
+      VmId vmid, C found, String name, List<VolumeId> leftovers, Progress progress)
       throws IOException, InterruptedException {
     C config = withState(found.without(LOCK), name, "");
     SortedMap<String, VolumeId> back = volumes(SnapshotTree.require(vmid, config, name));
     snapshots.requireRollback(vmid, back, name);
     C changed = rolledBack(vmid, config, name, progress);
-    var rollback = new DiskRollback(snapshots, back.values(), name, isRollingBack(found, name));
+    var rollback =
+        new DiskRollback(
+            snapshots, back.values(), name, isRollingBack(found, name), leftovers::addAll);
     try (RecordedVolumes<C> fresh = guests.record(vmid)) {
       boolean locked = false;
       boolean stopped = false;
@@ -357,21 +389,34 @@ public abstract class GuestSnapshots<C extends EditableConfig<C>> {
     }
   }
 
-  private void remove(VmId vmid, C config, String name, boolean force, Progress progress)
+  /**
+   * The saved memory goes first, because deleting a snapshot from a disk can need space, and the
+   * memory may be what has filled the storage.
+   */
+  private void remove(VmId vmid, C found, String name, boolean force, Progress progress)
       throws IOException, InterruptedException {
-    SortedSet<VolumeId> freed = new TreeSet<>();
-    C without = without(vmid, config, name, freed);
-    C result = withState(config, name, DELETE);
+    SortedSet<VolumeId> memory = new TreeSet<>();
+    var unused = without(vmid, found, name, memory);
+    C config = withState(SnapshotTree.withoutMemory(found, name), name, DELETE);
+    Optional<IOException> memoryKept = Optional.empty();
     try (RecordedVolumes<C> gone = guests.record(vmid)) {
-      gone.replace(freed);
+      gone.replace(memory);
       begin(vmid, config, name, DELETE);
       try {
+        try {
+          gone.keepAndFree(progress);
+        } catch (IOException nowAnUnusedDisk) {
+          memoryKept = Optional.of(nowAnUnusedDisk);
+          config = store.require(vmid).without(LOCK);
+        }
         deleteFrom(vmid, volumes(SnapshotTree.require(vmid, config, name)), name, force, progress);
-        result = without;
+        config = without(vmid, config, name, new TreeSet<>());
       } finally {
-        store.writeWithRetry(vmid, result);
+        store.writeWithRetry(vmid, config);
       }
-      gone.keepAndFree(progress);
+    }
+    if (memoryKept.isPresent()) {
+      throw memoryKept.get();
     }
     progress.line("deleted snapshot '" + name + "'");
   }
@@ -420,17 +465,36 @@ public abstract class GuestSnapshots<C extends EditableConfig<C>> {
   /** Deletes an incomplete snapshot, or completes a rollback or a deletion. */
   public Outcome recover(Operation operation, Progress progress)
       throws IOException, InterruptedException {
-    return guests.recoverLocked(operation, (vmid, config) -> resume(vmid, config, progress));
+    return guests.recoverLocked(
+        operation,
+        (vmid, config) -> {
+          List<VolumeId> leftovers = new ArrayList<>();
+          resume(vmid, config, leftovers, progress);
+          leaveToRecovery(vmid, leftovers, progress);
+          if (operation.details().containsKey(LEFTOVERS)) {
+            deleteLeftovers(vmid);
+          }
+        });
   }
 
-  private void resume(VmId vmid, C config, Progress progress)
+  /** Those of an unfinished rollback are the way back, and stay. */
+  private void deleteLeftovers(VmId vmid) throws IOException, InterruptedException {
+    C config = store.require(vmid);
+    if (ConfigLock.unfinishedRollback(config).isEmpty()) {
+      for (String safety : DiskRollback.SAFETY_NAMES) {
+        snapshots.delete(vmid, volumes(included(vmid, config)), safety);
+      }
+    }
+  }
+
+  private void resume(VmId vmid, C config, List<VolumeId> leftovers, Progress progress)
       throws IOException, InterruptedException {
     Optional<String> name = interrupted(config);
     if (name.isEmpty()) {
       return;
     }
     if (isRollingBack(config, name.get())) {
-      applyRollback(vmid, config, name.get(), progress);
+      applyRollback(vmid, config, name.get(), leftovers, progress);
     } else {
       remove(vmid, config.without(LOCK), name.get(), false, progress);
     }

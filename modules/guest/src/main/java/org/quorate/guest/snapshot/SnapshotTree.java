@@ -23,6 +23,9 @@ public final class SnapshotTree {
   public static final String PREPARE = "prepare";
   static final String DELETE = "delete";
 
+  /** The option of a snapshot that names the volume with the guest's memory. */
+  public static final String MEMORY = "vmstate";
+
   /** The section with the current options. */
   private static final String MAIN = "";
 
@@ -79,6 +82,10 @@ public final class SnapshotTree {
   public static <C extends EditableConfig<C>> C withState(C config, String name, String state) {
     Optional<String> value = state.isEmpty() ? Optional.empty() : Optional.of(state);
     return config.edited(file -> file.withSnapshotOption(name, ConfigLock.SNAPSHOT_STATE, value));
+  }
+
+  static <C extends EditableConfig<C>> C withoutMemory(C config, String name) {
+    return config.edited(file -> file.withSnapshotOption(name, MEMORY, Optional.empty()));
   }
 
   /** The file with an incomplete snapshot of these options. */

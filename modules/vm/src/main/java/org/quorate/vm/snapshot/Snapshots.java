@@ -1,5 +1,7 @@
 package org.quorate.vm.snapshot;
 
+import static org.quorate.guest.snapshot.SnapshotTree.MEMORY;
+
 import java.io.IOException;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -31,9 +33,6 @@ public final class Snapshots extends GuestSnapshots<VmConfig> {
   public static final OperationKind KIND =
       OperationKind.persistent("snapshot", "prepare", "rollback", "delete")
           .retriedEvery(RETRY_INTERVAL);
-
-  /** Names the volume with the guest's memory. */
-  private static final String MEMORY = "vmstate";
 
   private final BorrowedDisks borrowed;
   private final QemuProcesses processes;

@@ -206,7 +206,8 @@ class SnapshotsTest {
         .hasMessageContaining("has no snapshot 'first'");
     DiskSnapshots disks = node.wiring().volumes.diskSnapshots;
     DiskRollback rollback =
-        new DiskRollback(disks, DiskSnapshots.disks(config().values()).values(), "first", false);
+        new DiskRollback(
+            disks, DiskSnapshots.disks(config().values()).values(), "first", false, _ -> {});
     assertThatThrownBy(() -> rollback.run(Progress.SILENT)).isInstanceOf(IOException.class);
     assertThat(holds(disk(0), 2) && holds(disk(1), 2)).isTrue();
     assertThat(config().text()).isEqualTo(before);

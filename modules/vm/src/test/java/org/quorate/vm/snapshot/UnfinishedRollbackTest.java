@@ -301,6 +301,21 @@ class UnfinishedRollbackTest {
   }
 
   @Test
+  void aSafetySnapshotThatCannotBeDeletedIsLeftToTheRecovery() throws Exception {
+    guest(RAW);
+    Path obstacle = file(1).resolveSibling("snap_vm-900140-disk-1_" + SAFETY + ".raw/obstacle");
+    afterLocking = () -> Files.createDirectories(obstacle);
+    rollback();
+    assertThat(snapshots(1).has(SAFETY)).isTrue();
+
+    Files.delete(obstacle);
+    NextDaemon.recoverOnce(node.wiring().recovery(), (_, _) -> {});
+
+    assertEndedAt(THEN);
+    assertThat(node.runtime().journal.pending()).isEmpty();
+  }
+
+  @Test
   void aFailedSnapshotThatCannotBeDeletedStaysListed() throws Exception {
     guest(RAW);
     Path obstacle = file(1).resolveSibling("snap_vm-900140-disk-1_half.raw/obstacle");
