@@ -2641,6 +2641,7 @@ export type StorageVolume = {
   verification?: BackupVerification;
   'boot-test'?: BootTest;
   pinned?: string[];
+  owner?: string;
   suspect?: string;
   'suspect-coded'?: CodedMessage;
 };

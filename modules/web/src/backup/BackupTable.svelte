@@ -8,14 +8,15 @@
   import { moment, size } from '../ui/units';
   import { t } from '../ui/words';
   import { backupActions, isBootable } from './backups';
-  import { bootTestOf, verificationOf } from './checks';
+  import { bootTestOf, otherOwner, verificationOf } from './checks';
   import Result from './Result.svelte';
 
   const { backups, resources, ofGuest = false }: { backups: Stored[]; resources: Answer<Resource[]>; ofGuest?: boolean } = $props();
 
   const guests = $derived(new Map(guestsIn(resources.data).map(guest => [guest.vmid, guest])));
-  const guestOf = (backup: Stored) => guests.get(backup.vmid ?? 0);
-  const owner = (backup: Stored) =>
+  const guestOf = (backup: Stored) => (otherOwner(backup) ? undefined : guests.get(backup.vmid ?? 0));
+  const owner = (backup: Stored) => (otherOwner(backup) ? `${subject(backup)} (${otherOwner(backup)})` : subject(backup));
+  const subject = (backup: Stored) =>
     backup.vmid
       ? label(guestOf(backup) ?? { name: '', vmid: backup.vmid })
       : backup.format === 'cluster-config'

@@ -26,6 +26,16 @@ export function verificationOf({ verification, suspect }: Stored): Outcome {
     : unknown(t('checksums only, {time}', { time }));
 }
 
+/** Whose a backup is, unless it may be that of the guest that has its ID now. */
+export function otherOwner({ owner }: Stored): string {
+  const words: Record<string, string> = {
+    'former-guest': t('former guest'),
+    'other-cluster': t('another cluster'),
+    'other-guest': t('another guest'),
+  };
+  return words[owner ?? ''] ?? '';
+}
+
 export function bootTestOf({ 'boot-test': test }: Stored): Outcome {
   if (!test) {
     return unknown(t('not tested'));

@@ -44,9 +44,9 @@ class TrueStatementsTest {
 
   private static List<String> backups(String storage, int vmid) throws IOException {
     return site.json(
-            "pvesh get /nodes/east1/storage/%s/content --content backup --vmid %d"
-                .formatted(storage, vmid))
+            "pvesh get /nodes/east1/storage/%s/content --content backup".formatted(storage))
         .valueStream()
+        .filter(backup -> backup.path("vmid").asInt(0) == vmid)
         .map(backup -> backup.path("volid").asString())
         .toList();
   }
@@ -100,6 +100,8 @@ class TrueStatementsTest {
             site.storage()
                 .resolve("copy" + tool + file.getFileName().toString().replaceFirst("[^.]*", "")));
 
+    Files.copy(Path.of(file + ".owner"), Path.of(renamed + ".owner"));
+
     var other = restore(tool, backups("local", vmid + 1).getFirst(), vmid);
     assertThat(site.run("quorate protection " + vmid)).doesNotContain(replaced);
     await().until(() -> isPast("local", vmid));
@@ -130,7 +132,7 @@ class TrueStatementsTest {
   }
 
   @Test
-  void aBackupFromBeforeTheFirstGuestIsListedAndPruned() throws IOException {
+  void aBackupFromBeforeTheFirstGuestIsListedAndKept() throws IOException {
     create("qm", 110, "");
     site.run("vzdump 110 --storage local");
     Path dump = site.storage().resolve("dump");
@@ -142,7 +144,7 @@ class TrueStatementsTest {
     assertThat(backups("local", 110)).hasSize(1);
 
     site.run("vzdump 110 --storage local --prune-backups keep-last=1");
-    assertThat(backups("local", 110)).singleElement().asString().doesNotContain("2020_");
+    assertThat(backups("local", 110)).hasSize(2).anyMatch(name -> name.contains("2020_"));
   }
 
   @Test

@@ -45,6 +45,10 @@ import org.quorate.storage.node.StorageStatus;
 import org.quorate.storage.node.Storages;
 import org.quorate.storage.node.StoredVerification;
 import org.quorate.tree.Tree;
+import org.quorate.storage.Content;
+import org.quorate.storage.BackupOwner;
+import org.quorate.tree.identity.GuestIdentities;
+import org.quorate.model.VmId;
 
 /** {@code pvesm} on datastores, with the real methods and directories. */
 class PvesmDatastoreTest {
@@ -134,10 +138,23 @@ class PvesmDatastoreTest {
   private VolumeId backUp(String group, int day) throws IOException {
     try (BackupWriter writer = storages.datastores().openForWriting(STORE).begin()) {
       writer.addBlob("a.blob", new byte[] {7});
+      owner(!group.startsWith("host")).attributes().forEach(writer::attribute);
       return VolumeId.of(
           STORE,
           writer.commit(BackupId.parse(group + "/2026-01-0" + day + "T12:00:00Z").orElseThrow()));
     }
+  }
+
+  private BackupOwner owner(boolean ofGuest) throws IOException {
+    Path pve = dir.resolve("pve");
+    Files.writeString(
+        Files.createDirectories(pve.resolve("nodes/node1/qemu-server")).resolve("100.conf"),
+        "memory: 16\n");
+    GuestIdentities identities = new GuestIdentities(pve);
+    return new BackupOwner(
+        identities.cluster().require(),
+        Optional.of(identities.require(new VmId(100))).filter(_ -> ofGuest),
+        1);
   }
 
   private void noBackup(String reason) {
@@ -341,7 +358,7 @@ class PvesmDatastoreTest {
     backUp("vm/100", 3);
     VolumeId unreadNew = backUp("vm/100", 4);
     StoredFiles files = storages.stored(STORE);
-    List<StoredFile> all = new ArrayList<>(files.group(old));
+    List<StoredFile> all = new ArrayList<>(files.list(Content.BACKUP));
     for (VolumeId id : List.of(unreadOld, unreadNew)) {
       Thread.currentThread().interrupt(); // makes the read of the manifest fail
       StoredFile unread;
@@ -498,7 +515,10 @@ class PvesmDatastoreTest {
     ok("add dir dumps --content backup --path " + dir.resolve("dumps"));
     Path dump = Files.createDirectories(dir.resolve("dumps/dump"));
     Path old = Files.writeString(dump.resolve("vzdump-qemu-100-2026_01_01-00_00_00.tar"), "a");
-    Files.writeString(dump.resolve("vzdump-qemu-100-2026_01_02-00_00_00.tar"), "b");
+    Path next = Files.writeString(dump.resolve("vzdump-qemu-100-2026_01_02-00_00_00.tar"), "b");
+    for (Path archive : List.of(old, next)) {
+      Files.writeString(Path.of(archive + ".owner"), owner(true).text());
+    }
     Path marker = Path.of(old + ".protected");
     Files.createSymbolicLink(marker, marker);
     pruneToOne("dumps");

@@ -21,6 +21,12 @@ public record BackupId(String type, String id, Instant time) implements Comparab
   public static final String HOST = "host";
   public static final List<String> TYPES = List.of(CONTAINER, HOST, VM);
 
+  /** The file with a VM's configuration. */
+  public static final String VM_CONFIG = "qemu-server.conf.blob";
+
+  /** The file with a container's configuration. */
+  public static final String CONTAINER_CONFIG = "pct.conf.blob";
+
   /**
    * How much later than its manifest a copy may be named. A signature covers only the manifest's
    * name, so this is also how much newer an encrypted backup can be made to look.

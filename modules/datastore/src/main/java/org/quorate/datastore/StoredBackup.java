@@ -21,6 +21,9 @@ public final class StoredBackup {
   /** The annotation of a backup that may lack a write which change tracking has missed. */
   public static final String SUSPECT = "suspect";
 
+  /** The annotation with the owner of a backup whose manifest names none. */
+  public static final String OWNER = "owner";
+
   private final Datastore store;
   private final BackupId id;
   private final Manifest manifest;

@@ -40,7 +40,12 @@ public final class Sync {
   /** Protection and the verified checksums belong to one copy; a restore's checks to all. */
   private static final List<String> ANNOTATIONS =
       List.of(
-          "notes", "log", BootTest.ANNOTATION, StoredBackup.SUSPECT, Verification.RESTORE_CHECK);
+          "notes",
+          "log",
+          BootTest.ANNOTATION,
+          StoredBackup.SUSPECT,
+          StoredBackup.OWNER,
+          Verification.RESTORE_CHECK);
 
   /**
    * @param time of the end, in seconds since 1970

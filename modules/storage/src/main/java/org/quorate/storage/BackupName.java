@@ -36,13 +36,14 @@ public record BackupName(String type, VmId vmid, LocalDateTime time) {
 
   /** What the backups of one guest or cluster have in common; empty for a custom name. */
   public static Optional<String> group(VolumeId backup) {
-    return backup
-        .backupId()
-        .map(BackupId::group)
-        .or(() ->
-            parse(backup.name())
-                .filter(_ -> UNCHANGED.matcher(backup.name()).matches())
-                .map(name -> name.type() + name.vmid()));
+    return backup.backupId().map(BackupId::group).or(() -> group(backup.name()));
+  }
+
+  /** As {@link #group(VolumeId)}, for the name of an archive. */
+  public static Optional<String> group(String archive) {
+    return parse(archive)
+        .filter(_ -> UNCHANGED.matcher(archive).matches())
+        .map(name -> name.type() + name.vmid());
   }
 
   /** The time of a backup that has a {@link #group}, in this node's time zone. */

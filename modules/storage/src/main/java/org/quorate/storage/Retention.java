@@ -20,6 +20,7 @@ import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.Flag;
 import org.quorate.model.config.PropertyString;
+import java.util.function.ToLongFunction;
 
 /**
  * The retention policy for one guest's backups: {@code keep-last=3,keep-daily=7}. Rules are applied
@@ -56,6 +57,8 @@ public record Retention(Map<Rule, Integer> counts) {
       return word;
     }
   }
+
+  public static final Retention KEEP_ALL = new Retention(Map.of());
 
   private static final String ALL = "keep-all";
 
@@ -141,6 +144,21 @@ public record Retention(Map<Rule, Integer> counts) {
    * @param now a backup dated later, due to a wrong clock, is kept and displaces no other
    */
   public Map<StoredFile, String> marks(List<StoredFile> backups, LocalDateTime now) {
+    return marks(backups, now, StoredFile::createdSeconds);
+  }
+
+  /**
+   * As {@link #marks(List, LocalDateTime)}. A backup that is dated after one that was made later
+   * displaces no other either: one of the two has the time of a wrong clock.
+   *
+   * @param backups each with its {@link BackupOwner#order}
+   */
+  public Map<StoredFile, String> marks(Map<StoredFile, Long> backups, LocalDateTime now) {
+    return marks(List.copyOf(backups.keySet()), now, file -> backups.getOrDefault(file, 0L));
+  }
+
+  private Map<StoredFile, String> marks(
+      List<StoredFile> backups, LocalDateTime now, ToLongFunction<StoredFile> order) {
     Map<String, List<StoredFile>> guests = new TreeMap<>();
     Map<StoredFile, String> marks = new LinkedHashMap<>();
     for (StoredFile file : backups) {
@@ -154,7 +172,7 @@ public record Retention(Map<Rule, Integer> counts) {
       }
     }
     for (List<StoredFile> own : guests.values()) {
-      Set<StoredFile> kept = keptFiles(own);
+      Set<StoredFile> kept = keptFiles(own, order);
       List<StoredFile> unread =
           own.stream().filter(file -> file.details().unreadable().isPresent()).toList();
       List<StoredFile> intact =
@@ -163,7 +181,7 @@ public record Retention(Map<Rule, Integer> counts) {
               .filter(file -> file.details().suspect().isEmpty())
               .toList();
       kept.addAll(unread);
-      kept.addAll(keptFiles(intact));
+      kept.addAll(keptFiles(intact, order));
       newest(intact, BackupDetails::hasBooted)
           .filter(booted ->
               !newest(
@@ -181,7 +199,21 @@ public record Retention(Map<Rule, Integer> counts) {
     return marks;
   }
 
-  private Set<StoredFile> keptFiles(List<StoredFile> files) {
+  private Set<StoredFile> keptFiles(List<StoredFile> files, ToLongFunction<StoredFile> order) {
+    List<StoredFile> lastFirst = new ArrayList<>(files);
+    lastFirst.sort(Comparator.comparingLong(order).thenComparing(Retention::namedTime).reversed());
+    List<StoredFile> consistent = new ArrayList<>();
+    for (StoredFile file : lastFirst) {
+      if (consistent.isEmpty() || !namedTime(file).isAfter(namedTime(consistent.getLast()))) {
+        consistent.add(file);
+      }
+    }
+    Set<StoredFile> kept = keptByDate(files);
+    kept.addAll(keptByDate(consistent));
+    return kept;
+  }
+
+  private Set<StoredFile> keptByDate(List<StoredFile> files) {
     return kept(files, file -> BackupName.localTime(file.id()), Retention::namedTime);
   }
 

@@ -12,13 +12,14 @@ public interface StoredFiles {
   /** Those of one content type, ordered by name. A damaged one is listed too. */
   List<StoredFile> list(Content content) throws IOException;
 
-  /** The backups of the same guest or cluster as this one. */
-  default List<StoredFile> group(VolumeId backup) throws IOException {
-    Optional<String> group = BackupName.group(backup);
-    return list(Content.BACKUP).stream()
-        .filter(file -> BackupName.group(file.id()).equals(group))
-        .toList();
-  }
+  /**
+   * The backups with the type and ID of this one, which need not exist. Nothing of them is read;
+   * they may have different owners.
+   */
+  List<VolumeId> groupNames(VolumeId backup) throws IOException;
+
+  /** The owner that a backup names; empty if it names none. */
+  Optional<BackupOwner> owner(VolumeId backup) throws IOException;
 
   /** The backups' volume names after {@code backup/}; nothing else of them is read. */
   List<String> backupNames() throws IOException;

@@ -159,6 +159,17 @@ public record FormerGuests(List<Period> periods) {
     return new FormerGuests(all.subList(Math.max(0, all.size() - PERIODS_MAX), all.size()));
   }
 
+  /** With the last period extended to a time at which no other guest had the VMID. */
+  public FormerGuests lasting(long until) {
+    if (periods.isEmpty() || periods.getLast().until() >= until || periods.getLast().guest() <= 0) {
+      return this;
+    }
+    List<Period> all = new ArrayList<>(periods);
+    Period last = all.removeLast();
+    all.add(new Period(until, last.guest(), last.mark()));
+    return new FormerGuests(all);
+  }
+
   /**
    * After a restore under the backup's own VMID: the guest of that time is the present one again.
    *

@@ -135,9 +135,7 @@ public final class BackupMethods implements MethodSet {
               backups.run(
                   request,
                   chosen,
-                  file ->
-                      VolumeRights.may(
-                          call, file.id(), new VolumeRights.Use.Backup(file::changedSeconds)),
+                  file -> VolumeRights.may(call, file.id(), new VolumeRights.Use.Backup(storages)),
                   peers.apply(call.onward()),
                   call.all(),
                   log);

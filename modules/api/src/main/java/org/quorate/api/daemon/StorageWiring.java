@@ -30,6 +30,7 @@ import org.quorate.storage.node.StorageStatus;
 import org.quorate.storage.node.Storages;
 import org.quorate.storage.usage.PreallocatedDisks;
 import org.quorate.storage.usage.VolumeOwners;
+import org.quorate.backup.verify.ArchiveConfigs;
 
 /** Builds the storages of this node and the management of Ceph. */
 final class StorageWiring {
@@ -50,7 +51,8 @@ final class StorageWiring {
         new Storages(
             etcPve.resolve("storage.cfg"),
             node.name(),
-            ExpectedMounts.ofHost(Optional.of(node.settings().state())));
+            ExpectedMounts.ofHost(Optional.of(node.settings().state())),
+            ArchiveConfigs::read);
     owners = new VolumeOwners(configs::texts);
     NewDirectories directories = new NewDirectories(storages, node.settings().state());
     storageMethods =

@@ -1,7 +1,6 @@
 package org.quorate.api.guests;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.quorate.api.ApiException;
@@ -65,11 +64,7 @@ public record AllocationRights(
   /** The path of a backup; refused unless the caller may restore it. */
   public static Path requireBackup(Call call, GuestRestores<?> restores, VolumeId backup)
       throws IOException {
-    VolumeRights.require(
-        call,
-        backup,
-        new VolumeRights.Use.Backup(
-            () -> Files.getLastModifiedTime(restores.file(backup)).toInstant().getEpochSecond()));
+    VolumeRights.require(call, backup, new VolumeRights.Use.Backup(restores.storages()));
     return restores.file(backup);
   }
 

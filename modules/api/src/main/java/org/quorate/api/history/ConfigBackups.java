@@ -20,10 +20,17 @@ import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
+import org.quorate.storage.StoredFiles;
+import org.quorate.storage.BackupOwner;
+import org.quorate.datastore.format.DamagedData;
+import org.quorate.model.Refused;
+import java.util.Optional;
+import org.quorate.tree.identity.ClusterIdentity;
 
 /** Writes and reads the cluster's configuration as a backup in a datastore. */
 public record ConfigBackups(ConfigCopies copies, Storages storages) {
   private static final String INDEX = "etc-pve.didx";
+  private static final String CA = "pve-root-ca.pem";
 
   public VolumeId take(StorageId storage, Progress log) throws IOException {
     try (DatastoreWorkers workers = new DatastoreWorkers(storage)) {
@@ -36,7 +43,7 @@ public record ConfigBackups(ConfigCopies copies, Storages storages) {
     StallGuard guard = workers.guard();
     Datastore store = guard.call(() -> storages.datastores().openForWriting(storage));
     storages.datastores().configurationTargets().add(storage, log);
-    ConfigCopies.Current config = copies.current(store.key().isPresent());
+    ConfigCopies.Current config = current(store.key().isPresent());
     if (store.key().isEmpty()) {
       log.line(
           "storage '"
@@ -53,7 +60,38 @@ public record ConfigBackups(ConfigCopies copies, Storages storages) {
             BackupId.HOST,
             BackupId.hostId(config.name()),
             copies.clock().instant().truncatedTo(ChronoUnit.SECONDS));
+    StoredFiles files = guard.call(() -> storages.stored(storage));
+    VolumeId wanted = VolumeId.of(storage, name);
+    BackupOwner owner = guard.call(() -> storages.backupOwners().next(files, wanted)).owner();
+    owner.attributes().forEach(writer::attribute);
+    for (VolumeId earlier : guard.call(() -> files.groupNames(wanted))) {
+      guard.run(() -> adopt(store, files, earlier, owner.cluster()));
+    }
     return VolumeId.of(storage, guard.call(() -> writer.commit(name)));
+  }
+
+  /** With the cluster's identity, without which a rebuilt cluster would not own its backups. */
+  private ConfigCopies.Current current(boolean withSecrets) throws IOException {
+    ClusterIdentity identity = new ClusterIdentity(copies.etcPve());
+    if (identity.read().isEmpty()) {
+      var quorate = copies.current(withSecrets);
+      var created = identity.require();
+    }
+    return copies.current(withSecrets);
+  }
+
+  /** A backup that names no owner is this cluster's if it has this cluster's CA. */
+  private void adopt(Datastore store, StoredFiles files, VolumeId backup, String cluster)
+      throws IOException {
+    try {
+      if (files.owner(backup).isEmpty() && read(backup).hasSame(CA, copies.etcPve())) {
+        BackupId id = backup.backupId().orElseThrow();
+        BackupOwner owner = new BackupOwner(cluster, Optional.empty(), id.time().getEpochSecond());
+        store.annotate(id, StoredBackup.OWNER, Optional.of(owner.text()));
+      }
+    } catch (DamagedData | InvalidInput | Refused unreadable) {
+      // Its owner stays unknown, so it is never pruned.
+    }
   }
 
   /** Whether the text names a backup instead of a file. */

@@ -8,11 +8,9 @@ import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Permission;
 import org.quorate.api.rights.VolumeRights.Use;
-import org.quorate.api.rights.VolumeRights.Written;
 import org.quorate.model.Message;
 import org.quorate.model.StorageId;
 import org.quorate.storage.Content;
-import org.quorate.storage.StoredFile;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.key.KeyRing;
 import org.quorate.storage.node.Storages;
@@ -64,7 +62,7 @@ public record StorageRights(Storages storages) {
 
   private boolean isVisible(Call call, Map<?, ?> row) throws IOException {
     VolumeId volume = VolumeId.parse(String.valueOf(row.get("volid")));
-    return VolumeRights.may(call, volume, new Use.View(() -> written(volume)));
+    return VolumeRights.may(call, volume, new Use.View(storages));
   }
 
   public Permission view(Function<Call, VolumeId> volume) {
@@ -83,7 +81,7 @@ public record StorageRights(Storages storages) {
     return rule(
         "the right to import from the [volume](permissions.md#volumes)",
         volume,
-        written -> new Use.Import());
+        _ -> new Use.Import());
   }
 
   /** An upload replaces the file of its name, and so changes the guests that use that file. */
@@ -128,21 +126,13 @@ public record StorageRights(Storages storages) {
         Use.Backup::new);
   }
 
-  private Permission rule(String text, Function<Call, VolumeId> named, Function<Written, Use> use) {
+  private Permission rule(
+      String text, Function<Call, VolumeId> named, Function<Storages, Use> use) {
     return Permission.guarded(
         text,
         call -> {
           VolumeId volume = named.apply(call);
-          VolumeRights.require(call, volume, use.apply(() -> written(volume)));
+          VolumeRights.require(call, volume, use.apply(storages));
         });
-  }
-
-  /** A file that does not exist counts as old, so that the refusal reveals nothing about it. */
-  private long written(VolumeId volume) throws IOException {
-    return storages
-        .stored(volume.storage())
-        .find(volume)
-        .map(StoredFile::changedSeconds)
-        .orElse(0L);
   }
 }

@@ -1,7 +1,6 @@
 package org.quorate.api.rights;
 
 import java.io.IOException;
-import java.time.ZoneId;
 import java.util.Optional;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
@@ -12,6 +11,7 @@ import org.quorate.storage.BackupName;
 import org.quorate.storage.Content;
 import org.quorate.storage.VolumeId;
 import org.quorate.vm.config.Drive;
+import org.quorate.storage.node.Storages;
 
 /**
  * Decides who may use a volume, by its kind, its owner and the use. docs/reference/permissions.md
@@ -46,24 +46,14 @@ public final class VolumeRights {
     /** The source of {@code import-from}, or an OVF descriptor. */
     record Import() implements Use {}
 
-    /**
-     * Restoring, verifying, annotating or removing a backup, or reading its configuration.
-     *
-     * @param written asked only if the backup may be that of an earlier guest with the same VMID
-     */
-    record Backup(Written written) implements Use {}
+    /** Restoring, verifying, annotating or removing a backup, or reading its configuration. */
+    record Backup(Storages storages) implements Use {}
 
     /** Seeing its name, size and notes. */
-    record View(Written written) implements Use {}
+    record View(Storages storages) implements Use {}
 
     /** Removing it. */
-    record Removal(Written written) implements Use {}
-  }
-
-  /** When a backup's file was written, in seconds since 1970. */
-  @FunctionalInterface
-  public interface Written {
-    long seconds() throws IOException;
+    record Removal(Storages storages) implements Use {}
   }
 
   private VolumeRights() {}
@@ -119,14 +109,15 @@ public final class VolumeRights {
               ? needsAllocate
               : lacks(call, "/vms/" + volume.owner().get(), "VM.Config.Disk", "VM.Clone");
       case Use.Import() -> lacks(call, storage, AUDIT, SPACE);
-      case Use.Backup(Written written) -> backup(call, volume, written);
-      case Use.View(Written written) when kind == Content.BACKUP -> backup(call, volume, written);
+      case Use.Backup(Storages storages) -> backup(call, volume, storages);
+      case Use.View(Storages storages) when kind == Content.BACKUP ->
+          backup(call, volume, storages);
       case Use.View _ ->
           volume.owner().isEmpty()
               ? lacks(call, storage, AUDIT, SPACE)
               : lacks(call, "/vms/" + volume.owner().get(), "VM.Config.Disk", "VM.Audit");
-      case Use.Removal(Written written) ->
-          kind == Content.BACKUP ? backup(call, volume, written) : needsAllocate;
+      case Use.Removal(Storages storages) ->
+          kind == Content.BACKUP ? backup(call, volume, storages) : needsAllocate;
     };
   }
 
@@ -157,7 +148,7 @@ public final class VolumeRights {
     };
   }
 
-  private static Optional<Message> backup(Call call, VolumeId volume, Written written)
+  private static Optional<Message> backup(Call call, VolumeId volume, Storages storages)
       throws IOException {
     String storage = "/storage/" + volume.storage();
     Optional<VmId> guest = BackupName.parse(volume.name()).map(BackupName::vmid);
@@ -166,26 +157,15 @@ public final class VolumeRights {
     }
     Optional<Message> lacking =
         lacks(call, storage, SPACE).or(() -> lacks(call, "/vms/" + guest.get(), "VM.Backup"));
-    if (lacking.isPresent() || call.may("/vms", "VM.Backup")) {
+    if (lacking.isPresent() || BackupAccess.permits(call, storages, volume, guest.get())) {
       return lacking;
     }
-    Optional<Long> made = BackupName.seconds(volume.toString(), ZoneId.systemDefault());
-    Optional<Long> claimed =
-        made.isPresent() ? call.claimed(guest.get(), made.get()) : call.claimed(guest.get());
-    return unless(
-        claimed.isEmpty() || writtenSeconds(volume, written) > claimed.get(),
+    return Optional.of(
         Message.of(
             "permission.former-guest",
-            "{path}, {privilege}: the backup belongs to a former guest with this VMID",
+            "{path}, {privilege}: the backup belongs to a former guest with this VMID or to another cluster, or its owner is unknown",
             storage,
             ALLOCATE));
-  }
-
-  /** Notes, verifications and syncs change the time of a backup's directory, but not its name. */
-  private static long writtenSeconds(VolumeId volume, Written written) throws IOException {
-    return volume.backupId().isPresent()
-        ? volume.backupId().get().time().getEpochSecond()
-        : written.seconds();
   }
 
   private static boolean belongs(VolumeId volume, VmId guest) {

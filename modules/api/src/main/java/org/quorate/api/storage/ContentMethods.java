@@ -36,6 +36,10 @@ import org.quorate.storage.node.VolumeUses;
 import org.quorate.storage.usage.PreallocatedDisks;
 import org.quorate.storage.usage.VolumeContents;
 import org.quorate.tree.Tree;
+import org.quorate.storage.Attribution;
+import org.quorate.storage.node.BackupOwners;
+import org.quorate.storage.StoredFiles;
+import org.quorate.storage.BackupName;
 
 /** {@code /nodes/{node}/storage/{storage}/content}: the volumes of a storage. */
 final class ContentMethods implements MethodSet {
@@ -173,12 +177,7 @@ final class ContentMethods implements MethodSet {
       for (Content content : Content.values()) {
         boolean wanted = kind.map(content.word()::equals).orElse(true);
         if (wanted && storage.content().contains(content.word())) {
-          for (StoredFile file : storages.stored(storage.id()).list(content)) {
-            StorageVolume row = StorageVolume.of(file);
-            if (vmid.isEmpty() || Long.valueOf(vmid.get().value()).equals(row.vmid())) {
-              rows.add(row);
-            }
-          }
+          rows.addAll(fileRows(storages.stored(storage.id()), content, vmid));
         }
       }
     }
@@ -191,6 +190,41 @@ final class ContentMethods implements MethodSet {
           .forEach(call::warn);
     }
     return rows;
+  }
+
+  /** The list for an existing guest lacks the backups that are known to be another's. */
+  private List<StorageVolume> fileRows(StoredFiles files, Content content, Optional<VmId> vmid)
+      throws IOException {
+    BackupOwners owners = storages.backupOwners();
+    boolean exists = vmid.isPresent() && owners.guests(vmid.get()).present().isPresent();
+    List<StorageVolume> rows = new ArrayList<>();
+    for (StoredFile file : files.list(content)) {
+      if (vmid.isEmpty()
+          || (content == Content.BACKUP
+              && BackupName.parse(file.id().name()).map(BackupName::vmid).equals(vmid))) {
+        Optional<Attribution> owner = owner(owners, files, file);
+        if (!exists || owner.filter(Attribution::mayBeCurrent).isPresent()) {
+          rows.add(StorageVolume.of(file, owner));
+        }
+      }
+    }
+    return rows;
+  }
+
+  private static Optional<Attribution> owner(
+      BackupOwners owners, StoredFiles files, StoredFile file) throws IOException {
+    return file.content() == Content.BACKUP
+        ? Optional.of(owners.of(files, file.id()))
+        : Optional.empty();
+  }
+
+  private Optional<StorageVolume> fileRow(VolumeId volume) throws IOException {
+    StoredFiles files = storages.stored(volume.storage());
+    Optional<StoredFile> file = files.find(volume);
+    return file.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            StorageVolume.of(file.get(), owner(storages.backupOwners(), files, file.get())));
   }
 
   private Object allocate(Call call) throws IOException, InterruptedException {
@@ -266,9 +300,7 @@ final class ContentMethods implements MethodSet {
 
     Optional<Content> content = DirectoryLayout.content(volume);
     StorageVolume row =
-        content.isPresent()
-            ? storages.stored(volume.storage()).find(volume).map(StorageVolume::of).orElse(null)
-            : volumeRow(volume).orElse(null);
+        content.isPresent() ? fileRow(volume).orElse(null) : volumeRow(volume).orElse(null);
     if (row == null) {
       throw ObjectKind.VOLUME.missing(volume);
     }

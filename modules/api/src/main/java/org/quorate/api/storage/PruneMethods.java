@@ -94,9 +94,7 @@ final class PruneMethods implements MethodSet {
             retention,
             call.optional("type"),
             call.optional("vmid"),
-            file ->
-                VolumeRights.may(
-                    call, file.id(), new VolumeRights.Use.Backup(file::changedSeconds)));
+            file -> VolumeRights.may(call, file.id(), new VolumeRights.Use.Backup(storages)));
   }
 
   private BackupPruning pruning(Call call) {

@@ -14,6 +14,7 @@ import org.quorate.storage.Content;
 import org.quorate.storage.StoredFile;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.Attribution;
 
 /**
  * A disk or a file on a storage, with sizes in bytes.
@@ -23,6 +24,7 @@ import org.quorate.storage.VolumeId;
  * @param path only in the answer for a single volume, as {@code used}
  * @param encrypted the fingerprint of a backup's key
  * @param pinned the operations that need a backup
+ * @param owner whose a backup is; see {@link Attribution.Kind}
  * @param suspect why a backup may lack data although it is intact
  */
 public record StorageVolume(
@@ -42,6 +44,7 @@ public record StorageVolume(
     @Nullable BackupVerification verification,
     @Nullable BootTest bootTest,
     @Nullable List<String> pinned,
+    @Nullable String owner,
     Optional<Message> suspect) {
   /**
    * @param state {@code ok}, {@code checksums-only} or {@code failed}
@@ -81,10 +84,11 @@ public record StorageVolume(
         null,
         null,
         null,
+        null,
         Optional.empty());
   }
 
-  static StorageVolume of(StoredFile file) {
+  static StorageVolume of(StoredFile file, Optional<Attribution> owner) {
     BackupDetails details = file.details();
     boolean backup = file.content() == Content.BACKUP;
     Optional<BackupName> name = backup ? BackupName.parse(file.id().name()) : Optional.empty();
@@ -109,6 +113,7 @@ public record StorageVolume(
             .orElse(null),
         details.bootTest().orElse(null),
         details.pins().isEmpty() ? null : details.pins(),
+        owner.map(found -> found.kind().word()).orElse(null),
         details.suspect());
   }
 
@@ -130,6 +135,7 @@ public record StorageVolume(
         verification,
         bootTest,
         pinned,
+        owner,
         suspect);
   }
 }

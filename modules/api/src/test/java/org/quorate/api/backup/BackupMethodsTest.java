@@ -121,7 +121,11 @@ class BackupMethodsTest {
 
   private List<String> files() throws IOException {
     try (var files = Files.list(dir.resolve("store/dump"))) {
-      return files.map(path -> String.valueOf(path.getFileName())).sorted().toList();
+      return files
+          .map(path -> String.valueOf(path.getFileName()))
+          .filter(name -> !name.endsWith(".owner"))
+          .sorted()
+          .toList();
     }
   }
 
@@ -442,14 +446,15 @@ class BackupMethodsTest {
       now = START.plusDays(day);
       call(Verb.POST, VZDUMP, options);
     }
-    assertThat(target.toFile().list()).hasSize(4);
+    assertThat(target.toFile().list()).hasSize(7);
 
     Files.writeString(
         dir.resolve("vzdump.conf"), "dumpdir: " + target + "\nmaxfiles: 1\nnotes-template:\n");
     now = START.plusDays(3);
     call(Verb.POST, VZDUMP, Map.of("vmid", "100"));
     String name = "vzdump-qemu-100-2026_12_22-18_00_07.tar";
-    assertThat(target.toFile().list()).containsExactlyInAnyOrder("other.tar", name);
+    assertThat(target.toFile().list())
+        .containsExactlyInAnyOrder("other.tar", name, name + ".owner");
     assertThat(log).contains("INFO: creating archive '" + target.resolve(name) + "'");
     assertThat(dir.resolve("store/dump")).doesNotExist();
     call(Verb.POST, VZDUMP, Map.of("vmid", "100", "storage", "local"));

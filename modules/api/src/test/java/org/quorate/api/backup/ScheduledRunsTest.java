@@ -76,6 +76,7 @@ import org.quorate.tree.Quorum;
 import org.quorate.tree.SectionFile;
 import org.quorate.tree.Tree;
 import org.quorate.tree.remote.StartGate;
+import java.time.Instant;
 
 /** Backups wait for each other and for locked guests, and follow guests between two nodes. */
 class ScheduledRunsTest {
@@ -201,6 +202,15 @@ class ScheduledRunsTest {
 
     private VolumeId store(StorageId storage, String type, String id) throws IOException {
       try (BackupWriter writer = storages.datastores().openForWriting(storage).begin()) {
+        if (type.equals(BackupId.HOST)) {
+          VolumeId wanted = VolumeId.of(storage, new BackupId(type, id, Instant.EPOCH));
+          storages
+              .backupOwners()
+              .next(storages.stored(storage), wanted)
+              .owner()
+              .attributes()
+              .forEach(writer::attribute);
+        }
         BackupId backup =
             writer.commit(new BackupId(type, id, now.atZone(ZoneId.systemDefault()).toInstant()));
         saved.add(id + " " + name);

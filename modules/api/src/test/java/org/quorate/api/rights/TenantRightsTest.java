@@ -60,6 +60,9 @@ import org.quorate.tree.FileLock;
 import org.quorate.tree.Quorum;
 import org.quorate.tree.SectionFile;
 import org.quorate.tree.Tree;
+import org.quorate.tree.identity.GuestIdentities;
+import org.quorate.storage.BackupOwner;
+import org.quorate.model.VmId;
 
 /** Two tenants, each with a pool and a VLAN, share a storage. Real handlers, files and images. */
 class TenantRightsTest {
@@ -217,6 +220,12 @@ class TenantRightsTest {
     Files.write(
         Files.createDirectories(dir.resolve("store/dump")).resolve(name),
         sample.bytes(new Random(1)));
+    GuestIdentities identities = new GuestIdentities(pve);
+    Files.writeString(
+        dir.resolve("store/dump/" + name + ".owner"),
+        new BackupOwner(
+                identities.cluster().require(), Optional.of(identities.require(new VmId(110))), 1)
+            .text());
     return "local:backup/" + name;
   }
 
@@ -370,6 +379,27 @@ class TenantRightsTest {
     call(BERT, "DELETE /qemu/110");
     call(ROOT, "POST /qemu vmid=110 pool=anna archive=" + old);
     assertThat(volumes(ANNA, "GET " + CONTENT)).contains(old);
+  }
+
+  @Test
+  void neitherASlowClockNorACopiedUuidOpensTheEarlierGuestsBackups() throws IOException {
+    String old = backUp(ANNA);
+    String uuid = String.valueOf(((Map<?, ?>) call(ANNA, "GET /qemu/110/config")).get("smbios1"));
+    call(ANNA, "DELETE /qemu/110");
+    Files.writeString(pve.resolve("priv/former-guests/110"), "1000 1\n");
+    call(ROOT, "POST /qemu vmid=110 smbios1=" + uuid);
+    call(ROOT, "PUT /access/acl path=/vms/110 users=bert@pve roles=PVEVMUser");
+    call(ROOT, "PUT /storage/local prune-backups=keep-last=1");
+
+    denied(BERT, "GET /vzdump/extractconfig volume=" + old, "former guest");
+    String own = backUp(BERT);
+
+    assertThat(volumes(BERT, "GET " + CONTENT)).containsExactly(own);
+    assertThat(volumes(ROOT, "GET " + CONTENT + " vmid=110")).containsExactly(own);
+    assertThat(volumes(ROOT, "GET " + CONTENT)).containsExactly(old, own);
+    assertThat(((List<?>) call(ROOT, "GET " + CONTENT)).getFirst())
+        .asString()
+        .contains("former-guest");
   }
 
   @Test
@@ -590,7 +620,9 @@ class TenantRightsTest {
   void aDatastoresBackupsHaveTheRightsOfArchives() {
     call(ROOT, "POST /storage type=datastore storage=ds path=" + dir.resolve("ds"));
     call(ROOT, "PUT /access/acl path=/storage/ds users=anna@pve,bert@pve roles=PVEDatastoreUser");
-    call(ROOT, "POST /vzdump vmid=110 storage=ds"); // dated before Anna's guest
+    call(ROOT, "POST /vzdump vmid=110 storage=ds");
+    call(ANNA, "DELETE /qemu/110");
+    call(ANNA, "POST /qemu vmid=110 pool=anna");
     String former = volumes(ROOT, "GET /storage/ds/content").getFirst();
     now = Instant.now();
     call(ANNA, "POST /vzdump vmid=110 storage=ds");

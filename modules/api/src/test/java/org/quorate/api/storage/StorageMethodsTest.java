@@ -35,6 +35,9 @@ import org.quorate.storage.node.StorageStatus;
 import org.quorate.storage.node.Storages;
 import org.quorate.testing.Seeds;
 import org.quorate.tree.Tree;
+import org.quorate.tree.identity.ClusterIdentity;
+import org.quorate.storage.BackupOwner;
+import org.quorate.tree.identity.GuestUid;
 
 /** Storages as clients see them, on two nodes that share their definitions. */
 class StorageMethodsTest {
@@ -262,8 +265,11 @@ class StorageMethodsTest {
   @Test
   void backupsArePruned() throws IOException {
     Path dump = Files.createDirectories(dir.resolve("data/dump"));
+    String cluster = new ClusterIdentity(dir.resolve("pve")).require();
+    BackupOwner owner = new BackupOwner(cluster, Optional.of(GuestUid.random()), 1);
     for (String day : List.of("17", "18", "19")) {
-      Files.createFile(dump.resolve("vzdump-qemu-100-2026_12_" + day + "-18_00_00.vma.zst"));
+      Path archive = dump.resolve("vzdump-qemu-100-2026_12_" + day + "-18_00_00.vma.zst");
+      Files.writeString(Path.of(Files.createFile(archive) + ".owner"), owner.text());
     }
     Files.createFile(dump.resolve("vzdump-qemu-100-2026_12_17-18_00_00.vma.zst.protected"));
     Files.createFile(dump.resolve("vzdump-mine.vma"));

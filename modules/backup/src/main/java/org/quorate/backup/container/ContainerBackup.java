@@ -15,6 +15,7 @@ import org.quorate.model.Progress;
 import org.quorate.model.config.FileText;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
+import org.quorate.datastore.BackupId;
 
 /** A container's backup as a restore reads it: an archive, or a backup in a datastore. */
 public sealed interface ContainerBackup {
@@ -87,7 +88,7 @@ public sealed interface ContainerBackup {
 
   /** A backup in a datastore. */
   record Stored(StoredBackup backup) implements ContainerBackup {
-    static final String CONFIG = "pct.conf.blob";
+    static final String CONFIG = BackupId.CONTAINER_CONFIG;
     static final String FIREWALL = "fw.conf.blob";
 
     @Override

@@ -57,6 +57,8 @@ import org.quorate.storage.directory.DirectoryFiles;
 import org.quorate.storage.directory.PartialFile;
 import org.quorate.storage.node.Storages;
 import org.quorate.storage.node.VolumeChains;
+import org.quorate.storage.BackupOwner;
+import org.quorate.storage.node.BackupOwners;
 
 /**
  * Creates backup archives of containers. A stopped one is read directly; a running one from a
@@ -100,12 +102,14 @@ public record ContainerBackups(
     DirectoryFiles files = options.target(storages);
     try (PartialFile file = files.receive(Content.BACKUP, freeName(files, options, vmid, now))) {
       progress.line("creating archive '" + files.label(file.id()) + "'");
-      saveLocked(
-          vmid,
-          options,
-          (saved, rules) ->
-              new ArchiveWriter(saved, rules, options, now.toEpochSecond(ZoneOffset.UTC), file),
-          progress);
+      BackupOwner owner =
+          saveLocked(
+              vmid,
+              options,
+              () -> storages.backupOwners().next(files, file.id()),
+              (saved, rules, _) ->
+                  new ArchiveWriter(saved, rules, options, now.toEpochSecond(ZoneOffset.UTC), file),
+              progress);
       if (ContainerArchive.verify(file.path(), progress) != BackupArchive.Verification.VERIFIED) {
         throw new IOException(
             "the archive differs from what was written: check the storage of '"
@@ -113,14 +117,17 @@ public record ContainerBackups(
                 + "'");
       }
       RestoreCheck.beforeCommit(() -> ContainerBackup.requireRestorable(file.path()));
-      file.keep();
+      VolumeId id = files.publish(file, owner);
+      if (!id.equals(file.id())) {
+        progress.line("its name was taken meanwhile: the archive is '" + files.label(id) + "'");
+      }
       // Older backups may be pruned next, so the new name has to be durable too.
-      Path archive = files.path(file.id());
+      Path archive = files.path(id);
       try (DurableWrites named = DurableWrites.toNew(archive.toString())) {
         named.confirm();
       }
       progress.line("archive file size: " + ByteSize.text(Files.size(archive)));
-      return file.id();
+      return id;
     }
   }
 
@@ -146,17 +153,28 @@ public record ContainerBackups(
               name,
               storages.datastores().tracking(options.storage(), name),
               progress);
-      saveLocked(
-          vmid,
-          options,
-          (saved, rules) -> {
-            guard.run(() -> writer.addBlob(ContainerBackup.Stored.CONFIG, saved.bytes()));
-            if (rules.isPresent()) {
-              guard.run(() -> writer.addBlob(ContainerBackup.Stored.FIREWALL, rules.get().bytes()));
-            }
-            return new ChunkOutput(saved, options, tree, Instant.now());
-          },
-          progress);
+      BackupOwner owner =
+          saveLocked(
+              vmid,
+              options,
+              () ->
+                  guard.call(() ->
+                      storages
+                          .backupOwners()
+                          .next(
+                              storages.stored(options.storage()),
+                              VolumeId.of(options.storage(), name))),
+              (saved, rules, next) -> {
+                tree.follow(next.earlierNames());
+                guard.run(() -> writer.addBlob(ContainerBackup.Stored.CONFIG, saved.bytes()));
+                if (rules.isPresent()) {
+                  guard.run(
+                      () -> writer.addBlob(ContainerBackup.Stored.FIREWALL, rules.get().bytes()));
+                }
+                return new ChunkOutput(saved, options, tree, Instant.now());
+              },
+              progress);
+      owner.attributes().forEach(writer::attribute);
       VolumeId volume =
           VolumeId.of(options.storage(), tree.commit(ContainerBackup::requireRestorable));
       options.addedBytes().accept(writer.storedBytes());
@@ -166,18 +184,26 @@ public record ContainerBackups(
   }
 
   private interface Opener {
-    ContainerOutput open(ContainerConfig saved, Optional<FileText> firewallRules)
+    ContainerOutput open(
+        ContainerConfig saved, Optional<FileText> firewallRules, BackupOwners.Next next)
         throws IOException;
   }
 
-  private void saveLocked(VmId vmid, BackupOptions options, Opener output, Progress progress)
+  private interface Series {
+    BackupOwners.Next next() throws IOException;
+  }
+
+  private BackupOwner saveLocked(
+      VmId vmid, BackupOptions options, Series series, Opener output, Progress progress)
       throws IOException, InterruptedException {
     Locked locked = lock(vmid);
     try (RunningOperation running = locked.running()) {
       try {
         options.resetTracking(storages, vmid, progress);
         ContainerConfig saved = saved(vmid, locked.config(), progress);
-        save(vmid, output.open(saved, store.rules(vmid).read()), running, progress);
+        BackupOwners.Next next = series.next();
+        save(vmid, output.open(saved, store.rules(vmid).read(), next), running, progress);
+        return next.owner();
       } finally {
         end(running, progress);
       }

@@ -192,6 +192,11 @@ public final class ContainerRestores extends GuestRestores<ContainerConfig> {
   }
 
   @Override
+  protected String savedConfig(Path archive) throws IOException {
+    return ContainerBackup.of(storages, archive).config().text();
+  }
+
+  @Override
   protected void deleteSnapshot(VmId vmid, VolumeId volume, String name) throws IOException {
     snapshots.delete(volume, name);
   }

@@ -2,8 +2,6 @@ package org.quorate.backup.job;
 
 import java.io.IOException;
 import java.time.LocalDateTime;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.quorate.model.Progress;
@@ -12,8 +10,9 @@ import org.quorate.storage.Retention;
 import org.quorate.storage.StoredFile;
 import org.quorate.storage.StoredFiles;
 import org.quorate.storage.VolumeId;
-import org.quorate.storage.node.BackupPruning;
-import org.quorate.tree.FormerGuests;
+import org.quorate.storage.Attribution;
+import org.quorate.storage.node.BackupOwners;
+import java.util.LinkedHashMap;
 
 /** Prunes the backups of a guest, or of the cluster configuration, after a new one was made. */
 final class RunRetention {
@@ -24,24 +23,29 @@ final class RunRetention {
     if (!run.request().prune()) {
       return;
     }
-    List<StoredFile> own = new ArrayList<>();
-    for (StoredFile file : files.group(made)) {
-      if (run.prunable().test(file)) {
-        own.add(file);
+    BackupOwners owners = run.storages().backupOwners();
+    Map<StoredFile, Long> own = new LinkedHashMap<>();
+    int others = 0;
+    for (VolumeId id : files.groupNames(made)) {
+      Optional<StoredFile> file = files.find(id);
+      if (file.isPresent() && run.prunable().test(file.get())) {
+        Attribution found = owners.of(files, id);
+        if (found.isCurrent()) {
+          own.put(file.get(), found.order());
+        } else {
+          others++;
+        }
       }
     }
-    int all = own.size();
-    own = BackupPruning.byGuest(run.storages(), own).getOrDefault(FormerGuests.PRESENT, List.of());
-    if (own.size() < all) {
+    if (others > 0) {
       log.line(
-          "INFO: not pruning the backups of a destroyed guest with this ID: " + (all - own.size()));
+          "INFO: not pruning the backups with this ID that have another or an unknown owner: "
+              + others);
     }
     LocalDateTime time = BackupName.localTime(made);
+    Optional<String> stored = storageRules(run);
     Retention retention =
-        run.request()
-            .retention()
-            .or(() -> storageRules(run).map(Retention::parse))
-            .orElseGet(() -> new Retention(Map.of()));
+        run.request().retention().or(() -> stored.map(Retention::parse)).orElse(Retention.KEEP_ALL);
     for (Map.Entry<StoredFile, String> mark : retention.marks(own, time).entrySet()) {
       VolumeId id = mark.getKey().id();
       if (mark.getValue().equals("remove") && !id.equals(made)) {
@@ -53,13 +57,9 @@ final class RunRetention {
     }
   }
 
-  private static Optional<String> storageRules(GuestBackup.Run run) {
-    try {
-      return run.request().dumpDirectory().isPresent()
-          ? Optional.empty()
-          : run.storages().definition(run.request().storage()).option("prune-backups");
-    } catch (IOException unreadable) {
-      return Optional.empty();
-    }
+  private static Optional<String> storageRules(GuestBackup.Run run) throws IOException {
+    return run.request().dumpDirectory().isPresent()
+        ? Optional.empty()
+        : run.storages().definition(run.request().storage()).option("prune-backups");
   }
 }

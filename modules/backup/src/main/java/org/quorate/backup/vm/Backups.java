@@ -155,13 +155,17 @@ public final class Backups {
             progress);
         output.finish();
         VmBackup.requireComplete(archive.path());
-        archive.keep();
+        VolumeId id =
+            files.publish(archive, storages.backupOwners().next(files, archive.id()).owner());
+        if (!id.equals(archive.id())) {
+          progress.line("its name was taken meanwhile: the archive is '" + files.label(id) + "'");
+        }
         // Older backups may be pruned next, so the new name has to be durable too.
-        try (DurableWrites named = DurableWrites.toNew(files.path(archive.id()).toString())) {
+        try (DurableWrites named = DurableWrites.toNew(files.path(id).toString())) {
           named.confirm();
         }
         progress.line("archive file size: " + ByteSize.text(channel.size()));
-        return archive.id();
+        return id;
       }
     } finally {
       backup.end();

@@ -34,7 +34,7 @@ import org.quorate.vm.config.VmConfig;
  * classes therefore read the configuration and write the volumes.
  */
 public final class DatastoreBackup implements VmBackup {
-  public static final String CONFIG = "qemu-server.conf.blob";
+  public static final String CONFIG = BackupId.VM_CONFIG;
   static final String FIREWALL = "fw.conf.blob";
   private static final String INDEX = ".img.fidx";
 

@@ -106,6 +106,11 @@ public final class Restores extends GuestRestores<VmConfig> {
     return open(archive).config();
   }
 
+  @Override
+  protected String savedConfig(Path archive) throws IOException {
+    return config(archive).text();
+  }
+
   /** Opens a backup of any kind. */
   public VmBackup open(Path archive) throws IOException {
     String name = String.valueOf(archive.getFileName());

@@ -193,6 +193,7 @@ class CopyCrashTest extends WithCopyNode {
     atEachStep(() -> assertThat(node.notes(CT)).isEqualTo("first first"), "backup", mode);
     Path dump = directory.resolve("store/dump");
     assertThat(CopyNode.names(dump))
+        .filteredOn(name -> !name.endsWith(".owner"))
         .isNotEmpty()
         .allSatisfy(name ->
             assertThat(ContainerArchive.verify(dump.resolve(name), node))

@@ -35,6 +35,9 @@ import org.quorate.storage.BackupName;
 import org.quorate.storage.Content;
 import org.quorate.storage.directory.PartialFile;
 import org.quorate.storage.node.Storages;
+import org.quorate.tree.identity.GuestIdentities;
+import org.quorate.storage.BackupOwner;
+import org.quorate.storage.VolumeId;
 
 /**
  * A real script and a simulated guest write their steps to one file: phases in lower case, the
@@ -54,6 +57,7 @@ class BackupHookTest {
   private boolean restartsEarly;
   private Path script;
   private Path old;
+  private BackupOwner owner;
 
   @BeforeEach
   void aStorageWithAnOldBackup() throws IOException {
@@ -64,6 +68,14 @@ class BackupHookTest {
         Files.createDirectory(dir.resolve("dump"))
             .resolve("vzdump-qemu-100-2020_01_01-00_00_00.tar");
     Files.createFile(old);
+    Files.writeString(
+        Files.createDirectories(dir.resolve("pve/nodes/node1/qemu-server"))
+            .resolve(GUEST + ".conf"),
+        "name: web\n");
+    GuestIdentities identities = new GuestIdentities(dir.resolve("pve"));
+    owner =
+        new BackupOwner(identities.cluster().require(), Optional.of(identities.require(GUEST)), 1);
+    Files.writeString(Path.of(old + ".owner"), owner.text());
     script = dir.resolve("my hook");
     script("");
   }
@@ -126,9 +138,9 @@ class BackupHookTest {
           }
           String name = new BackupName(type.apiName(), vmid, time) + ".tar";
           try (PartialFile file = options.target(storages).receive(Content.BACKUP, name)) {
-            file.keep();
+            VolumeId id = options.target(storages).publish(file, owner);
             step("ARCHIVE");
-            return file.id();
+            return id;
           }
         };
     new BackupRunner(

@@ -34,6 +34,10 @@ import org.quorate.storage.node.Storages;
 import org.quorate.vm.config.Drive;
 import org.quorate.vm.config.VmConfig;
 import org.quorate.vm.process.HostProbe;
+import org.quorate.tree.identity.ClusterIdentity;
+import org.quorate.storage.BackupOwner;
+import org.quorate.tree.identity.GuestUid;
+import java.util.Optional;
 
 /** A node with the datastore {@code ds}, whose backups are made from image files. */
 public final class BackupHost {
@@ -75,6 +79,7 @@ public final class BackupHost {
   public VolumeId backUp(String config, Map<String, String> images) throws IOException {
     try (BackupWriter writer = store.begin()) {
       writer.addBlob("qemu-server.conf.blob", config.getBytes(UTF_8));
+      owner().attributes().forEach(writer::attribute);
       for (var image : images.entrySet()) {
         byte[] bytes = Files.readAllBytes(root.resolve(image.getValue()));
         ChunkIndex.Fixed index = new ChunkIndex.Fixed(bytes.length, CHUNK_BYTES);
@@ -93,6 +98,12 @@ public final class BackupHost {
               new BackupId(
                   "vm", "100", Instant.ofEpochSecond(1_700_000_000L + store.list().size()))));
     }
+  }
+
+  /** A guest of this cluster that no longer exists. */
+  public BackupOwner owner() throws IOException {
+    String cluster = new ClusterIdentity(root.resolve("pve")).require();
+    return new BackupOwner(cluster, Optional.of(new GuestUid("0".repeat(32))), 1);
   }
 
   /**

@@ -84,6 +84,7 @@ class RestoreChecksTest {
     for (String config : List.of(CONTAINER, CONTAINER + "memory: plenty\n")) {
       try (BackupWriter writer = host.store.begin()) {
         writer.addBlob("pct.conf.blob", config.getBytes(UTF_8));
+        host.owner().attributes().forEach(writer::attribute);
         BackupId name = new BackupId("ct", "200", time);
         TreeBackup tree =
             new TreeBackup(
@@ -115,6 +116,7 @@ class RestoreChecksTest {
       writer.config(config);
       writer.finish(_ -> _ -> {});
     }
+    Files.writeString(Path.of(file + ".owner"), host.owner().text());
     return file;
   }
 
@@ -135,6 +137,7 @@ class RestoreChecksTest {
     Files.writeString(
         Files.createDirectories(directory.resolve("etc/vzdump")).resolve("pct.conf"), config);
     host.bash("tar -cf " + file + " ./etc/vzdump/pct.conf");
+    Files.writeString(Path.of(file + ".owner"), host.owner().text());
     return file;
   }
 
@@ -150,6 +153,7 @@ class RestoreChecksTest {
     host.storages
         .stored(new StorageId("nas"))
         .delete(VolumeId.parse("nas:backup/" + newest.getFileName()));
-    assertThat(dump.toFile().list()).containsExactly(older.getFileName().toString());
+    assertThat(dump.toFile().list())
+        .containsExactlyInAnyOrder(older.getFileName().toString(), older.getFileName() + ".owner");
   }
 }

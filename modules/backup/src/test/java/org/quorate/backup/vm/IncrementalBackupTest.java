@@ -398,10 +398,10 @@ class IncrementalBackupTest {
     backedUpRunning("format=raw");
     Files.delete(store.chunkFile(newest().index(INDEX).digest(2)));
     assertThat(backUp()).contains(changed(0), "are read again: 1");
-    for (String file : List.of(INDEX, Manifest.FILE)) {
-      Files.writeString(store.directory(newest().id()).resolve(file), "damaged");
-      assertThat(backUp()).contains(WHOLE + "cannot read the previous backup");
-    }
+    Files.writeString(store.directory(newest().id()).resolve(INDEX), "damaged");
+    assertThat(backUp()).contains(WHOLE + "cannot read the previous backup");
+    Files.writeString(store.directory(newest().id()).resolve(Manifest.FILE), "damaged");
+    assertThat(backUp()).as("its owner is unknown, so it is no base").contains(WHOLE);
   }
 
   /** Adds a backup with the newest one's disk and attributes, and with these. */

@@ -13,9 +13,17 @@ import org.quorate.model.config.StorageTrait;
 import org.quorate.model.json.JsonData;
 import org.quorate.storage.node.StorageStatusRow;
 import picocli.CommandLine.ParseResult;
+import java.util.Map;
 
 /** Storages and volumes as text, in the columns that scripts parse. */
 final class StorageText {
+  /** By the owner of a backup. */
+  private static final Map<String, String> NEVER_PRUNED =
+      Map.of(
+          "other-cluster", "another cluster has made it",
+          "other-guest", "it is of no guest that this cluster knows",
+          "unknown", "its owner is unknown");
+
   private static final long KIB = 1024;
 
   private StorageText() {}
@@ -85,6 +93,12 @@ final class StorageText {
               Objects.toString(row.vmid(), ""));
     }
     for (StorageVolume row : rows) {
+      String owner = row.owner();
+      if (owner != null && NEVER_PRUNED.containsKey(owner)) {
+        session
+            .err()
+            .println("backup '" + row.volid() + "' is never pruned: " + NEVER_PRUNED.get(owner));
+      }
       row.suspect()
           .ifPresent(
               why -> session.err().println("backup '" + row.volid() + "' is suspect: " + why));

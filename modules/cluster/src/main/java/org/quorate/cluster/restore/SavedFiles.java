@@ -25,6 +25,8 @@ import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.tree.replication.ReplicaCatalog;
+import org.quorate.tree.Mount;
+import java.util.Arrays;
 
 /** The files of a copy of {@code /etc/pve}, by their paths. */
 public final class SavedFiles {
@@ -138,6 +140,14 @@ public final class SavedFiles {
         .filter(path ->
             names.isEmpty() || names.stream().anyMatch(name -> (path + "/").startsWith(name + "/")))
         .toList();
+  }
+
+  /** Whether the file is in this copy and, with the same content, in the directory. */
+  public boolean hasSame(String path, Path etcPve) throws IOException {
+    return has(path)
+        && Mount.file(etcPve.resolve(path))
+            .filter(file -> Arrays.equals(file.bytes(), content(path)))
+            .isPresent();
   }
 
   boolean has(String path) {

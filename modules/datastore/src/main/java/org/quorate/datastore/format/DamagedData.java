@@ -31,7 +31,7 @@ public final class DamagedData extends ExplainedIOException {
     return new DamagedData(Message.of("datastore.wrong-length", "it has the wrong length"));
   }
 
-  static DamagedData format() {
+  public static DamagedData format() {
     return new DamagedData(Message.of("datastore.unknown-format", "its format is unknown"));
   }
 }

@@ -32,6 +32,7 @@ import org.quorate.operations.journal.TrackedOperation;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.archive.FileVersion;
 import org.quorate.storage.node.Storages;
+import org.quorate.tree.identity.GuestIdentities;
 
 /**
  * Restores guests from backups. An existing guest is changed only after all new volumes are
@@ -73,6 +74,9 @@ public abstract class GuestRestores<C extends GuestConfig> {
    */
   public record Restored<C>(C config, Set<VolumeId> replaced, RestoredRules rules) {}
 
+  /** The text of the configuration in a backup. */
+  protected abstract String savedConfig(Path archive) throws IOException;
+
   /** Succeeds if the snapshot does not exist. */
   protected abstract void deleteSnapshot(VmId vmid, VolumeId volume, String name)
       throws IOException, InterruptedException;
@@ -84,6 +88,10 @@ public abstract class GuestRestores<C extends GuestConfig> {
   /** Restores only a guest's configuration, from a copy of /etc/pve. */
   public final GuestConfigRestore<C> configuration() {
     return new GuestConfigRestore<>(guests);
+  }
+
+  public final Storages storages() {
+    return storages;
   }
 
   /** The path of a backup on this node. */
@@ -167,6 +175,8 @@ public abstract class GuestRestores<C extends GuestConfig> {
       // Before the checks: a guest that appears after them makes the reservation fail.
       Optional<C> old = guests.store().read(vmid);
       Extraction<C> extraction = planner.plan();
+      GuestIdentities.Origin origin =
+          storages.backupOwners().origin(archive, savedConfig(archive), vmid);
       storages.datastores().warnIfSuspect(archive, progress);
       Operation record =
           kind.of(vmid + "." + UUID.randomUUID())
@@ -187,19 +197,17 @@ public abstract class GuestRestores<C extends GuestConfig> {
           allocated.replace(restored.replaced());
           C config = old.isPresent() ? keeping(vmid, old.get(), restored) : restored.config();
           placing.record(config);
+          GuestIdentities.ConfigWrite name =
+              () ->
+                  guests
+                      .store()
+                      .identities()
+                      .restore(vmid, origin, config.text(), () -> allocated.name(config));
           if (old.isPresent()) {
-            restored
-                .rules()
-                .install(
-                    guests.context(),
-                    kind,
-                    vmid,
-                    old.get(),
-                    () -> allocated.name(config),
-                    progress);
+            restored.rules().install(guests.context(), kind, vmid, old.get(), name::run, progress);
           } else {
             allocated.copyRules(restored.rules().archived(), progress);
-            allocated.name(config);
+            name.run();
           }
           done = true;
         } finally {

@@ -30,6 +30,9 @@ import org.quorate.storage.node.Storages;
 import org.quorate.tree.FileLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.quorate.storage.node.BackupOwners;
+import org.quorate.storage.StoredFiles;
+import org.quorate.storage.VolumeId;
 
 /**
  * Runs garbage collections, verifications and syncs as tasks, and records them. Two runs at once
@@ -239,9 +242,12 @@ public final class DatastoreMaintenance {
       DatastoreRecord.Access access = access(store);
       opened = true;
       recordAccess(instance, access);
+      BackupOwners owners = storages.backupOwners();
+      StoredFiles files = storages.stored(instance.id());
       DatastoreSurvey found =
           DatastoreSurvey.of(
               storages.datastores().suspects(store),
+              id -> owners.of(files, VolumeId.of(instance.id(), id)),
               access == DatastoreRecord.Access.READ_ONLY,
               states.clock().instant());
       record(instance, "survey", record -> record.with(found));

@@ -24,6 +24,7 @@ import org.quorate.model.Message;
 import org.quorate.model.io.ErrorText;
 import org.quorate.storage.tracking.BackupTracking;
 import org.quorate.storage.tracking.SuspectBackups;
+import org.quorate.storage.Attribution;
 
 /**
  * What a node has read from a datastore's manifests and annotations. It reads no chunk.
@@ -76,7 +77,11 @@ public record DatastoreSurvey(
     OLDER_DAMAGED,
     BITMAP_MISMATCH,
     /** The newest backup that was tested did not boot. */
-    BOOT_FAILED
+    BOOT_FAILED;
+
+    private boolean isDamage() {
+      return this == NEWEST_DAMAGED || this == OLDER_DAMAGED;
+    }
   }
 
   /**
@@ -100,6 +105,7 @@ public record DatastoreSurvey(
 
   private record Examined(
       BackupId id,
+      Attribution owner,
       boolean verified,
       Optional<Message> damage,
       Optional<Message> mismatch,
@@ -123,7 +129,13 @@ public record DatastoreSurvey(
     suspects = List.copyOf(Objects.requireNonNullElse(suspects, List.of()));
   }
 
-  static DatastoreSurvey of(SuspectBackups suspects, boolean readOnly, Instant now)
+  /** Tells whose a backup is. */
+  interface Owners {
+    Attribution of(BackupId id) throws IOException;
+  }
+
+  /** What concerns a guest, or the configuration, rests on its own backups alone. */
+  static DatastoreSurvey of(SuspectBackups suspects, Owners owners, boolean readOnly, Instant now)
       throws IOException {
     Datastore store = suspects.store();
     List<BackupId> listed = store.list();
@@ -152,14 +164,35 @@ public record DatastoreSurvey(
       }
     }
     Map<String, List<Examined>> groups = new TreeMap<>();
+    List<Examined> all = new ArrayList<>();
     for (BackupId id : listed.reversed()) {
-      examine(suspects, id, now)
-          .ifPresent(
-              backup -> groups.computeIfAbsent(id.group(), _ -> new ArrayList<>()).add(backup));
+      examine(suspects, id, owners.of(id), now).ifPresent(all::add);
     }
     store.requirePresent();
-    List<Examined> all = groups.values().stream().flatMap(List::stream).toList();
-    List<Problem> problems = groups.values().stream().flatMap(DatastoreSurvey::problemsOf).toList();
+    all.sort(Comparator.comparingLong((Examined backup) -> backup.owner().order()).reversed());
+    all.stream()
+        .filter(backup -> backup.owner().mayBeCurrent())
+        .forEach(backup ->
+            groups.computeIfAbsent(backup.id().group(), _ -> new ArrayList<>()).add(backup));
+    // Beside a guest's own backups, only the damage of others is reported.
+    Map<String, List<Examined>> others = new TreeMap<>();
+    all.stream()
+        .filter(backup -> !backup.owner().mayBeCurrent())
+        .forEach(backup ->
+            others.computeIfAbsent(backup.id().group(), _ -> new ArrayList<>()).add(backup));
+    List<Problem> problems =
+        new ArrayList<>(groups.values().stream().flatMap(DatastoreSurvey::problemsOf).toList());
+    others.forEach((group, backups) -> {
+      if (problems.stream().noneMatch(problem -> problem.backup().startsWith(group + "/"))) {
+        problemsOf(backups)
+            .filter(problem -> !groups.containsKey(group) || problem.kind().isDamage())
+            .map(problem ->
+                groups.containsKey(group)
+                    ? new Problem(Kind.OLDER_DAMAGED, problem.backup(), problem.reason())
+                    : problem)
+            .forEach(problems::add);
+      }
+    });
     return new DatastoreSurvey(
         readOnly,
         all.size(),
@@ -175,8 +208,9 @@ public record DatastoreSurvey(
             .filter(writer -> now.getEpochSecond() - writer.started() > LONGEST_BACKUP.toSeconds())
             .limit(MAX_PROBLEMS)
             .toList(),
-        newestConfigurations(listed, now),
-        lastBoots(all),
+        newestConfigurations(
+            groups.values().stream().flatMap(List::stream).map(Examined::id).toList(), now),
+        lastBoots(all.stream().filter(backup -> backup.owner().isCurrent()).toList()),
         GarbageCollection.last(store)
             .map(last ->
                 new DatastoreUsage(
@@ -232,8 +266,8 @@ public record DatastoreSurvey(
   }
 
   /** Empty if the backup was removed meanwhile. */
-  private static Optional<Examined> examine(SuspectBackups suspects, BackupId id, Instant now)
-      throws IOException {
+  private static Optional<Examined> examine(
+      SuspectBackups suspects, BackupId id, Attribution owner, Instant now) throws IOException {
     Datastore store = suspects.store();
     Optional<Verification.Status> status = Verification.status(store, id);
     Optional<Message> damage =
@@ -259,6 +293,7 @@ public record DatastoreSurvey(
     return Optional.of(
         new Examined(
             id,
+            owner,
             status.filter(last -> last.state() == Verification.State.OK).isPresent(),
             damage,
             mismatch,

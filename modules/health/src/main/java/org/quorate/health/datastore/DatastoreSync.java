@@ -2,7 +2,6 @@ package org.quorate.health.datastore;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -11,7 +10,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BinaryOperator;
-import java.util.stream.Collectors;
 import org.quorate.datastore.BackupFailure;
 import org.quorate.datastore.BackupId;
 import org.quorate.datastore.Datastore;
@@ -28,6 +26,13 @@ import org.quorate.storage.Retention;
 import org.quorate.storage.StoredFile;
 import org.quorate.storage.node.BackupPruning;
 import org.quorate.storage.node.Storages;
+import org.quorate.storage.Attribution;
+import org.quorate.storage.node.BackupOwners;
+import org.quorate.storage.BackupOwner;
+import org.quorate.storage.StoredFiles;
+import org.quorate.storage.VolumeId;
+import org.quorate.tree.identity.GuestUid;
+import java.util.HashMap;
 
 /**
  * Copies new backups to another datastore, and applies that one's retention.
@@ -142,9 +147,16 @@ public record DatastoreSync(StorageId source, StorageId target, boolean again, b
       boolean complete,
       Progress log)
       throws IOException {
-    Set<String> groups = originals.stream().map(BackupId::group).collect(Collectors.toSet());
     Optional<String> retention = storages.definition(target).option("prune-backups");
     if (retention.isPresent()) {
+      BackupOwners owners = storages.backupOwners();
+      StoredFiles sources = storages.stored(source);
+      StoredFiles targets = storages.stored(target);
+      Set<Optional<Series>> synced = new HashSet<>();
+      for (BackupId id : originals) {
+        synced.add(series(owners, sources, VolumeId.of(source, id)));
+      }
+      synced.remove(Optional.<Series>empty());
       BackupPruning pruning = new BackupPruning(storages, target);
       Map<StoredFile, String> marks =
           new LinkedHashMap<>(
@@ -152,14 +164,18 @@ public record DatastoreSync(StorageId source, StorageId target, boolean again, b
                   Retention.parse(retention.get()),
                   Optional.empty(),
                   Optional.empty(),
-                  file ->
-                      file.id()
-                          .backupId()
-                          .map(BackupId::group)
-                          .filter(groups::contains)
-                          .isPresent()));
+                  file -> synced.contains(series(owners, targets, file.id()))));
       // A newer backup's boot test may still be running in the source.
-      for (StoredFile booted : lastBooted(marks.keySet())) {
+      Map<Optional<Series>, StoredFile> lastBooted = new HashMap<>();
+      for (StoredFile file : marks.keySet()) {
+        if (file.details().hasBooted() && !file.details().isDamaged()) {
+          lastBooted.merge(
+              series(owners, targets, file.id()),
+              file,
+              BinaryOperator.maxBy(Comparator.comparingLong(StoredFile::createdSeconds)));
+        }
+      }
+      for (StoredFile booted : lastBooted.values()) {
         if (!complete || original(booted, from, to).filter(originals::contains).isPresent()) {
           marks.remove(booted);
         }
@@ -167,6 +183,16 @@ public record DatastoreSync(StorageId source, StorageId target, boolean again, b
       marks.values().removeIf(mark -> !mark.equals("remove"));
       pruning.prune(marks, log);
     }
+  }
+
+  /** The backups of one guest of this cluster, or of its configuration. */
+  private record Series(String group, Optional<GuestUid> guest) {}
+
+  private static Optional<Series> series(BackupOwners owners, StoredFiles files, VolumeId id)
+      throws IOException {
+    return Optional.of(owners.of(files, id))
+        .filter(Attribution::isOfThisCluster)
+        .map(found -> new Series(id.backupId().orElseThrow().group(), found.guest()));
   }
 
   private static Optional<BackupId> original(StoredFile copy, Datastore from, Datastore to)
@@ -186,21 +212,14 @@ public record DatastoreSync(StorageId source, StorageId target, boolean again, b
     try {
       return id.type().equals(BackupId.HOST)
           && to.contains(id)
-          && !to.backup(id).manifest().equals(from.backup(id).manifest());
+          && !to.backup(id).manifest().equals(from.backup(id).manifest())
+          && cluster(to, id).equals(cluster(from, id));
     } catch (IOException | InvalidInput unreadableOrRemoved) {
       return false;
     }
   }
 
-  /** Each guest's newest intact backup that has passed a boot test. */
-  private static Collection<StoredFile> lastBooted(Set<StoredFile> backups) {
-    return backups.stream()
-        .filter(file -> file.details().hasBooted() && !file.details().isDamaged())
-        .collect(
-            Collectors.toMap(
-                file -> file.id().backupId().map(BackupId::group),
-                file -> file,
-                BinaryOperator.maxBy(Comparator.comparingLong(StoredFile::createdSeconds))))
-        .values();
+  private static Optional<String> cluster(Datastore store, BackupId id) throws IOException {
+    return BackupOwner.of(store.backup(id).manifest().attributes()).map(BackupOwner::cluster);
   }
 }

@@ -33,6 +33,10 @@ import org.quorate.storage.node.Storages;
 import org.quorate.tree.SectionFile;
 import org.quorate.tree.Tree;
 import org.quorate.tree.replication.LocalData;
+import org.quorate.tree.identity.GuestIdentities;
+import org.quorate.storage.BackupOwner;
+import org.quorate.datastore.BackupWriter;
+import org.quorate.datastore.BackupId;
 
 class BackupResultsTest {
   private static final NodeName NODE1 = new NodeName("node1");
@@ -154,11 +158,21 @@ class BackupResultsTest {
     }
   }
 
+  /** Creates the guest. */
+  private BackupOwner owner() throws IOException {
+    Files.writeString(
+        Files.createDirectories(directory.resolve("nodes/node1/qemu-server")).resolve("100.conf"),
+        "memory: 16\n");
+    GuestIdentities identities = new GuestIdentities(directory);
+    return new BackupOwner(identities.cluster().require(), Optional.of(identities.require(VM)), 1);
+  }
+
   @Test
   void anArchiveThatIsRemovedByHandIsNoBackup() throws Exception {
     Path nas = directory.resolve("nas");
     Path file = Files.createFile(Files.createDirectories(nas.resolve("dump")).resolve(FILE));
     Files.createFile(file.resolveSibling(FILE + ".notes"));
+    Files.writeString(file.resolveSibling(FILE + ".owner"), owner().text());
     archives =
         new BackupInventory(new Storages(directory.resolve("storage.cfg"), NODE1), NODE1)::list;
     try (Tree tree = new Tree(directory, Duration.ofMinutes(1))) {
@@ -329,7 +343,13 @@ class BackupResultsTest {
     Path root = Files.createDirectory(directory.resolve("ds"));
     Datastore.create(root);
     String name = "vm/100/1970-01-01T00:15:00Z";
-    Path backup = Files.createDirectories(root.resolve(name));
+    Datastore store = Datastore.open(root, Optional.empty());
+    for (String one : List.of("vm/100/1970-01-01T00:10:00Z", name)) {
+      try (BackupWriter writer = store.begin()) {
+        owner().attributes().forEach(writer::attribute);
+        writer.commit(BackupId.parse(one).orElseThrow());
+      }
+    }
     archives =
         new BackupInventory(new Storages(directory.resolve("storage.cfg"), NODE1), NODE1)::list;
     try (Tree tree = new Tree(directory, Duration.ofMinutes(1))) {
@@ -351,7 +371,7 @@ class BackupResultsTest {
 
       Files.delete(root);
       Files.move(directory.resolve("unmounted"), root);
-      Files.move(backup, backup.resolveSibling("1970-01-01T00:10:00Z"));
+      store.remove(BackupId.parse(name).orElseThrow());
       records.save(Map.of(VM, NODE1), jobs(tree));
       assertThat(shown(records, tree, NODE1)).contains("success=600", "removed=1000");
     }

@@ -62,6 +62,10 @@ import org.quorate.storage.tracking.BackupTracking;
 import org.quorate.storage.tracking.ChangeTracking;
 import org.quorate.storage.tracking.DiskLineage;
 import org.quorate.testing.Suite;
+import org.quorate.tree.identity.GuestIdentities;
+import org.quorate.storage.BackupOwner;
+import org.quorate.tree.identity.GuestUid;
+import org.quorate.model.VmId;
 
 /** Three nodes maintain real datastores. A task runs when the test says so, or never. */
 class DatastoreMaintenanceTest {
@@ -216,11 +220,29 @@ class DatastoreMaintenanceTest {
       index.add(writer.put(ByteBuffer.allocate(4096).putInt(0, changes)), 4096);
       writer.addIndex("data.didx", index.build());
       writer.addBlob("qemu-server.conf.blob", new byte[0]);
+      own(writer, type, guest);
       Stream.of(attributes).forEach(name -> writer.attribute(name, "scsi0"));
       return writer.commit(
           new BackupId(
               type, guest, Instant.ofEpochSecond(Instant.now().getEpochSecond() - 1000 + changes)));
     }
+  }
+
+  /** Records this cluster and its guest, which is created if needed, as the owner. */
+  private void own(BackupWriter writer, String type, String guest) throws IOException {
+    GuestIdentities identities = new GuestIdentities(cluster.tree.root());
+    Optional<GuestUid> uid = Optional.empty();
+    if (!type.equals(BackupId.HOST)) {
+      if (identities.owners(VmId.parse(guest)).present().isEmpty()) {
+        String directory = "nodes/node1/" + (type.equals(BackupId.VM) ? "qemu-server" : "lxc");
+        cluster.tree.directories(directory);
+        cluster.tree.write(directory + "/" + guest + ".conf", "memory: 16\n");
+      }
+      uid = Optional.of(identities.require(VmId.parse(guest)));
+    }
+    new BackupOwner(identities.cluster().require(), uid, changes)
+        .attributes()
+        .forEach(writer::attribute);
   }
 
   private List<String> findings() throws Exception {
@@ -581,6 +603,34 @@ class DatastoreMaintenanceTest {
   }
 
   @Test
+  void anotherClustersBackupsAreNeitherPrunedByASyncNorHideDamage() throws Exception {
+    define(NO_JOBS, NO_JOBS + "\tprune-backups keep-last=1\n");
+    BackupId ours = backUp(MAIN, "vm", "100");
+    List<BackupId> theirs = new ArrayList<>();
+    for (int seconds : List.of(-100, 100)) {
+      try (BackupWriter writer = store(seconds < 0 ? COPY : MAIN).begin()) {
+        Instant time = ours.time().plusSeconds(seconds);
+        new BackupOwner("far", Optional.of(GuestUid.random()), time.getEpochSecond())
+            .attributes()
+            .forEach(writer::attribute);
+        writer.addBlob("qemu-server.conf.blob", new byte[0]);
+        theirs.add(writer.commit(new BackupId("vm", "100", time)));
+      }
+    }
+    node(1)
+        .maintenance()
+        .sync(node(1).tasks(), UserId.ROOT, new DatastoreSync(MAIN, COPY, false, true));
+    assertThat(finish()).containsExactly("OK");
+    assertThat(store(COPY).list()).containsExactly(theirs.getFirst(), ours, theirs.getLast());
+
+    Files.writeString(
+        store(MAIN).chunkFile(store(MAIN).backup(ours).index("data.didx").digest(0)), "rot");
+    node(2).maintenance().verify(node(2).tasks(), UserId.ROOT, MAIN);
+    finish();
+    assertThat(findings()).containsExactly("critical damaged");
+  }
+
+  @Test
   void aKeyMustExistAndBeExportedAndThenLetsSecretsBeSynced() throws Exception {
     DatastoreKey key = DatastoreKey.generate();
     String encrypted = NO_JOBS + "\tencryption-key " + key.fingerprint() + "\n";
@@ -659,6 +709,7 @@ class DatastoreMaintenanceTest {
     passed.write(store(MAIN), first);
     BackupId renamed = new BackupId("vm", "100", first.time().plusSeconds(1));
     try (BackupWriter sameName = store(COPY).begin()) {
+      own(sameName, "vm", "100");
       sameName.commit(first);
     }
     changes += 10;

@@ -228,6 +228,7 @@ final class IncomingMigration<C extends EditableConfig<C>> {
               .withAllocated(guests.transport.copied(config).values())
               .with(Arrival.DIGEST, Arrival.digest(config)));
       allocated.name(config);
+      guests.store().identities().arrived(vmid, offer.guest().sender().guest());
       named = true;
       return config;
     } finally {

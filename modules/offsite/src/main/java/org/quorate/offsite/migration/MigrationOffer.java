@@ -18,6 +18,7 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
+import org.quorate.tree.identity.GuestUid;
 
 /**
  * The source's request that the target prepares for a guest.
@@ -65,6 +66,7 @@ record MigrationOffer(
             .put("filtered", guest.sender().filtered())
             .put("allow-unfiltered", allowUnfiltered);
     guest.firewall().ifPresent(rules -> json.put("firewall", rules));
+    guest.sender().guest().ifPresent(uid -> json.put("guest", uid.value()));
     ObjectNode sizes = json.putObject("volumes");
     volumes.forEach((key, volume) ->
         sizes
@@ -103,7 +105,8 @@ record MigrationOffer(
               string(json, "config"),
               json.has("firewall") ? Optional.of(string(json, "firewall")) : Optional.empty(),
               json.path("ha").booleanValue(),
-              SenderState.ofMigration(json.path("filtered").booleanValue(false))),
+              SenderState.ofMigration(json.path("filtered").booleanValue(false))
+                  .of(GuestUid.parse(json.path("guest").asString("")))),
           VmId.parse(string(json, "vmid")),
           new Mappings(
               NameMapping.parse(string(json, "storages")),

@@ -281,7 +281,8 @@ final class OutgoingMigration<C extends EditableConfig<C>> {
         config.file().mainPart().text(),
         firewall(),
         services.registry().isManaged(guests.type(), vmid),
-        SenderState.ofMigration(services.filter().guards(vmid, config)));
+        SenderState.ofMigration(services.filter().guards(vmid, config))
+            .of(Optional.of(guests.store().identities().require(vmid))));
   }
 
   private Optional<String> firewall() throws IOException {

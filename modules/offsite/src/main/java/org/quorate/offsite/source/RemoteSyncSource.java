@@ -55,6 +55,7 @@ import org.quorate.tree.remote.SenderState;
 import org.quorate.tree.replication.ReplicaCatalog;
 import org.quorate.vm.runtime.GuestFreeze;
 import org.quorate.vm.volume.VmDiskViews;
+import org.quorate.tree.identity.GuestIdentities;
 
 /** Sends recovery points of this node's guests to other clusters. */
 public final class RemoteSyncSource {
@@ -279,7 +280,8 @@ public final class RemoteSyncSource {
             .orElse(Map.of()),
         request.job().schedule(),
         request.job().rate(),
-        request.job().interval().toSeconds());
+        request.job().interval().toSeconds(),
+        Optional.of(new GuestIdentities(tree.root()).require(request.guest())));
   }
 
   private GuestIdentity identity(VmId vmid) throws IOException {

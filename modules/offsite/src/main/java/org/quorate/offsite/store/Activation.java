@@ -312,7 +312,11 @@ record Activation(KeptReplica replica, ReplicaHistory history) {
             config.placement(),
             replica.context.wayBack().to(new RemoteName(index.remote())))
         .write(node().etcPve(), replica.vmid);
+    boolean hadCopy = present().isPresent();
     node().write(replica.vmid, config.with(ReplicaConfig.LOCK, LOCK));
+    if (!hadCopy) {
+      store.identities().arrived(replica.vmid, guest.sender().guest());
+    }
     history.commit(
         history
             .manifest()

@@ -30,6 +30,8 @@ import org.quorate.storage.StoredFiles;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.image.FileRange;
 import org.quorate.storage.image.ImportVolumes;
+import org.quorate.storage.BackupOwner;
+import java.nio.file.FileAlreadyExistsException;
 
 /** The files of a file-based storage other than disks. */
 public final class DirectoryFiles implements StoredFiles {
@@ -38,6 +40,11 @@ public final class DirectoryFiles implements StoredFiles {
 
   private static final String KEPT = ".protected";
   private static final String LOG = ".log";
+  private static final String OWNER = ".owner";
+
+  /** The storage in the IDs of {@link #ofDumpDirectory}. */
+  public static final StorageId DUMP_DIRECTORY = new StorageId("dumpdir");
+
   private static final int MAX_NAME = 200;
 
   private final StorageDefinition definition;
@@ -76,7 +83,7 @@ public final class DirectoryFiles implements StoredFiles {
   public static DirectoryFiles ofDumpDirectory(Path directory, NodeName node) {
     StorageDefinition definition =
         new StorageDefinition(
-            new StorageId("dumpdir"),
+            DUMP_DIRECTORY,
             "dir",
             directory.toString(),
             Set.of(Content.BACKUP.word()),
@@ -256,6 +263,7 @@ public final class DirectoryFiles implements StoredFiles {
     if (content(id) == Content.BACKUP) {
       Files.deleteIfExists(beside(path, NOTES));
       Files.deleteIfExists(beside(path, LOG));
+      Files.deleteIfExists(beside(path, OWNER));
       ArchiveDamage.clear(path);
       // Proxmox VE's log has this ending in place of the archive's.
       Optional<BackupName> name = BackupName.parse(id.name());
@@ -322,6 +330,63 @@ public final class DirectoryFiles implements StoredFiles {
     return DirectoryStorage.names(directory(Content.BACKUP)).stream()
         .filter(Content.BACKUP::takes)
         .toList();
+  }
+
+  @Override
+  public List<VolumeId> groupNames(VolumeId backup) throws IOException {
+    Optional<String> group = BackupName.group(backup);
+    return backupNames().stream()
+        .filter(name -> BackupName.group(name).equals(group) && group.isPresent())
+        .map(name -> volume(Content.BACKUP, name))
+        .toList();
+  }
+
+  @Override
+  public Optional<BackupOwner> owner(VolumeId backup) throws IOException {
+    return owner(path(backup));
+  }
+
+  /** As {@link #owner(VolumeId)}, for an archive anywhere. */
+  public static Optional<BackupOwner> owner(Path archive) throws IOException {
+    Path file = beside(archive, OWNER);
+    return Files.notExists(file)
+        ? Optional.empty()
+        : Optional.of(BackupOwner.parse(BackupNotes.read(file)));
+  }
+
+  /**
+   * Gives a complete, flushed backup its name and owner. If another cluster has taken the name
+   * meanwhile, it gets the next free second.
+   */
+  public VolumeId publish(PartialFile archive, BackupOwner owner) throws IOException {
+    BackupName name = BackupName.parse(archive.id().name()).orElseThrow();
+    String suffix = archive.id().name().substring(archive.id().name().indexOf('.'));
+    while (!claim(path(volume(Content.BACKUP, name + suffix)))) {
+      name = new BackupName(name.type(), name.vmid(), name.time().plusSeconds(1));
+    }
+    VolumeId id = volume(Content.BACKUP, name + suffix);
+    try {
+      replace(beside(path(id), OWNER), owner.text().getBytes(StandardCharsets.UTF_8));
+      archive.keepAs(path(id));
+    } finally {
+      if (Files.notExists(path(id))) {
+        Files.deleteIfExists(beside(path(id), OWNER));
+      }
+    }
+    return id;
+  }
+
+  /** A rename would replace another writer's archive, whereas only one can create a file. */
+  private static boolean claim(Path archive) throws IOException {
+    try {
+      if (Files.exists(archive)) {
+        return false;
+      }
+      Files.createFile(beside(archive, OWNER));
+      return true;
+    } catch (FileAlreadyExistsException taken) {
+      return false;
+    }
   }
 
   /** Removes the partial files of a daemon that crashed. */

@@ -133,8 +133,12 @@ public final class PartialFile implements Closeable {
    */
   public void keep() throws IOException {
     ImportVolumes.requireSelfContained(id, hidden);
-    Files.move(hidden, target, StandardCopyOption.ATOMIC_MOVE);
-    Fsync.syncName(target);
+    keepAs(target);
+  }
+
+  void keepAs(Path file) throws IOException {
+    Files.move(hidden, file, StandardCopyOption.ATOMIC_MOVE);
+    Fsync.syncName(file);
   }
 
   @Override

@@ -3,7 +3,6 @@ package org.quorate.storage.node;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -11,15 +10,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.storage.Content;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.StoredFiles;
 import org.quorate.storage.process.BoundedQueries;
+import java.util.ArrayList;
+import org.quorate.storage.BackupName;
+import org.quorate.storage.VolumeId;
+import org.quorate.model.StorageId;
+import org.quorate.storage.directory.DirectoryFiles;
 
-/** The backup archives that this node can see. It returns even if a storage hangs. */
+/** The backups of the present guests that this node can see. It returns even if a storage hangs. */
 public final class BackupInventory {
   private static final Duration LIMIT = Duration.ofSeconds(3);
 
@@ -79,18 +82,29 @@ public final class BackupInventory {
   private Optional<List<String>> names(StorageDefinition storage) throws IOException {
     StoredFiles files = storages.stored(storage.id());
     return Files.isDirectory(storage.directory())
-        ? Optional.of(files.backupNames())
+        ? Optional.of(current(storage.id(), files))
         : Optional.empty();
   }
 
-  private static List<String> names(Path directory) throws IOException {
-    try (Stream<Path> files = Files.list(directory)) {
-      return files
-          .map(file -> file.getFileName().toString())
-          .filter(Content.BACKUP::takes)
-          .toList();
-    } catch (NoSuchFileException none) {
-      return List.of();
+  private List<String> names(Path directory) throws IOException {
+    return current(DirectoryFiles.DUMP_DIRECTORY, DirectoryFiles.ofDumpDirectory(directory, node));
+  }
+
+  private List<String> current(StorageId storage, StoredFiles files) throws IOException {
+    BackupOwners owners = storages.backupOwners();
+    List<String> names = new ArrayList<>();
+    for (String name : files.backupNames()) {
+      Optional<BackupName> parsed = BackupName.parse(name);
+      try {
+        if (parsed.isPresent()
+            && owners.guests(parsed.get().vmid()).present().isPresent()
+            && owners.of(files, new VolumeId(storage, "backup/" + name)).isCurrent()) {
+          names.add(name);
+        }
+      } catch (InvalidInput noVolume) {
+        // No restore could name it.
+      }
     }
+    return names;
   }
 }

@@ -25,6 +25,8 @@ import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.StoredFile;
 import org.quorate.storage.StoredFiles;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.BackupOwner;
+import org.quorate.datastore.StoredBackup;
 
 /** The backups of a datastore as a storage's content. Nothing here needs the key. */
 final class DatastoreFiles implements StoredFiles {
@@ -54,9 +56,21 @@ final class DatastoreFiles implements StoredFiles {
   }
 
   @Override
-  public List<StoredFile> group(VolumeId backup) throws IOException {
+  public List<VolumeId> groupNames(VolumeId backup) throws IOException {
     BackupId id = name(backup);
-    return read(store.list(id.type(), id.id()));
+    return store.list(id.type(), id.id()).stream()
+        .map(one -> VolumeId.of(definition.id(), one))
+        .toList();
+  }
+
+  @Override
+  public Optional<BackupOwner> owner(VolumeId id) throws IOException {
+    Optional<BackupOwner> named = BackupOwner.of(store.backup(name(id)).manifest().attributes());
+    Optional<String> added =
+        named.isEmpty() && id.isHostBackup()
+            ? store.annotation(name(id), StoredBackup.OWNER)
+            : Optional.empty();
+    return added.isPresent() ? Optional.of(BackupOwner.parse(added.get())) : named;
   }
 
   @Override
@@ -211,14 +225,26 @@ final class DatastoreFiles implements StoredFiles {
     requireBelowLimit(type.serviceType(), vmid.toString());
   }
 
+  /** Without those of other guests with the ID, which the present one cannot release. */
+  private int protectedCount(String type, String id) throws IOException {
+    BackupOwners owners = datastores.owners();
+    int count = 0;
+    for (BackupId backup : store.list(type, id)) {
+      if (isProtected(backup)
+          && owners.of(this, VolumeId.of(definition.id(), backup)).mayBeCurrent()) {
+        count++;
+      }
+    }
+    return count;
+  }
+
   private void requireBelowLimit(String type, String id) throws IOException {
     Optional<Long> limit =
         definition
             .option("max-protected-backups")
             .filter(text -> text.matches("[0-9]{1,10}"))
             .map(Long::valueOf);
-    if (limit.isPresent()
-        && store.list(type, id).stream().filter(this::isProtected).count() >= limit.get()) {
+    if (limit.isPresent() && protectedCount(type, id) >= limit.get()) {
       throw new InvalidInput(
           Message.of(
               "datastore.protected-limit",

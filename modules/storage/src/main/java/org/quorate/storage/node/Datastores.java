@@ -69,6 +69,10 @@ public final class Datastores {
     return storage;
   }
 
+  BackupOwners owners() {
+    return storages.backupOwners();
+  }
+
   public KeyRing keys() {
     return keys;
   }

@@ -38,6 +38,7 @@ import org.quorate.storage.VolumeChanges;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.VolumeName;
 import org.quorate.storage.VolumeSnapshots;
+import org.quorate.storage.archive.BackupArchive;
 import org.quorate.storage.block.BlockStorage;
 import org.quorate.storage.block.ProgramRunner;
 import org.quorate.storage.block.VolumeGroupUsers;
@@ -61,6 +62,7 @@ import org.quorate.tree.FormerGuests;
 import org.quorate.tree.Mount;
 import org.quorate.tree.Tree;
 import org.quorate.tree.remote.ReplicaIndex;
+import org.quorate.tree.identity.GuestIdentities;
 
 /**
  * The storages as this node sees them. storage.cfg is read at every call, so that a change made on
@@ -77,6 +79,7 @@ public final class Storages {
   private final Path locks;
   private final Mounts mounts;
   private final ExpectedMounts expected;
+  private final BackupEvidence backupEvidence;
   private final VolumeProbe probe = new VolumeProbe(this);
   private final StorageSearch search = new StorageSearch(this);
   private final VolumeReservations reservations;
@@ -97,7 +100,17 @@ public final class Storages {
 
   /** For the daemon, which remembers the storages' mounts. */
   public Storages(Path storageCfg, NodeName node, ExpectedMounts expected) {
+    this(storageCfg, node, expected, archive -> FileText.of(BackupArchive.config(archive)).text());
+  }
+
+  /** For a caller that can also read VMA archives and those of containers. */
+  public Storages(
+      Path storageCfg,
+      NodeName node,
+      ExpectedMounts expected,
+      BackupOwners.ArchivedConfigs archives) {
     this.expected = expected;
+    backupEvidence = new BackupEvidence(this, archives);
     this.storageCfg = storageCfg;
     this.node = node;
     etcPve = storageCfg.resolveSibling("");
@@ -792,7 +805,7 @@ public final class Storages {
     mounts.require(
         definition,
         content -> content != Content.IMAGES && definition.content().contains(content.word()));
-    return new DirectoryFiles(definition, node, guard()::requireNoDisk);
+    return new DirectoryFiles(definition, node, guard().forFiles());
   }
 
   /**
@@ -952,7 +965,7 @@ public final class Storages {
     if (!definition.isDirectory()) {
       storage(id).recover();
     } else if (definition.refusal(node).isEmpty()) {
-      new DirectoryFiles(definition, node, guard()::requireNoDisk).sweep();
+      new DirectoryFiles(definition, node, guard().forFiles()).sweep();
     }
   }
 
@@ -1106,7 +1119,12 @@ public final class Storages {
     return definition;
   }
 
-  /** Who had a VMID before, and so owns its older backups. */
+  /** For one operation. */
+  public BackupOwners backupOwners() {
+    return new BackupOwners(this, backupEvidence, new GuestIdentities(etcPve));
+  }
+
+  /** When a VMID belonged to other guests. */
   public FormerGuests formerGuests(VmId vmid) throws IOException {
     return FormerGuests.read(etcPve, vmid);
   }

@@ -14,6 +14,10 @@ import org.quorate.storage.VolumeId;
 import org.quorate.storage.iscsi.LunName;
 import org.quorate.storage.usage.Reference;
 import org.quorate.storage.usage.VolumeUsage;
+import org.quorate.storage.directory.DirectoryFiles;
+import org.quorate.storage.Content;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
 /** Refuses to free, rename or overwrite a volume that a guest or a linked clone depends on. */
 record VolumeGuard(Storages storages) {
@@ -42,9 +46,22 @@ record VolumeGuard(Storages storages) {
     }
   }
 
+  /** For one operation. A prune reads the configurations once, and not for each of its backups. */
+  DirectoryFiles.Guard forFiles() {
+    AtomicReference<@Nullable VolumeUsage> read = new AtomicReference<>();
+    return file -> {
+      VolumeUsage usage = read.get();
+      if (usage == null || file.content() != Content.BACKUP) {
+        usage = storages.usage();
+        read.set(usage);
+      }
+      requireNoDisk(file, usage);
+    };
+  }
+
   /** A file that is only in a CD drive may be removed, just as it may be ejected. */
-  void requireNoDisk(VolumeId file) throws IOException {
-    Optional<Reference> user = storages.usage().first(file, Reference::isMedium);
+  private static void requireNoDisk(VolumeId file, VolumeUsage usage) throws IOException {
+    Optional<Reference> user = usage.first(file, Reference::isMedium);
     if (user.isPresent()) {
       throw new InvalidInput(
           Message.of(

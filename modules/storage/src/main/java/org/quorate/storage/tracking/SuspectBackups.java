@@ -13,6 +13,9 @@ import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Quoted;
 import org.quorate.model.VmId;
+import org.quorate.datastore.format.Manifest;
+import org.quorate.storage.BackupOwner;
+import org.quorate.tree.identity.ClusterIdentity;
 
 /**
  * The backups of a datastore that may lack a {@link MissedWrite}. The guest's record decides that
@@ -56,12 +59,22 @@ public record SuspectBackups(ChangeTracking tracking, Datastore store) {
       return Optional.empty();
     }
     try {
+      Manifest manifest = store.backup(id).manifest();
+      if (isOfAnotherCluster(manifest)) {
+        return Optional.empty();
+      }
       return record
-          .affecting(store.backup(id).manifest())
+          .affecting(manifest)
           .map(write -> write.disk() + " " + Instant.ofEpochSecond(write.found()) + "\n");
     } catch (DamagedData | InvalidInput unusable) {
       return Optional.empty();
     }
+  }
+
+  /** The record says nothing about another cluster's guest with this VMID. */
+  private boolean isOfAnotherCluster(Manifest manifest) throws IOException {
+    Optional<String> cluster = BackupOwner.of(manifest.attributes()).map(BackupOwner::cluster);
+    return cluster.isPresent() && !cluster.equals(new ClusterIdentity(tracking.etcPve()).read());
   }
 
   private static Message describe(String mark) {

@@ -71,7 +71,7 @@ public final class GuestIdentities {
   /** Works on any node and without quorum, and writes nothing. */
   public VmidOwners owners(VmId vmid) throws IOException {
     // Read first: a change records the next marks before it writes them.
-    Optional<String> config = config(vmid);
+    Optional<String> config = config(etcPve, vmid);
     VmidHistory history =
         Mount.file(etcPve.resolve(path(vmid)))
             .map(file -> VmidHistory.parse(file.text()))
@@ -92,7 +92,7 @@ public final class GuestIdentities {
               + history.find(_ -> true).map(RecordedGuest::uid)
               + former.count();
       GuestUid uid = new GuestUid(TextDigest.of(seed).substring(0, 32));
-      guest = Optional.of(RecordedGuest.born(uid, marks, 0, former.count()));
+      guest = Optional.of(RecordedGuest.born(uid, marks, former.lastEnd() + 1, former.count()));
     }
     return new VmidOwners(history, former, guest, marks);
   }
@@ -122,7 +122,19 @@ public final class GuestIdentities {
   /** Call when a configuration has taken a free VMID. */
   public void created(VmId vmid) throws IOException {
     VmidOwners now = owners(vmid);
-    write(vmid, now.history.with(born(GuestUid.random(), now.marks, now)));
+    // Metrics and incidents are kept by VMID and time. No predecessor's must show, also if its end
+    // was not recorded, or by a slow clock.
+    long before = Instant.now().getEpochSecond() - 1;
+    boolean unrecorded =
+        now.history
+                .find(one -> !one.isReservation() && one.ends() >= now.former.count())
+                .isPresent()
+            || (now.former.count() == 0 && new FreeVmids(etcPve).mayBeForgotten());
+    FormerGuests former = unrecorded ? now.former.ended(0, before) : now.former.lasting(before);
+    write(vmid, now.history.with(born(GuestUid.random(), now.marks, now).living(former.count())));
+    if (!former.equals(now.former)) {
+      replace(FormerGuests.path(vmid), former.text());
+    }
   }
 
   /** Replaces a guest's configuration with this text; the guest stays the same. */
@@ -130,7 +142,7 @@ public final class GuestIdentities {
     GuestMarks next = GuestMarks.of(config);
     if (next.isEmpty()
         || restoring.contains(vmid)
-        || config(vmid).map(GuestMarks::of).orElse(next).equals(next)) {
+        || config(etcPve, vmid).map(GuestMarks::of).orElse(next).equals(next)) {
       write.run();
       return;
     }
@@ -143,6 +155,7 @@ public final class GuestIdentities {
 
   /** Removes a guest's configuration. Its record stays, because its backups do. */
   public void remove(VmId vmid, ConfigWrite removal) throws IOException {
+    new FreeVmids(etcPve).trim();
     VmidOwners before = recorded(vmid);
     removal.run();
     if (owners(vmid).history.equals(before.history)) { // unless the VMID is taken again
@@ -296,7 +309,7 @@ public final class GuestIdentities {
   }
 
   /** A guest that moves during the first search is found by the second. */
-  private Optional<String> config(VmId vmid) throws IOException {
+  static Optional<String> config(Path etcPve, VmId vmid) throws IOException {
     List<NodeName> nodes =
         Mount.listNames(etcPve.resolve("nodes")).stream()
             .flatMap(name -> NodeName.of(name).stream())

@@ -2,6 +2,7 @@ package org.quorate.tree.identity;
 
 import java.util.List;
 import java.util.Objects;
+import org.quorate.tree.FormerGuests;
 
 /**
  * One guest that has or had a VMID.
@@ -9,9 +10,9 @@ import java.util.Objects;
  * @param marks of its configuration; a file that has none of them is another guest's
  * @param first the unique marks that it had when it was first recorded. No later option changes
  *     them, so they recognize those of its backups that name no owner.
- * @param sinceSeconds no older such backup is its own; 0 if the guest is older than its record
- * @param ends the {@link org.quorate.tree.FormerGuests#count} during its life: a greater one shows
- *     that a node which keeps no identities has destroyed it. Negative after its end.
+ * @param sinceSeconds no older such backup is its own
+ * @param ends the {@link FormerGuests#count} during its life: a greater one shows that a node which
+ *     keeps no identities has destroyed it. Negative after its end.
  * @param replaced the guests that it has replaced in place, by a restore; the last one first
  */
 record RecordedGuest(
@@ -43,8 +44,8 @@ record RecordedGuest(
     return ends < 0;
   }
 
-  boolean made(GuestMarks backup, long seconds) {
-    return first.overlaps(backup) && seconds >= sinceSeconds;
+  boolean made(GuestMarks backup, long seconds, FormerGuests former) {
+    return first.overlaps(backup) && (seconds >= sinceSeconds || former.hasReturned(seconds));
   }
 
   RecordedGuest marked(GuestMarks next) {

@@ -56,8 +56,8 @@ public final class VmidOwners {
   Optional<RecordedGuest> recordedMaker(GuestMarks backup, long seconds) {
     // A guest that is older than its record may have copied the marks of its predecessor.
     Optional<RecordedGuest> earlier =
-        history.find(one -> !present().equals(Optional.of(one.uid())) && one.made(backup, seconds));
-    return earlier.or(
-        () -> guest.filter(one -> one.made(backup, seconds) && !former.isFormer(seconds)));
+        history.find(
+            one -> !present().equals(Optional.of(one.uid())) && one.made(backup, seconds, former));
+    return earlier.or(() -> guest.filter(one -> one.made(backup, seconds, former)));
   }
 }

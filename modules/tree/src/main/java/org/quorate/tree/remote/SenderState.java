@@ -4,6 +4,9 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.quorate.tree.identity.GuestUid;
+import java.util.Optional;
+import java.util.Objects;
 
 /**
  * What the cluster that sends a guest knows about it besides its files.
@@ -14,6 +17,7 @@ import java.util.stream.Stream;
  * @param returning by option, the placement that it had in the receiving cluster; only for those
  *     that are unchanged since the guest left there
  * @param schedule of its replication job; empty text without one, like {@code rate} without a limit
+ * @param guest empty if the sender keeps no identities
  * @param intervalSeconds the longest time between two scheduled syncs; 0 without an enabled job
  */
 public record SenderState(
@@ -22,7 +26,8 @@ public record SenderState(
     Map<String, String> returning,
     String schedule,
     String rate,
-    long intervalSeconds) {
+    long intervalSeconds,
+    Optional<GuestUid> guest) {
 
   /** Of a guest that the preview of 0.4.0 has sent. */
   public static final SenderState UNKNOWN = ofMigration(false);
@@ -37,6 +42,7 @@ public record SenderState(
    * @throws IllegalArgumentException if it exceeds these limits
    */
   public SenderState {
+    guest = Objects.requireNonNullElse(guest, Optional.empty());
     placement = limited(placement);
     returning = limited(returning);
     if (schedule.length() > CHARS_MAX || rate.length() > CHARS_MAX || intervalSeconds < 0) {
@@ -55,10 +61,14 @@ public record SenderState(
 
   /** A migrated guest has no job, and leaves nothing to which it could return. */
   public static SenderState ofMigration(boolean filtered) {
-    return new SenderState(filtered, Map.of(), Map.of(), "", "", 0);
+    return new SenderState(filtered, Map.of(), Map.of(), "", "", 0, Optional.empty());
   }
 
   public SenderState withReturning(Map<String, String> options) {
-    return new SenderState(filtered, placement, options, schedule, rate, intervalSeconds);
+    return new SenderState(filtered, placement, options, schedule, rate, intervalSeconds, guest);
+  }
+
+  public SenderState of(Optional<GuestUid> uid) {
+    return new SenderState(filtered, placement, returning, schedule, rate, intervalSeconds, uid);
   }
 }

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorate.model.VmId;
 import org.quorate.tree.FormerGuests;
 import org.quorate.tree.identity.GuestIdentities.Origin;
+import java.nio.file.attribute.FileTime;
 
 class GuestIdentitiesTest {
   private static final VmId VMID = new VmId(100);
@@ -161,6 +162,26 @@ class GuestIdentitiesTest {
     identities.arrived(VMID, Optional.of(first));
     assertThat(identities.require(VMID)).isEqualTo(first);
     assertThat(maker(FIRST)).contains(first);
+  }
+
+  @Test
+  void theOldestRecordsOfFreeVmidsAreRemovedAndOpenNothingToASuccessor() throws IOException {
+    Path former = Files.createDirectories(root.resolve(FormerGuests.DIRECTORY));
+    for (int vmid = 100; vmid < 100 + FreeVmids.RECORDS_MAX + 25; vmid++) {
+      Files.setLastModifiedTime(
+          Files.writeString(former.resolve("" + vmid), "1000 1\n"), FileTime.fromMillis(vmid));
+    }
+    Files.writeString(file.resolveSibling("101.conf"), SECOND);
+    Path other = Files.writeString(file.resolveSibling("9999.conf"), FIRST);
+
+    identities.remove(new VmId(9999), () -> Files.delete(other));
+
+    assertThat(former.toFile().list())
+        .hasSize(FreeVmids.RECORDS_MAX + 5)
+        .contains("101")
+        .doesNotContain("100");
+    create(FIRST);
+    assertThat(FormerGuests.read(root, VMID).isFormer(LONG_AGO)).isTrue();
   }
 
   @Test

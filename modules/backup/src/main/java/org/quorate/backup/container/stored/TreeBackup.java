@@ -44,6 +44,9 @@ public final class TreeBackup {
   private final BackupTracking tracking;
   private final Progress progress;
 
+  /** Set by {@link #follow}. */
+  private List<BackupId> group = List.of();
+
   /** Replaced by each pass. */
   private @Nullable Pass last;
 
@@ -60,6 +63,11 @@ public final class TreeBackup {
     this.name = name;
     this.tracking = tracking;
     this.progress = progress;
+  }
+
+  /** Call before the first pass, with the container's own backups in the order they were made. */
+  public void follow(List<BackupId> earlier) {
+    group = List.copyOf(earlier);
   }
 
   /**
@@ -122,7 +130,6 @@ public final class TreeBackup {
   }
 
   private @Nullable EarlierTree previous(PassMeter meter) throws IOException, InterruptedException {
-    List<BackupId> group = guard.call(() -> store.list(name.type(), name.id()));
     if (group.isEmpty()) {
       progress.line("reading all files: there is no previous backup");
       return null;

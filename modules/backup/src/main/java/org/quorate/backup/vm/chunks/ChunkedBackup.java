@@ -35,6 +35,7 @@ import org.quorate.storage.VolumeId;
 import org.quorate.storage.image.Image;
 import org.quorate.storage.node.Storages;
 import org.quorate.storage.tracking.BackupTracking;
+import org.quorate.storage.node.BackupOwners;
 
 /**
  * One backup of a VM into a datastore: decides what is read of each disk. Closing it before {@link
@@ -126,7 +127,12 @@ public final class ChunkedBackup implements AutoCloseable {
     Datastore store = storages.datastores().openForWriting(options.storage());
     BackupWriter begun = workers.begin(store);
     String prefix = BackupBitmap.prefix(store.identity());
-    List<BackupId> earlier = store.list(BackupId.VM, vmid.toString());
+    BackupOwners.Next next =
+        storages
+            .backupOwners()
+            .next(storages.stored(options.storage()), VolumeId.of(options.storage(), name));
+    next.owner().attributes().forEach(begun::attribute);
+    List<BackupId> earlier = next.earlierNames();
     String reason = "the datastore has no backup of this VM";
     try {
       if (!earlier.isEmpty()) {

@@ -107,6 +107,7 @@ class TreeBackupTest {
       var tracking =
           new BackupTracking(tracking(), new NodeName("node1"), new StorageId("ds"), name);
       TreeBackup tree = new TreeBackup(store, writer, StallGuard.NONE, name, tracking, progress);
+      tree.follow(store.list("ct", "200"));
       TreeWalk.Scope scope =
           new TreeWalk.Scope(root, IdMap.PRIVILEGED, List.of(), excludes, directory);
       tree.pass(scope, now, 0, () -> {}, progress);
