@@ -252,6 +252,29 @@ class StoppedVmMigrationTest {
   }
 
   @Test
+  void aSourceIsNotDeletedIfACopyIsRemovedAfterItWasWritten() throws Exception {
+    create(171);
+    east.run("qm set 171 --scsi1 local:0.01,format=raw");
+    write(disk(east, 171, "scsi1"), 1);
+    Path first = west.storage().resolve("images/171/vm-171-disk-0.raw");
+    long before = west.link().bytes();
+    west.link()
+        .cutWhen(() -> {
+          if (west.link().bytes() - before > 3 << 20) { // the second disk is on its way
+            Files.deleteIfExists(first);
+          }
+          return false;
+        });
+
+    assertThat(east.refusal("qm remote-migrate 171 171 west --delete --bwlimit 2048"))
+        .contains("removed or replaced");
+
+    awaitEnd(clusters);
+    assertWhole(east, 171);
+    awaitAbsent(west, 171);
+  }
+
+  @Test
   void aLinkThatBreaksDuringTheCopyLeavesTheSource() throws Exception {
     create(104);
     west.link().cutAfter(1 << 20);

@@ -1,6 +1,7 @@
 package org.quorate.blocks;
 
-import org.quorate.linux.kernel.PathHandle;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.NoSuchFileException;
 import java.util.Optional;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -50,7 +51,7 @@ public final class DurableWrites implements AutoCloseable {
   private final @Nullable FileChannel descriptor;
 
   /** What tells the open file from another of its name; empty for any other target. */
-  private final Optional<String> file;
+  private final Optional<Object> file;
 
   private DurableWrites(String address, String localCacheMode) throws IOException {
     this.address = address;
@@ -58,10 +59,7 @@ public final class DurableWrites implements AutoCloseable {
     cacheMode = local ? localCacheMode : "directsync";
     descriptor = local ? FileChannel.open(Path.of(address), StandardOpenOption.READ) : null;
     try {
-      file =
-          local && Files.isRegularFile(Path.of(address))
-              ? PathHandle.identity(Path.of(address))
-              : Optional.empty();
+      file = local ? fileKey() : Optional.empty();
     } catch (IOException unknown) {
       close();
       throw unknown;
@@ -169,7 +167,7 @@ public final class DurableWrites implements AutoCloseable {
    */
   public void confirm() throws IOException {
     confirmUnnamed();
-    if (file.isPresent() && !file.equals(PathHandle.identity(Path.of(address)))) {
+    if (file.isPresent() && !file.equals(fileKey())) {
       throw new IOException("'" + address + "' was removed or replaced while it was being written");
     }
   }
@@ -187,6 +185,16 @@ public final class DurableWrites implements AutoCloseable {
       });
     } catch (IOException failed) {
       throw notDurable("'" + address + "'", failed);
+    }
+  }
+
+  /** An open file's inode number is neither reused nor changed, on any file system. */
+  private Optional<Object> fileKey() throws IOException {
+    try {
+      var found = Files.readAttributes(Path.of(address), BasicFileAttributes.class);
+      return found.isRegularFile() ? Optional.ofNullable(found.fileKey()) : Optional.empty();
+    } catch (NoSuchFileException removed) {
+      return Optional.empty();
     }
   }
 

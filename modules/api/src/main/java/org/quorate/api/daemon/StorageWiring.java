@@ -1,5 +1,6 @@
 package org.quorate.api.daemon;
 
+import org.quorate.storage.NameClaim;
 import org.quorate.storage.mount.ExpectedMounts;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -55,6 +56,8 @@ final class StorageWiring {
             ArchiveConfigs::read);
     owners = new VolumeOwners(configs::texts);
     NewDirectories directories = new NewDirectories(storages, node.settings().state());
+    NameClaim unrecorded =
+        Allocation.unrecorded(node.journal(), Allocation.KIND, OrphanedVolumes.KIND);
     storageMethods =
         new StorageMethods(
             storages,
@@ -62,7 +65,7 @@ final class StorageWiring {
             node.lock(),
             owners::user,
             new StorageStatus(storages, node.name(), Optional.of(directories)),
-            Allocation.unrecorded(node.journal(), Allocation.KIND, OrphanedVolumes.KIND));
+            volume -> unrecorded.claim(volume) && storages.reservations().isFree(volume));
     debian =
         new DebianTemplate(
             storages, node.tree(), node.settings().state(), DebianTemplate.MMDEBSTRAP);

@@ -1,5 +1,8 @@
 package org.quorate.backup.liverestore;
 
+import org.quorate.model.Refused;
+import org.quorate.vm.volume.OpenVolumes;
+import org.quorate.vm.config.Drive;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -124,10 +127,16 @@ record RestoreAttempt(
   /**
    * The volumes are freed while the configuration names them, so no new disk can have their names.
    */
-  private void finish(UnfinishedRestore restore) throws IOException {
+  private void finish(UnfinishedRestore restore) throws IOException, InterruptedException {
     VmConfig config = node.store().require(vmid);
     node.store().write(vmid, config); // fails without quorum
     node.sources().close(vmid, id);
+    Optional<String> lost = lostDisk(config);
+    if (lost.isPresent()) {
+      node.store().write(vmid, config.without(UnfinishedRestore.OPTION));
+      throw new IOException(
+          "the former disks of VM %s are kept as unused: %s".formatted(vmid, lost.get()));
+    }
     for (Map.Entry<String, String> option : config.values().entrySet()) {
       Optional<VolumeId> volume =
           Optional.of(option.getValue())
@@ -142,6 +151,22 @@ record RestoreAttempt(
       }
     }
     node.store().write(vmid, config.without(UnfinishedRestore.OPTION));
+  }
+
+  /** Why the new disks cannot replace the former ones: writes to a deleted file succeed. */
+  private Optional<String> lostDisk(VmConfig config) throws IOException, InterruptedException {
+    for (Drive drive : Drive.in(config.values())) {
+      Optional<VolumeId> disk = drive.volume().filter(one -> one.owner().equals(Optional.of(vmid)));
+      if (!drive.cdrom() && disk.isPresent() && node.storages().find(disk.get()).isEmpty()) {
+        return Optional.of("'" + disk.get() + "' was removed during the restore");
+      }
+    }
+    try {
+      new OpenVolumes(node.storages(), node.vms().processes()).requireConfigured(vmid, config);
+      return Optional.empty();
+    } catch (Refused replaced) {
+      return Optional.of(ErrorText.describe(replaced));
+    }
   }
 
   private boolean free(VolumeId volume) throws IOException {

@@ -297,6 +297,33 @@ class DatastoreRestoreTest {
   }
 
   @Test
+  void theReplacedDiskIsKeptIfTheNewOneIsRemovedAfterItsMerge() throws Exception {
+    StoredBackup backup = node.backUp(PLAIN);
+    node.restore(backup);
+    VolumeId old = node.volume("virtio0");
+    node.begin(backup);
+    Path fresh = node.wiring.runtime.storages.path(node.volume("virtio0"));
+    Progress removing =
+        new Progress() {
+          @Override
+          public void line(String text) {
+            if (text.equals("virtio0 is restored")) {
+              assertThat(fresh.toFile().delete()).isTrue();
+            }
+          }
+
+          @Override
+          public void warn(String text) {}
+        };
+
+    assertThatThrownBy(() -> node.live().follow(VM, removing))
+        .hasMessageContaining("was removed during the restore");
+
+    assertThat(node.volumes()).contains(old);
+    assertThat(node.guests.config(VM).values()).containsValue(old.toString());
+  }
+
+  @Test
   void theBackupIsPinnedUntilTheVmIsDestroyed() throws Exception {
     StoredBackup backup = node.backUp(PLAIN);
     node.begin(backup);

@@ -1,5 +1,6 @@
 package org.quorate.backup.vm;
 
+import org.quorate.operations.journal.Operation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -146,6 +147,25 @@ class RestoresTest {
     assertThat(FailingTargets.run("qemu-img", "snapshot", "-l", "" + node.file(VM, "scsi1")))
         .isEmpty();
     node.io(VM, "scsi1", "read -P 0x42 1M 64k");
+  }
+
+  @Test
+  void aFormerSnapshotThatCannotBeDeletedNowIsDeletedLater() throws Exception {
+    Path archive = node.backUp(VM);
+    node.guests.snapshots().take(VM, "s1", "", Progress.SILENT);
+    Path kept = node.file(VM, "scsi1");
+    byte[] image = Files.readAllBytes(kept);
+    byte[] unreadable = image.clone();
+    unreadable[7] = 99; // an unknown format version
+    Files.write(kept, unreadable);
+    assertThat(node.restore(archive, VM).warnings).isNotEmpty();
+    Files.write(kept, image);
+
+    for (Operation record : node.wiring.runtime.journal.list(Restores.KIND)) {
+      var unused = node.guests.restores().recover(record, Progress.SILENT);
+    }
+
+    assertThat(FailingTargets.run("qemu-img", "snapshot", "-l", kept.toString())).isEmpty();
   }
 
   @Test

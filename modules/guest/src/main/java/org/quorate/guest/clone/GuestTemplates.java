@@ -132,8 +132,14 @@ public abstract class GuestTemplates<C extends EditableConfig<C>> {
     }
     C template = begun(config);
     store.write(vmid, template);
+    Operation record = kind.of(vmid.toString());
     boolean done = false;
     try {
+      if (!volumes.isEmpty()) { // the configuration gets their new names only at the end
+        storages
+            .reservations()
+            .reserve(record.id(), record.task(), volumes.stream().map(VolumeId::asBase).toList());
+      }
       for (VolumeId volume : volumes) {
         template = renamed(template, volume, storages.toBase(volume));
       }
@@ -143,6 +149,7 @@ public abstract class GuestTemplates<C extends EditableConfig<C>> {
         Uninterruptible.run(() -> revert(volumes));
       }
       store.writeWithRetry(vmid, done ? template.without(LOCK) : config);
+      storages.reservations().release(record.id());
     }
     progress.line(store.type().label(vmid) + " is a template");
   }

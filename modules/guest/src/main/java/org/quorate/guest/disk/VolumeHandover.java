@@ -172,8 +172,10 @@ public abstract class VolumeHandover<C extends GuestConfig> {
     store.write(from.vmid(), giver); // without quorum it is refused here, at once
     Volume given;
     List<VolumeId> claimed = new ArrayList<>();
-    try (RunningOperation running = journal.begin(note.toOperation(kind))) {
+    Operation record = note.toOperation(kind);
+    try (RunningOperation running = journal.begin(record)) {
       try {
+        storages.reservations().reserve(record.id(), record.task(), List.of(disk));
         store.write(from.vmid(), without(giver, from.key()));
         given =
             storages.give(
@@ -181,8 +183,8 @@ public abstract class VolumeHandover<C extends GuestConfig> {
                 to.vmid(),
                 id -> {
                   running.update(current -> current.withAllocated(List.of(id)));
-                  claimed.add(id);
-                  return true;
+                  storages.reservations().reserve(record.id(), record.task(), List.of(disk, id));
+                  return !storages.reservations().isBeingRemoved(id) && claimed.add(id);
                 });
       } catch (IOException | InvalidInput refused) {
         // If this lookup fails too, the record stays, and the recovery decides.
@@ -191,11 +193,13 @@ public abstract class VolumeHandover<C extends GuestConfig> {
         }
         store.writeWithRetry(from.vmid(), giver);
         if (claimed.stream().noneMatch(storages::mayExist)) {
+          storages.reservations().release(record.id());
           running.finish();
         }
         throw refused;
       }
       store.writeWithRetry(to.vmid(), with(taker, to.key(), value, given));
+      storages.reservations().release(record.id());
       running.finish();
     }
     progress.line(
@@ -222,6 +226,7 @@ public abstract class VolumeHandover<C extends GuestConfig> {
         return Outcome.RETRY; // it was finished or replaced meanwhile
       }
       end(note, operation.allocated().stream().map(VolumeId::parse).findFirst(), progress::line);
+      storages.reservations().release(operation.id());
       journal.remove(
           operation.kind(), operation.subject()); // before the target guest gets other volumes
       return Outcome.DONE;

@@ -1,5 +1,7 @@
 package org.quorate.guest.restore;
 
+import java.util.TreeMap;
+import java.util.Map;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -221,8 +223,9 @@ public abstract class GuestRestores<C extends GuestConfig> {
         } finally { // also in a cancelled task, or a template would stay locked
           Uninterruptible.run(() -> {
             C config = guests.store().require(vmid);
-            deleteSnapshots(vmid, config, record, progress);
+            Map<String, String> left = deleteSnapshots(vmid, config, record);
             finish(vmid, config, progress);
+            deleteLater(vmid, left, progress);
           });
         }
       }
@@ -276,13 +279,28 @@ public abstract class GuestRestores<C extends GuestConfig> {
         record,
         (vmid, config) -> {
           RestoredRules.recover(record, guests.store().rules(vmid), config, progress);
-          deleteSnapshots(vmid, config, record, progress);
+          Map<String, String> left = deleteSnapshots(vmid, config, record);
+          if (!left.isEmpty()) {
+            throw new IOException(String.join("; ", left.values()));
+          }
         });
   }
 
-  private void deleteSnapshots(VmId vmid, C config, Operation record, Progress progress)
+  /** Leaves the snapshots that {@link #deleteSnapshots} has returned to the recovery. */
+  private void deleteLater(VmId vmid, Map<String, String> left, Progress progress)
+      throws IOException {
+    if (!left.isEmpty()) {
+      Operation record = kind.of(vmid + "." + UUID.randomUUID()).with("vmid", vmid);
+      guests.context().journal().write(record.withAllocated(left.keySet()));
+      left.values().forEach(error -> progress.warn(error + ". It is retried in the background"));
+    }
+  }
+
+  /** Returns the record's entries that could not be deleted, with the errors. */
+  private Map<String, String> deleteSnapshots(VmId vmid, C config, Operation record)
       throws InterruptedException {
     Set<VolumeId> remaining = guests.owned(vmid, config);
+    Map<String, String> left = new TreeMap<>();
     for (String entry : record.allocated()) {
       String name = entry.substring(0, entry.indexOf(' '));
       VolumeId volume = VolumeId.parse(entry.substring(name.length() + 1));
@@ -291,10 +309,12 @@ public abstract class GuestRestores<C extends GuestConfig> {
           deleteSnapshot(vmid, volume, name);
         }
       } catch (IOException | InvalidInput | Refused failed) {
-        progress.warn(
-            "cannot delete the former snapshot '%s' of '%s': %s. Remove it with the storage's own tools"
+        left.put(
+            entry,
+            "cannot delete the former snapshot '%s' of '%s': %s"
                 .formatted(name, volume, ErrorText.describe(failed)));
       }
     }
+    return left;
   }
 }

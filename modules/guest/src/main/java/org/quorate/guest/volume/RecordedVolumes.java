@@ -1,5 +1,6 @@
 package org.quorate.guest.volume;
 
+import org.quorate.model.GuestType;
 import org.quorate.model.ObjectKind;
 import org.quorate.storage.node.WrittenVolume;
 import java.util.stream.Stream;
@@ -256,6 +257,11 @@ public abstract class RecordedVolumes<C extends GuestConfig>
     }
   }
 
+  /** The new volumes, for an operation that goes on writing them after they are named. */
+  public List<WrittenVolume> written() {
+    return List.copyOf(written);
+  }
+
   /** Replaces the claimed name with the volume that was created, if any. */
   private void settle(Optional<VolumeId> created) throws IOException {
     boolean recorded = created.equals(claimed);
@@ -365,6 +371,9 @@ public abstract class RecordedVolumes<C extends GuestConfig>
       }
       mayBeNamed = false;
       throw failed;
+    }
+    if (store.type() == GuestType.VM && !disks.isEmpty()) {
+      new CurrentDisks(settings, storages).add(vmid, disks);
     }
   }
 

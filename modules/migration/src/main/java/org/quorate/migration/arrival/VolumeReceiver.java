@@ -210,7 +210,11 @@ public abstract class VolumeReceiver<C extends EditableConfig<C>> {
     for (Copy copy : incoming.copies()) {
       Optional<WrittenVolume> known = incoming.written(copy);
       if (known.isPresent()) {
-        known.get().require(node.storages(), copy.temporary());
+        // The lookup would add to the downtime, and a device that QEMU has open cannot be removed.
+        if (!incoming.live()
+            || node.storages().definition(copy.temporary().storage()).isDirectory()) {
+          known.get().require(node.storages(), copy.temporary());
+        }
         written.add(known.get());
       } else if (!copy.isGenerated()) {
         written.add(WrittenVolume.of(node.storages(), copy.temporary()));

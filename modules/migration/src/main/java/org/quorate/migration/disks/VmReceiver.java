@@ -1,5 +1,6 @@
 package org.quorate.migration.disks;
 
+import org.quorate.guest.volume.CurrentDisks;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -56,19 +57,22 @@ public final class VmReceiver extends VolumeReceiver<VmConfig> {
   private final MigrationRecords live;
   private final DiskCopy diskCopy;
   private final ReceivedDisks received;
+  private final CurrentDisks current;
 
   public VmReceiver(
       Node<VmConfig> node,
       QemuProcesses processes,
       MigrationRecords live,
       DiskCopy diskCopy,
-      ReceivedDisks received) {
+      ReceivedDisks received,
+      CurrentDisks current) {
     super(node);
     this.storages = node.storages();
     this.processes = processes;
     this.live = live;
     this.diskCopy = diskCopy;
     this.received = received;
+    this.current = current;
   }
 
   /**
@@ -312,6 +316,7 @@ public final class VmReceiver extends VolumeReceiver<VmConfig> {
     if (processes.find(vmid).isEmpty()) {
       diskCopy.deactivate(copy.end());
     }
+    current.add(vmid, List.of(copy.end()));
     Drive drive = drive(config, copy).orElseThrow();
     return drive.volume().equals(Optional.of(copy.end()))
         ? config

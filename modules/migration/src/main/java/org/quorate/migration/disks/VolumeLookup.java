@@ -1,5 +1,6 @@
 package org.quorate.migration.disks;
 
+import org.quorate.guest.volume.CurrentDisks;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Instant;
@@ -70,8 +71,13 @@ public final class VolumeLookup {
       return Optional.of(
           Message.of("migration.copy.conflict", "a conflict copy or an incomplete replica"));
     }
-    return diskRecords.names(vmid, volume)
-        ? Optional.of(Message.of("migration.copy.orphan", "an orphaned volume from a migration"))
-        : Optional.empty();
+    if (diskRecords.names(vmid, volume)) {
+      return Optional.of(
+          Message.of("migration.copy.orphan", "an orphaned volume from a migration"));
+    }
+    return new CurrentDisks(settings, nodeStorages).contains(vmid, volume)
+        ? Optional.empty()
+        : Optional.of(
+            Message.of("migration.copy.unknown", "a volume that the VM is not known to have used"));
   }
 }

@@ -347,6 +347,7 @@ public final class MigrationSource {
       guestStop.stop(vmid, progress);
       if (runs && handover.isPresent()) {
         disks.keepReplica();
+        disks.forgetCurrent();
         handover.get().awaitUnlock();
         disks.awaitAdoption(); // until then the configuration names the former volumes
         bitmaps.send();

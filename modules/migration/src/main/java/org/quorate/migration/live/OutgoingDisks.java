@@ -1,5 +1,6 @@
 package org.quorate.migration.live;
 
+import org.quorate.guest.volume.CurrentDisks;
 import org.quorate.migration.departure.Departures;
 import org.quorate.model.Refused;
 import org.quorate.linux.process.Deadline;
@@ -226,6 +227,11 @@ public final class OutgoingDisks {
     } else if (replicated || !leaving.isEmpty() || !mirrored.isEmpty()) {
       throw new IOException("the disks of VM " + vmid + " have not been copied completely");
     }
+  }
+
+  /** The guest runs on the target, so what is left here is outdated. */
+  void forgetCurrent() throws IOException {
+    new CurrentDisks(settings, nodeStorages).forget(vmid);
   }
 
   /** The guest runs on the target: its replicated disks here become its replica. */

@@ -1,5 +1,6 @@
 package org.quorate.migration.offline;
 
+import org.quorate.guest.volume.CurrentDisks;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -10,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -24,7 +24,6 @@ import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.config.DriveKeys;
-import org.quorate.model.config.Flag;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.StorageConfig;
 import org.quorate.storage.StorageDefinition;
@@ -39,10 +38,10 @@ import org.quorate.vm.volume.ConfiguredDisks;
  * Lets a stopped guest whose node lacks some of its local disks go to the node that has them, as
  * after its configuration was moved without them. Local disks that are here are copied as usual.
  *
- * <p>A volume of the same name may hold old data. One that is known to be a copy is refused; any
- * other is described in the task, for an administrator to judge.
+ * <p>A volume of the same name may hold old data. It is taken only if the target has recorded it
+ * among the guest's {@link CurrentDisks}, and this node has not.
  */
-record MigrationToDisks(SourceNode<VmConfig> node) {
+record MigrationToDisks(SourceNode<VmConfig> node, CurrentDisks current) {
   /** A user is waiting, so a local storage that takes longer counts as having the disk. */
   private static final Duration LIMIT = Duration.ofSeconds(10);
 
@@ -99,7 +98,7 @@ record MigrationToDisks(SourceNode<VmConfig> node) {
       node.conditions().requireReachableDisks(vmid, rest, target);
     }
     taken.forEach(progress::line);
-    warnOfMounts(disks, progress);
+
     if (copies) {
       return away.stream().map(Drive::key).collect(Collectors.toSet());
     }
@@ -187,6 +186,13 @@ record MigrationToDisks(SourceNode<VmConfig> node) {
               target,
               found.copy().get()));
     }
+    if (current.contains(vmid, volume)) {
+      throw refusal.apply(
+          Message.of(
+              "migration.disk-was-here",
+              "but the VM has had it here, so the volume of that name on node '{target}' may hold old data",
+              target));
+    }
     Optional<DiskSize> size = disk.properties().get("size").map(DiskSize::parse);
     // The size of firmware state is nominal.
     boolean nominal = DriveKeys.FIRMWARE.matcher(disk.key()).matches();
@@ -220,27 +226,6 @@ record MigrationToDisks(SourceNode<VmConfig> node) {
                 .changed()
                 .map(time -> time.truncatedTo(ChronoUnit.SECONDS).toString())
                 .orElse("not recorded by its storage"));
-  }
-
-  /** An empty mount point is indistinguishable from a storage without the disk. */
-  private void warnOfMounts(List<Drive> disks, Progress progress) throws IOException {
-    Set<String> unsure = new TreeSet<>();
-    for (Drive disk : disks) {
-      StorageDefinition storage = storage(disk.volume().orElseThrow());
-      if (storage.isDirectory()
-          && storage.refusal(node.name()).isEmpty()
-          && storage.option("is_mountpoint").filter(value -> !Flag.isOff(value)).isEmpty()) {
-        unsure.add(storage.id().toString());
-      }
-    }
-    for (String storage : unsure) {
-      // A plain line, not a warning: clients treat a task with warnings as failed.
-      progress.line(
-          ("WARN: storage '%s' does not set 'is_mountpoint', so it may just be unmounted on"
-                  + " node '%s' and still hold the VM's current data. Check the time of the volume's"
-                  + " last change before you start the VM")
-              .formatted(storage, node.name()));
-    }
   }
 
   private StorageDefinition storage(VolumeId volume) throws IOException {

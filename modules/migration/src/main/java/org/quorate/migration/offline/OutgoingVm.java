@@ -1,5 +1,6 @@
 package org.quorate.migration.offline;
 
+import org.quorate.guest.volume.CurrentDisks;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -64,7 +65,8 @@ final class OutgoingVm extends OutgoingGuest<VmConfig> {
     Set<String> notCopied =
         replicated
             ? ReplicatedDisks.of(node.storages(), vmid, config, there).keys(config)
-            : new MigrationToDisks(node).prepare(vmid, config, there, options, forHa, progress);
+            : new MigrationToDisks(node, new CurrentDisks(parts.settings(), node.storages()))
+                .prepare(vmid, config, there, options, forHa, progress);
     if (replicated || notCopied.isEmpty()) {
       node.conditions().requireDisks(vmid, config, there, options);
     }

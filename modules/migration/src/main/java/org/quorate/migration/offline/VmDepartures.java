@@ -1,5 +1,6 @@
 package org.quorate.migration.offline;
 
+import org.quorate.guest.volume.CurrentDisks;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.Set;
@@ -24,16 +25,19 @@ public final class VmDepartures extends Departures<VmConfig> {
   private final QemuProcesses processes;
   private final RuntimeCleanup cleanup;
   private final MigrationRecords live;
+  private final CurrentDisks current;
 
   public VmDepartures(
       SourceNode<VmConfig> node,
       QemuProcesses processes,
       RuntimeCleanup cleanup,
-      MigrationRecords live) {
+      MigrationRecords live,
+      CurrentDisks current) {
     super(node);
     this.processes = processes;
     this.cleanup = cleanup;
     this.live = live;
+    this.current = current;
   }
 
   @Override
@@ -44,6 +48,9 @@ public final class VmDepartures extends Departures<VmConfig> {
 
   @Override
   protected void release(VmId vmid) throws IOException, InterruptedException {
+    if (node.store().read(vmid).isEmpty()) {
+      current.forget(vmid);
+    }
     if (processes.find(vmid).isEmpty()) {
       cleanup.afterExit(vmid);
     }

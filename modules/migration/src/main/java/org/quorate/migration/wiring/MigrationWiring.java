@@ -1,5 +1,6 @@
 package org.quorate.migration.wiring;
 
+import org.quorate.guest.volume.CurrentDisks;
 import java.io.IOException;
 import java.util.List;
 import org.quorate.container.driver.ContainerWiring;
@@ -193,7 +194,12 @@ public final class MigrationWiring implements VmRecovery.Part {
             replicating.replicaHandOverFactory,
             migrationPreconditions);
     VmDepartures departures =
-        new VmDepartures(source, runtime.processes, runtime.cleanup, runtime.migrationRecords);
+        new VmDepartures(
+            source,
+            runtime.processes,
+            runtime.cleanup,
+            runtime.migrationRecords,
+            new CurrentDisks(runtime.settings, runtime.storages));
     offlineMigration =
         new OfflineMigration(runtime.settings, departures, runtime.processes, volumes.diskCopy);
 

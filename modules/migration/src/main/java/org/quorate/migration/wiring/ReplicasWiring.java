@@ -1,5 +1,8 @@
 package org.quorate.migration.wiring;
 
+import org.quorate.migration.replication.files.ReplicaRecords;
+import org.quorate.migration.replication.files.ArrivingReplicas;
+import org.quorate.guest.volume.CurrentDisks;
 import org.quorate.container.driver.RunWiring;
 import org.quorate.container.files.ContainerPaths;
 import org.quorate.container.volume.ContainerMounts;
@@ -64,7 +67,12 @@ public final class ReplicasWiring {
             runtime.processes,
             runtime.migrationRecords,
             volumes.diskCopy,
-            new ReceivedDisks(runtime.settings, runtime.storages));
+            new ReceivedDisks(runtime.settings, runtime.storages),
+            new CurrentDisks(runtime.settings, runtime.storages));
+    runtime
+        .storages
+        .reservations()
+        .include(new ArrivingReplicas(new ReplicaRecords(runtime.settings.replicas())));
     containerReceiver =
         new ContainerReceiver(
             new MigrationContext(

@@ -163,7 +163,7 @@ class ContainerReplicationTest extends ContainerNodes {
             Files.createFile(records);
           }
         };
-    migrate(NODE1, NODE2);
+    assertThatThrownBy(() -> migrate(NODE1, NODE2)).hasMessageContaining("has not confirmed");
     Files.delete(records);
     Files.move(away, records);
 

@@ -1,5 +1,11 @@
 package org.quorate.migration.offline;
 
+import org.quorate.storage.node.VolumeRemoval;
+import org.quorate.blocks.changes.SyncPoint;
+import org.quorate.migration.replication.files.ReplicaRecords;
+import org.quorate.migration.replication.nodes.ReplicaInventory;
+import org.quorate.migration.replication.nodes.ReplicaDisk;
+import org.quorate.migration.replication.Replica;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -137,8 +143,7 @@ class MigrationToDisksTest extends TwoNodes {
         FileTime.from(Instant.parse("2020-01-02T03:04:05Z")));
     destination.offlineMigration().migrate(LOST, NODE1, TERMS, false, progress);
     assertThat(log)
-        .anyMatch(line -> line.matches("virtio0: 'own:306/.*last change 2020-01-02T03:04:05Z.*"))
-        .anyMatch(line -> line.startsWith("WARN: storage 'own' does not set 'is_mountpoint'"));
+        .anyMatch(line -> line.matches("virtio0: 'own:306/.*last change 2020-01-02T03:04:05Z.*"));
   }
 
   @Test
@@ -171,6 +176,44 @@ class MigrationToDisksTest extends TwoNodes {
     new MigrationDiskRecords(node1().openJournal())
         .write(Side.LEAVING, LOST, new Move(NODE2, MigrationId.of(1), List.of(left)));
     assertRefused("is an orphaned volume from a migration");
+  }
+
+  @Test
+  void aVolumeThatTheGuestNeverHadIsRefused() throws Exception {
+    Path disk = dir.resolve("own-node1/images").resolve(disk().name());
+    Files.copy(
+        disk,
+        Files.createDirectories(dir.resolve("own-node3/images/306")).resolve(disk.getFileName()));
+    way.set(new Direct(guests(NODE3)));
+
+    assertThatThrownBy(
+            () -> destination.offlineMigration().migrate(LOST, NODE3, TERMS, false, progress))
+        .hasMessageContaining("may hold old data");
+    assertThat(file(NODE2)).exists();
+  }
+
+  @Test
+  void aVolumeThatIsOlderThanALostOneIsRefused() throws Exception {
+    Path here = dir.resolve("own-node2/images").resolve(disk().name());
+    Files.createDirectories(here.getParent());
+    Files.copy(dir.resolve("own-node1/images").resolve(disk().name()), here);
+    destination.driver().start(LOST, StartOptions.DEFAULT, progress);
+    destination.driver().stop(LOST, false, progress);
+    Files.delete(here);
+
+    assertRefused("may hold old data");
+  }
+
+  @Test
+  void aReplicaCannotBeFreedWhileASyncWritesIt() throws Exception {
+    ReplicaDisk sent = ReplicaDisk.parse(disk() + " QCOW2 2097152 NOTHING");
+    Replica writing =
+        Replica.NONE.step(Replica.Input.OPEN, Optional.of(new SyncPoint("0123456789abcdef", 1)));
+    new ReplicaRecords(node1().replicas())
+        .write(LOST, new ReplicaInventory(0, writing, List.of(), List.of(sent)));
+    VolumeRemoval removal = new VolumeRemoval(source.runtime.storages, _ -> Optional.empty());
+
+    assertThatThrownBy(() -> removal.check(disk(), true)).hasMessageContaining("in use by a sync");
   }
 
   @Test

@@ -1,5 +1,6 @@
 package org.quorate.offsite.migration;
 
+import org.quorate.storage.node.WrittenVolume;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
@@ -72,6 +73,9 @@ final class IncomingMigration<C extends EditableConfig<C>> {
 
   /** From the preparation until the guest is accepted or discarded. */
   private @Nullable IncomingSession<C> session;
+
+  /** The volumes as they were allocated; like the session, they are not needed after a restart. */
+  private List<WrittenVolume> written = List.of();
 
   IncomingMigration(
       MigratingGuests<C> guests, RemoteServices services, GuestReceiver receiver, Arrival arrival) {
@@ -230,6 +234,7 @@ final class IncomingMigration<C extends EditableConfig<C>> {
       allocated.name(config);
       guests.store().identities().arrived(vmid, offer.guest().sender().guest());
       named = true;
+      written = allocated.written();
       return config;
     } finally {
       if (named) {
@@ -263,6 +268,9 @@ final class IncomingMigration<C extends EditableConfig<C>> {
                 arrival.label()));
       }
       open.requireComplete();
+      for (WrittenVolume volume : written) {
+        volume.require(guests.volumes.storages(), volume.id());
+      }
       advance(RemoteMigrationRecords.ACCEPTING);
       var claim = services.claims().accept(identity, from, generation);
     }

@@ -123,6 +123,13 @@ public final class RemoteDepartures<C extends EditableConfig<C>> {
       if (ending.stage == Stage.UNDECIDED) {
         return new Result(Stage.UNDECIDED, Optional.of(rest));
       }
+      if (ending.departure.isIn(RemoteMigrationRecords.MOVED)
+          && ending.departure.answer().isEmpty()) {
+        return new Result(
+            ending.stage,
+            Optional.of(
+                "the other cluster owns the guest, but has not confirmed its arrival: " + rest));
+      }
       progress.warn(rest);
     }
     return new Result(ending.stage, ending.problem);

@@ -1,5 +1,7 @@
 package org.quorate.offsite.source;
 
+import org.quorate.storage.node.VolumeReservations;
+import org.quorate.operations.tasks.CurrentTask;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -39,6 +41,9 @@ final class ContainerViews implements DiskViews {
   /** The volumes that were activated only for this sync. */
   private final List<VolumeId> activated = new ArrayList<>();
 
+  /** On the staging volumes, which no configuration names; set by {@link #take}. */
+  private VolumeReservations.Hold held = () -> {};
+
   /** Set by {@link #take} for a container that runs. */
   private SyncViews.@Nullable Open taken;
 
@@ -65,6 +70,11 @@ final class ContainerViews implements DiskViews {
 
   @Override
   public void take() throws IOException, InterruptedException {
+    List<VolumeId> staging = new ArrayList<>();
+    for (SentGuest.Disk disk : disks) {
+      node.storages().remoteStaging(vmid, disk.volume().id()).ifPresent(staging::add);
+    }
+    held = node.storages().reservations().hold(CurrentTask.upid(), staging);
     for (SentGuest.Disk disk : disks) {
       if (!disk.isTree()) {
         activate(mounted ? stagingDevice(disk.volume()) : Optional.of(disk.volume().id()));
@@ -148,7 +158,8 @@ final class ContainerViews implements DiskViews {
 
   @Override
   public void close() throws IOException {
-    try (SyncViews.Open views = taken) {
+    try (VolumeReservations.Hold staging = held;
+        SyncViews.Open views = taken) {
       if (daemon != null) {
         daemon.close();
       }

@@ -1,5 +1,7 @@
 package org.quorate.offsite.store;
 
+import org.quorate.storage.node.VolumeReservations;
+import org.quorate.operations.tasks.CurrentTask;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -284,6 +286,15 @@ record Activation(KeptReplica replica, ReplicaHistory history) {
     if (activation == null || activation.done()) {
       return;
     }
+    // No configuration has the final names until the end.
+    List<VolumeId> names = activation.renames().values().stream().map(VolumeId::parse).toList();
+    try (VolumeReservations.Hold held = storages().reservations().hold(CurrentTask.upid(), names)) {
+      finish(activation, progress);
+    }
+  }
+
+  private void finish(ReplicaManifest.Activation activation, Progress progress)
+      throws IOException, InterruptedException {
     GuestDefinition guest = history.definition(replica.point(history, activation.point()));
     ReplicaConfig config = ReplicaConfig.parse(guest.type(), activation.config());
     for (Map.Entry<String, String> name : activation.renames().entrySet()) {

@@ -257,6 +257,7 @@ public final class StorageEditor {
 
   /** Removes the definition and the credentials. The volumes stay. */
   public void remove(StorageId id) throws IOException {
+    storages.reservations().requireIdle(id);
     file.edit(
         Optional.empty(),
         config -> {

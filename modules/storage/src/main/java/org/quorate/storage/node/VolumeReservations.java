@@ -132,6 +132,9 @@ public final class VolumeReservations {
    * @throws Refused if one of them is being removed
    */
   public Hold hold(Optional<Upid> task, Collection<VolumeId> volumes) throws IOException {
+    if (volumes.isEmpty()) {
+      return () -> {};
+    }
     Hold hold = open(entry("write/" + UUID.randomUUID(), task, false, volumes));
     boolean free = false;
     try {
@@ -253,13 +256,23 @@ public final class VolumeReservations {
    * @throws Refused with the operation and its node
    */
   public void requireIdle(VolumeId volume) throws IOException {
-    refuse(volume, writer(volume).filter(User::certain));
+    requireComplete(volume);
     refuse(volume, user(volume, Entry::removal).filter(User::isActive));
+  }
+
+  /** Refuses to read a volume that is being written. */
+  public void requireComplete(VolumeId volume) throws IOException {
+    refuse(volume, writer(volume).filter(User::certain));
   }
 
   /** For a removal that an offline node must not block. */
   public void requireNoActiveWriter(VolumeId volume) throws IOException {
     refuse(volume, writer(volume).filter(User::isActive));
+  }
+
+  /** Whether a new volume may get this name without being mistaken for an operation's. */
+  public boolean isFree(VolumeId volume) throws IOException {
+    return writer(volume).filter(User::certain).isEmpty() && !isBeingRemoved(volume);
   }
 
   /** Refuses a storage to which an operation of an online node writes. */

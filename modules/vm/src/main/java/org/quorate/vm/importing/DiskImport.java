@@ -1,5 +1,7 @@
 package org.quorate.vm.importing;
 
+import org.quorate.storage.node.VolumeReservations;
+import org.quorate.operations.tasks.CurrentTask;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -134,13 +136,22 @@ public final class DiskImport {
                         "disk-import.not-on-node",
                         "volume '{volume}' does not exist on this node",
                         from)));
+    storages.reservations().requireComplete(from);
     String name = to.name().replaceFirst(".*/", "");
     DiskFormat format =
         name.matches(".*\\.(raw|qcow2)")
             ? DiskFormat.parse(name.replaceFirst(".*\\.", ""))
             : storages.format(to.storage(), source.format());
-    Volume made =
-        storages.create(to.storage(), owner, VolumeName.of(owner, name), format, source.size());
+    String own = VolumeName.of(owner, name);
+    List<VolumeId> written = List.of(storages.idOf(to.storage(), owner, own, format));
+    try (VolumeReservations.Hold held = storages.reservations().hold(CurrentTask.upid(), written)) {
+      return fill(
+          from, storages.create(to.storage(), owner, own, format, source.size()), owner, progress);
+    }
+  }
+
+  private Volume fill(VolumeId from, Volume made, VmId owner, Progress progress)
+      throws IOException, InterruptedException {
     boolean done = false;
     try {
       List<String> image = storages.open(from).arguments();

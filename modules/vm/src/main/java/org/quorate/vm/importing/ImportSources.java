@@ -220,6 +220,7 @@ public final class ImportSources {
     VolumeId id = VolumeId.parse(drive.importFrom().orElseThrow());
     storages.requireImages(id.storage());
     storages.requireNoBaseOfStorage(id);
+    storages.reservations().requireComplete(id);
     return storages
         .find(id)
         .orElseThrow(() ->

@@ -1,5 +1,6 @@
 package org.quorate.vm.lifecycle;
 
+import org.quorate.guest.volume.CurrentDisks;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -287,6 +288,12 @@ public final class GuestStart {
     }
     QemuProcess process =
         started(vmid, prepared.run(), prepared.launch(), hardware, options, beforeQemu, progress);
+    List<VolumeId> disks =
+        Drive.in(current.values()).stream()
+            .flatMap(drive -> drive.volume().stream())
+            .filter(volume -> volume.owner().isPresent())
+            .toList();
+    new CurrentDisks(settings, storages).add(vmid, disks);
     taps.filter().logNotice(vmid, current, progress);
     if (asleep.isPresent()) {
       woken(vmid, asleep.get(), state.orElseThrow(), progress);

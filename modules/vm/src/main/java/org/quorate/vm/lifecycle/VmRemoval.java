@@ -1,5 +1,6 @@
 package org.quorate.vm.lifecycle;
 
+import org.quorate.guest.volume.CurrentDisks;
 import java.io.IOException;
 import org.quorate.guest.Ownership;
 import org.quorate.guest.removal.GuestRemoval;
@@ -40,6 +41,7 @@ public final class VmRemoval extends GuestRemoval<VmConfig> {
   @Override
   protected void removeHostFiles(VmId vmid, Progress progress)
       throws IOException, InterruptedException {
+    new CurrentDisks(vms.context().settings(), vms.storages()).forget(vmid);
     cleanup.afterExit(vmid);
   }
 }

@@ -1,5 +1,7 @@
 package org.quorate.vm.reconfigure;
 
+import org.quorate.storage.node.VolumeReservations;
+import org.quorate.operations.tasks.CurrentTask;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -134,8 +136,15 @@ public final class GuestChange {
     VmConfig changed = reverted(config, wanted.revert());
     List<VolumeId> ordinary = new ArrayList<>();
     boolean written = false;
-    try {
-      if (config.isTemplate() && isOrdinary(wanted, values)) {
+    boolean converts = config.isTemplate() && isOrdinary(wanted, values);
+    List<VolumeId> renamed =
+        ConfiguredDisks.owned(vmid, config).stream()
+            .filter(disk -> converts && disk.isBase())
+            .map(VolumeId::asDisk)
+            .toList();
+    try (VolumeReservations.Hold names =
+        storages.reservations().hold(CurrentTask.upid(), renamed)) {
+      if (converts) {
         before = nodeDisks.fromTemplate(vmid, config, ordinary);
         changed = reverted(before, wanted.revert());
       }

@@ -1,5 +1,11 @@
 package org.quorate.vm.recovery;
 
+import org.quorate.storage.config.StorageEditor;
+import org.quorate.storage.config.StorageFile;
+import org.quorate.tree.Tree;
+import org.quorate.guest.disk.DriveSlot;
+import org.quorate.vm.config.VmConfig;
+import org.quorate.vm.files.VmConfigStore;
 import org.quorate.storage.node.VolumeReservations;
 import org.quorate.operations.journal.Operation;
 import org.quorate.operations.journal.Journal;
@@ -55,13 +61,17 @@ class WrittenVolumesTest {
   @BeforeEach
   void aGuestAndASharedStorageWithTwoNames() throws Exception {
     node = new StoppedGuests(dir);
+    define();
+    node.create(VM, Map.of("scsi0", "store:0.0078125"));
+    Files.writeString(original(), "data".repeat(1 << 21));
+  }
+
+  private void define() throws IOException {
     Path cfg = dir.resolve("pve/storage.cfg");
     String shared = "dir: %s\n\tpath " + dir.resolve("nas") + "\n\tcontent images\n\tshared 1\n\n";
     Files.createDirectories(dir.resolve("nas"));
     Files.writeString(
         cfg, Files.readString(cfg) + shared.formatted("nas") + shared.formatted("twin"));
-    node.create(VM, Map.of("scsi0", "store:0.0078125"));
-    Files.writeString(original(), "data".repeat(1 << 21));
   }
 
   private Path original() {
@@ -110,7 +120,7 @@ class WrittenVolumesTest {
   }
 
   @Test
-  void theCopyOfAMoveCanNeitherBeFreedNorAttached() throws Exception {
+  void theCopyOfAMoveCannotBeFreedAttachedOrCopied() throws Exception {
     node.create(OTHER, Map.of());
     ConfigChange attach = ConfigChange.set(Map.of("scsi1", COPY.toString()));
     ConfigChange list = ConfigChange.set(Map.of("unused0", COPY.toString()));
@@ -123,9 +133,13 @@ class WrittenVolumesTest {
             () -> free("node2", COPY, true),
             () -> free("node2", VolumeId.parse("twin:" + COPY.name()), false),
             () -> node.guests.changes().set(OTHER, attach, Progress.SILENT),
-            () -> node.guests.changes().set(OTHER, list, Progress.SILENT)));
+            () -> node.guests.changes().set(OTHER, list, Progress.SILENT),
+            () ->
+                node.guests
+                    .imports()
+                    .copy(COPY, VolumeId.parse("store:vm-101-x"), Progress.SILENT)));
 
-    assertAllRefused(5);
+    assertAllRefused(6);
     assertThat(Files.readString(copy()).substring(0, 8)).isEqualTo("datadata");
     assertThat(original()).doesNotExist();
   }
@@ -167,6 +181,76 @@ class WrittenVolumesTest {
         .hasMessageContaining("'nas:101/vm-101-disk-0.raw' was removed or replaced");
 
     assertThat(node.file(OTHER)).doesNotExist();
+  }
+
+  /** The same node, which runs a command before it writes the first configuration with a text. */
+  private StoppedGuests beforeWriting(String text, ThrowingCallable command) throws IOException {
+    return new StoppedGuests(
+        dir,
+        (nodes, self) ->
+            new VmConfigStore(nodes, self) {
+              @Override
+              public void write(VmId vmid, VmConfig config) throws IOException {
+                at(text, command).line(config.text());
+                super.write(vmid, config);
+              }
+            });
+  }
+
+  @Test
+  void aDiskCannotBeFreedWhileItIsReassigned() throws Exception {
+    node.create(OTHER, Map.of());
+    VolumeId given = VolumeId.parse("store:101/vm-101-disk-0.raw");
+
+    beforeWriting(given.name(), () -> free("node1", given, true))
+        .guests
+        .disks()
+        .give(
+            new DriveSlot(VM, "scsi0", Optional.empty()),
+            new DriveSlot(OTHER, "scsi0", Optional.empty()),
+            Progress.SILENT);
+
+    assertAllRefused(1);
+  }
+
+  @Test
+  void aDiskCannotBeFreedWhileItsGuestBecomesATemplate() throws Exception {
+    VolumeId base = VolumeId.parse("store:100/base-100-disk-0.raw");
+
+    beforeWriting(base.name(), () -> free("node1", base, true))
+        .guests
+        .clones()
+        .template(VM, Progress.SILENT);
+
+    assertAllRefused(1);
+  }
+
+  @Test
+  void aVolumeThatIsFreedAtThatMomentIsNotAttached() throws Exception {
+    Files.createDirectories(copy().getParent());
+    Files.write(copy(), new byte[512]);
+    ConfigChange attach = ConfigChange.set(Map.of("scsi1", COPY.toString()));
+    StoppedGuests racing = beforeWriting(COPY.toString(), () -> Files.delete(copy()));
+    define();
+
+    assertThatThrownBy(() -> racing.guests.changes().set(VM, attach, Progress.SILENT))
+        .hasMessageContaining(COPY.toString());
+
+    assertThat(answers).containsOnlyNulls();
+    assertThat(node.guests.config(VM).get("scsi1")).isEmpty();
+  }
+
+  @Test
+  void aStorageIsNotRemovedWhileACopyIsWrittenToIt() throws Exception {
+    Tree tree = new Tree(dir.resolve("pve"), Tree.LIMIT);
+    StorageFile file = new StorageFile(tree, (_, edit) -> edit.call(), _ -> {});
+    StorageEditor editor = new StorageEditor(node.runtime().storages, file, (_, sent, _) -> sent);
+
+    try (tree) {
+      move(0, at("copying", () -> editor.remove(NAS)));
+    }
+
+    assertAllRefused(1);
   }
 
   /** Leaves what a daemon leaves that dies during a copy. */
