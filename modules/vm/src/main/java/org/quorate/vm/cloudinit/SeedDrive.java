@@ -1,6 +1,7 @@
 package org.quorate.vm.cloudinit;
 
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -12,6 +13,7 @@ import org.quorate.linux.process.Program;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.io.FileTree;
 import org.quorate.storage.image.Image;
+import org.quorate.vm.config.Drive;
 
 /** Writes a {@link Seed} to a volume, as a CD. */
 public final class SeedDrive {
@@ -54,6 +56,10 @@ public final class SeedDrive {
               "-output",
               image.toString(),
               tree.toString()));
+      // The rest of the volume may hold an earlier seed, even that of a former guest.
+      try (RandomAccessFile padded = new RandomAccessFile(image.toFile(), "rw")) {
+        padded.setLength(Math.max(padded.length(), Drive.SEED_SIZE.bytes()));
+      }
       try (DurableWrites writes = DurableWrites.toExisting(volume.address())) {
         String target = volume.fileName();
         writes.run(

@@ -56,6 +56,16 @@ class CloudInitTest {
   }
 
   @Test
+  void theDriveKeepsNothingOfItsEarlierContent() throws Exception {
+    StoppedGuests node = new StoppedGuests(dir);
+    node.create(VM, Map.of("ide2", "store:cloudinit,format=raw"));
+    Path drive = dir.resolve("store/images/100/vm-100-cloudinit.raw");
+    Files.writeString(drive, "secret: ".repeat((int) Files.size(drive) / 8));
+    node.guests.cloudInit().update(VM);
+    assertThat(Files.readString(drive, StandardCharsets.ISO_8859_1).indexOf("secret")).isNegative();
+  }
+
+  @Test
   void aFailedUpdateOfARunningGuestIsCompletedByTheRecovery() throws Exception {
     VmId vm = new VmId(900_187);
     StoppedGuests node = new StoppedGuests(dir);
