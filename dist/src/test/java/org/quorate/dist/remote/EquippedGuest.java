@@ -11,6 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.quorate.guest.belongings.Belonging;
 import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
@@ -245,7 +247,13 @@ final class EquippedGuest {
       }
     }
     site.run("qm set " + NEIGHBOUR + " --delete scsi" + vmid % 30);
-    site.run("qm disk rescan --vmid " + vmid); // a shared disk outlives its guest
+    // A shared disk outlives its guest, and is not the next one's.
+    Matcher skipped =
+        Pattern.compile("skipped '([^']+)': it was not allocated")
+            .matcher(site.run("qm disk rescan --vmid " + vmid));
+    while (skipped.find()) {
+      site.run("pvesm free " + skipped.group(1));
+    }
     removeUnused();
     run(
         "set",

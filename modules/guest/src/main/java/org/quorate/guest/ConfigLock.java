@@ -12,6 +12,10 @@ import org.quorate.tree.remote.RemoteReplicas;
 /** The {@code lock} option of a configuration, which outlives the operation that set it. */
 public final class ConfigLock {
   public static final String BACKUP = "backup";
+
+  /** A guest whose destruction has begun. The journal completes it, unless the lock is removed. */
+  public static final String DESTROYED = "destroyed";
+
   public static final String MIGRATE = "migrate";
 
   /** The source that a migration to another cluster has kept. Only an administrator removes it. */

@@ -65,6 +65,15 @@ public class ConfigStore<C extends GuestConfig> {
   /** Set once, by {@link #deferWritesOf}. */
   private volatile Optional<HeldGuests> holds = Optional.empty();
 
+  /** Set once, by {@link #beforeCreation}. */
+  private volatile Vacating vacating = _ -> {};
+
+  /** Removes what a former guest has left under a free ID. */
+  @FunctionalInterface
+  public interface Vacating {
+    void vacate(VmId vmid) throws IOException;
+  }
+
   /**
    * @param nodes normally {@code /etc/pve/nodes}
    * @param node this node
@@ -210,6 +219,7 @@ public class ConfigStore<C extends GuestConfig> {
     if (everywhere().containsKey(vmid)) {
       throw new FileAlreadyExistsException(vmid.toString());
     }
+    vacating.vacate(vmid);
     Path file = file(node, vmid);
     try {
       Path directory = file.getParent();
@@ -225,6 +235,11 @@ public class ConfigStore<C extends GuestConfig> {
     } catch (FileSystemException refused) {
       throw explained(vmid, refused);
     }
+  }
+
+  /** Sets the first step of every creation, whatever its route. */
+  public void beforeCreation(Vacating step) {
+    vacating = step;
   }
 
   /** Makes {@link #write} wait for a held guest: HA resumes it only with an unchanged file. */

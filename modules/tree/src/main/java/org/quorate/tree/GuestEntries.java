@@ -1,15 +1,14 @@
 package org.quorate.tree;
 
 import java.io.IOException;
+import org.quorate.model.io.ErrorText;
+import org.quorate.model.io.ExplainedIOException;
 import org.quorate.model.GuestType;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
-import org.quorate.model.io.ErrorText;
 
-/**
- * Removes a destroyed guest from the cluster's files. Its disks are already gone, so a file that
- * cannot be changed is only reported.
- */
+/** Removes a destroyed guest from the cluster's files. Each step can be repeated. */
 public record GuestEntries(Tree tree, FileLock lock, GuestType type, VmId vmid, Progress log) {
   /** Removes a guest from a file's text. */
   public interface Edit {
@@ -17,7 +16,7 @@ public record GuestEntries(Tree tree, FileLock lock, GuestType type, VmId vmid, 
   }
 
   /** Edits a file that several guests share; one that does not name the guest is not locked. */
-  public void removeFrom(String file, Edit edit) throws InterruptedException {
+  public void removeFrom(String file, Edit edit) throws IOException, InterruptedException {
     try {
       String before = tree.read(file).orElse("");
       if (!edit.without(before, vmid).equals(before)) {
@@ -32,25 +31,22 @@ public record GuestEntries(Tree tree, FileLock lock, GuestType type, VmId vmid, 
     } catch (InterruptedException stopped) {
       throw stopped;
     } catch (Exception failed) {
-      log.warn(
-          "cannot remove "
-              + type.label(vmid)
-              + " from "
-              + file
-              + ": "
-              + ErrorText.describe(failed));
+      throw new ExplainedIOException(
+          Message.of(
+              "guest.entry-remains",
+              "cannot remove {guest} from {file}: {cause}",
+              type.label(vmid),
+              file,
+              ErrorText.message(failed)),
+          failed);
     }
   }
 
   /** Removes a file that belongs to the guest alone, if it exists. */
-  public void removeFile(String file) {
-    try {
-      if (tree.exists(file)) {
-        tree.remove(file);
-        log.line("removed " + file);
-      }
-    } catch (IOException failed) {
-      log.warn("cannot remove " + file + ": " + ErrorText.describe(failed));
+  public void removeFile(String file) throws IOException {
+    if (tree.exists(file)) {
+      tree.remove(file);
+      log.line("removed " + file);
     }
   }
 }

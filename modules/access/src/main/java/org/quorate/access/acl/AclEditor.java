@@ -12,6 +12,7 @@ import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
 import org.quorate.model.UserId;
+import org.quorate.model.VmId;
 
 /** Grants and revokes roles on paths. */
 public final class AclEditor {
@@ -38,11 +39,16 @@ public final class AclEditor {
   /** Grants the roles. Refuses unknown paths, roles and holders, and a grant beyond the limits. */
   public void grant(Assignment assignment, Grantor grantor) {
     String path = AccessPath.known(assignment.path());
-    users.edit(file -> {
-      UserFile granted = file.grant(entry(path, assignment, file, false));
-      AclLimits.require(grantor, path, file, granted);
-      return granted;
-    });
+    String name = path.replaceFirst("^/vms/", "");
+    List<VmId> guest = VmId.isValid(name) ? List.of(VmId.parse(name)) : List.of();
+    users.grantOn(
+        guest,
+        grantor.user(),
+        file -> {
+          UserFile granted = file.grant(entry(path, assignment, file, false));
+          AclLimits.require(grantor, path, file, granted);
+          return granted;
+        });
   }
 
   /** Revokes the roles, also when they or their holders no longer exist. */

@@ -2,12 +2,14 @@ package org.quorate.access.pool;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import org.quorate.access.store.GuestGrants;
 import org.quorate.access.store.VmidClaims;
 import org.quorate.access.users.UserEntry;
 import org.quorate.access.users.UserFile;
@@ -20,9 +22,12 @@ import org.quorate.model.io.ErrorText;
 import org.quorate.tree.FileLock;
 import org.quorate.tree.GuestEntries;
 import org.quorate.tree.Tree;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The pool membership of guests in user.cfg, as guests are created and destroyed. */
 public final class GuestPools {
+  private static final Logger LOG = LoggerFactory.getLogger(GuestPools.class);
   private static final int POOL_GUESTS = 3;
   private static final int ACL_PATH = 2;
 
@@ -52,8 +57,10 @@ public final class GuestPools {
   }
 
   /**
-   * Adds a guest to its pool. The guest already exists, so a pool that was deleted meanwhile is
-   * only reported.
+   * Adds a guest to its pool, and makes the permissions on its VMID its own. The guest already
+   * exists, so a pool that was deleted meanwhile is only reported.
+   *
+   * @throws Refused if it has to be repeated
    */
   public void add(GuestType type, PoolPlacement placement, Progress log) throws IOException {
     VmId vmid = placement.vmid();
@@ -63,13 +70,59 @@ public final class GuestPools {
     try {
       placement.pool().ifPresent(pool -> assign(vmid, pool));
     } catch (Refused refused) {
+      if (exists(placement.pool().orElseThrow())) {
+        throw refused;
+      }
       log.warn(
           type.label(vmid) + " was not added to the pool: " + ErrorText.describe(refused).strip());
+    }
+    new GuestGrants(tree).record(users(), vmid);
+  }
+
+  /** Before a free VMID is taken: revokes what was given for a guest that had it. */
+  public void vacate(VmId vmid) throws IOException {
+    GuestGrants grants = new GuestGrants(tree);
+    if (!grants.hasRecord(vmid) || grants.holders().containsKey(vmid)) {
+      return;
+    }
+    UserFile seen = users();
+    if (grants.withoutLeftovers(seen, vmid).text().equals(seen.text())) {
+      grants.end(vmid);
+      return;
+    }
+    lock.edit(
+        UserFile.PATH,
+        () -> {
+          if (!grants.holders().containsKey(vmid)) {
+            tree.write(UserFile.PATH, grants.withoutLeftovers(users(), vmid).text());
+            grants.end(vmid);
+            LOG.info("revoked the permissions of the former guest with the VMID {}", vmid);
+          }
+        });
+  }
+
+  /** Records what these guests were given by an earlier release, or in an editor. */
+  public void recordGrants(Collection<VmId> guests) throws IOException {
+    GuestGrants grants = new GuestGrants(tree);
+    UserFile seen = users();
+    Set<String> assigned = seen.assignedVmids();
+    for (VmId vmid : guests) {
+      if (assigned.contains(vmid.toString()) && !grants.isRecorded(seen, vmid)) {
+        lock.edit(
+            UserFile.PATH,
+            () -> {
+              if (grants.holders().get(vmid) == GuestGrants.Holder.GUEST) {
+                grants.record(users(), vmid);
+              }
+            });
+      }
     }
   }
 
   /** Removes a destroyed guest's permissions, pool membership and claim. */
-  public static void forget(GuestEntries guest) throws InterruptedException {
+  public static void forget(GuestEntries guest) throws IOException, InterruptedException {
+    UserFile users = UserFile.parse(guest.tree().read(UserFile.PATH).orElse(""));
+    new GuestGrants(guest.tree()).record(users, guest.vmid());
     guest.removeFrom(UserFile.PATH, GuestPools::withoutGuest);
     guest.removeFile(VmidClaims.path(guest.vmid()));
   }

@@ -13,6 +13,7 @@ import org.quorate.model.Message;
 import org.quorate.model.ObjectKind;
 import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
+import org.quorate.model.UserId;
 import org.quorate.model.VmId;
 
 /** Creates, changes and deletes pools. */
@@ -65,38 +66,41 @@ public final class PoolEditor {
     });
   }
 
-  public void update(String name, Change change) {
+  public void update(String name, Change change, UserId caller) {
     List<String> guests = change.guests().stream().map(VmId::toString).toList();
     List<String> storages = change.storages().stream().map(StorageId::value).toList();
     boolean out = change.remove();
-    users.edit(file -> {
-      UserEntry.Pool pool = pool(file, name);
-      UserFile others = out ? file : freed(file, name, guests, change.allowMove());
-      return others.with(
-          new UserEntry.Pool(
-              name,
-              change.comment().orElse(pool.comment()),
-              changed(
-                  pool.guests(),
-                  guests,
-                  out,
-                  id ->
-                      Message.of(
-                          "access.pool-lacks-guest",
-                          "VM {vmid} is not in pool '{pool}'",
-                          id,
-                          name)),
-              changed(
-                  pool.storages(),
-                  storages,
-                  out,
-                  id ->
-                      Message.of(
-                          "access.pool-lacks-storage",
-                          "storage {storage} is not in pool '{pool}'",
-                          id,
-                          name))));
-    });
+    users.grantOn(
+        out ? List.of() : change.guests(),
+        caller,
+        file -> {
+          UserEntry.Pool pool = pool(file, name);
+          UserFile others = out ? file : freed(file, name, guests, change.allowMove());
+          return others.with(
+              new UserEntry.Pool(
+                  name,
+                  change.comment().orElse(pool.comment()),
+                  changed(
+                      pool.guests(),
+                      guests,
+                      out,
+                      id ->
+                          Message.of(
+                              "access.pool-lacks-guest",
+                              "VM {vmid} is not in pool '{pool}'",
+                              id,
+                              name)),
+                  changed(
+                      pool.storages(),
+                      storages,
+                      out,
+                      id ->
+                          Message.of(
+                              "access.pool-lacks-storage",
+                              "storage {storage} is not in pool '{pool}'",
+                              id,
+                              name))));
+        });
   }
 
   /** A guest is in one pool at most. */

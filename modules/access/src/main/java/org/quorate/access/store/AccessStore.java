@@ -2,11 +2,16 @@ package org.quorate.access.store;
 
 import java.io.IOException;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import org.quorate.access.store.GuestGrants.Holder;
 import org.quorate.access.users.PrivilegeResolver;
 import org.quorate.access.users.Privileges;
 import org.quorate.access.users.UserEntry;
@@ -153,6 +158,73 @@ public final class AccessStore implements Privileges {
         FileReserve.write(tree, UserFile.PATH, before.text(), after);
       }
     });
+  }
+
+  /**
+   * As {@link #edit}, for an edit that gives access to VMIDs. It is for the guests that have them
+   * now, and on a free VMID for the next guest.
+   */
+  public void grantOn(List<VmId> vmids, UserId grantor, UnaryOperator<UserFile> edit) {
+    if (vmids.isEmpty()) {
+      edit(edit);
+      return;
+    }
+    GuestGrants grants = new GuestGrants(tree);
+    Map<VmId, Holder> meant;
+    try {
+      meant = grants.holders();
+    } catch (IOException unreadable) {
+      throw unavailable(unreadable);
+    }
+    locked(() -> {
+      Map<VmId, Holder> holders = grants.holders();
+      UserFile before = UserFile.parse(tree.read(UserFile.PATH).orElse(""));
+      UserFile file = before;
+      List<VmId> vacated = new ArrayList<>();
+      for (VmId vmid : vmids) {
+        Holder holder = holders.getOrDefault(vmid, Holder.NOBODY);
+        if (holder == Holder.DESTROYED
+            || (holder != Holder.GUEST && meant.get(vmid) == Holder.GUEST)) {
+          throw new Refused(
+              Message.of(
+                  "access.guest-destroyed",
+                  "cannot give access to guest {vmid}: it is being destroyed",
+                  vmid));
+        }
+        if (holder == Holder.NOBODY && grants.hasRecord(vmid)) {
+          file = grants.withoutLeftovers(file, vmid);
+          requireGrantor(file, grantor, "/vms/" + vmid);
+          vacated.add(vmid);
+        }
+      }
+      UserFile after = edit.apply(file);
+      for (VmId vmid : vmids) {
+        if (holders.get(vmid) == Holder.GUEST) {
+          grants.record(after, vmid);
+        }
+      }
+      if (!after.text().equals(before.text())) {
+        FileReserve.write(tree, UserFile.PATH, before.text(), after.text());
+      }
+      for (VmId vmid : vacated) {
+        grants.end(vmid);
+      }
+    });
+  }
+
+  /** The users of a former guest must not pass their privileges on to the next one. */
+  private static void requireGrantor(UserFile file, UserId grantor, String path) {
+    Set<String> held = new PrivilegeResolver(file).on(grantor, path).keySet();
+    if (!grantor.equals(UserId.ROOT)
+        && !held.contains("Permissions.Modify")
+        && !held.contains("VM.Allocate")) {
+      throw new Refused(
+          Refused.Reason.FORBIDDEN,
+          Message.of(
+              "access.former-guest",
+              "your privileges on {path} have ended with its guest: ask an administrator",
+              path));
+    }
   }
 
   /** Looks up a secret; empty if there is none. */

@@ -150,7 +150,8 @@ final class AclMethods implements MethodSet {
       editor.revoke(assignment);
     } else {
       boolean managesPath = call.may(AccessPath.known(assignment.path()), "Permissions.Modify");
-      editor.grant(assignment, new Grantor(managesPath, ReserveQuotas.isAdministrator(call)));
+      editor.grant(
+          assignment, new Grantor(call.user(), managesPath, ReserveQuotas.isAdministrator(call)));
     }
     return null;
   }

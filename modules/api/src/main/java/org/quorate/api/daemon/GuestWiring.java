@@ -1,12 +1,15 @@
 package org.quorate.api.daemon;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
+import org.quorate.access.pool.GuestPools;
 import org.quorate.api.MethodSet;
 import org.quorate.api.console.ConsoleTickets;
 import org.quorate.api.guests.GuestRegistrations;
+import org.quorate.api.guests.RemovalWiring;
 import org.quorate.api.lxc.ContainerMethodsWiring;
 import org.quorate.api.lxcnodes.ContainerTargetMethods;
 import org.quorate.api.qemu.ConsoleMethods;
@@ -82,6 +85,7 @@ final class GuestWiring {
         .processes
         .crashes()
         .reportTo(new CrashReporter(node.tasks(), node.clusterLog()::error));
+    new RemovalWiring(guests, ha, new GuestRegistrations(node.tree(), node.lock())).register();
   }
 
   GuestModulesWiring guests() {
@@ -95,6 +99,14 @@ final class GuestWiring {
   /** This node's options in /etc/pve. */
   Path nodeConfig() {
     return settings.nodes().resolve(node.name().value()).resolve("config");
+  }
+
+  private void recordGrants() throws IOException {
+    if (guests.vms.runtime.ownership.isPresent()) {
+      GuestPools pools = new GuestPools(node.tree(), node.lock());
+      pools.recordGrants(guests.vms.runtime.store.local());
+      pools.recordGrants(guests.containers.store.local());
+    }
   }
 
   private Predicate<ServiceId> protectedHere() {
@@ -129,6 +141,7 @@ final class GuestWiring {
     ClusterLog log = node.clusterLog();
     new GuestRegistrations(node.tree(), node.lock())
         .registerRecovery(node.journal(), guests.vms.clones, guests.containers.clones);
+    scheduler.after("guest-grants", Duration.ofMinutes(1), Duration.ofHours(1), this::recordGrants);
     new MisplacedGuestAlarm(GuestType.VM, node.name(), log::error)
         .watch(scheduler, guests.vms.runtime.misplacedGuests::find);
     new MisplacedGuestAlarm(GuestType.CONTAINER, node.name(), log::error)

@@ -125,7 +125,7 @@ public record AllocationRights(
               ALLOCATE));
     }
     for (VolumeId disk : driver.volumes(vmid)) {
-      if (!registrations.preallocatedDisks().isOwn(vmid, disk, call.user())) {
+      if (!VolumeRights.attribution(call, configs.root()).awaitsGuestOf(disk, call.user())) {
         throw ApiException.denied(
             Message.of(
                 "allocation.foreign-disks",

@@ -143,7 +143,7 @@ public record CloneMethods<C extends EditableConfig<C>>(
                 request,
                 limit,
                 () -> RepeatedRights.require(call, mayClone),
-                registrations.placement(pool),
+                registrations.placement(pool, call.user()),
                 log));
   }
 

@@ -4,10 +4,12 @@ import java.io.IOException;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Parameters;
 import org.quorate.api.Type;
+import org.quorate.api.rights.VolumeRights;
 import org.quorate.guest.ConfigStore;
 import org.quorate.guest.disk.DiskOperations;
 import org.quorate.guest.disk.DriveSlot;
@@ -101,8 +103,9 @@ public record GuestDiskMethods(
       configs.require(only.get());
     }
     String subject = only.map(VmId::toString).orElse("");
+    Predicate<VmId> byName = VolumeRights.adoptsByName(call, configs.root());
     return call.tasks()
-        .start(taskType, subject, call.user(), log -> disks.rescan(only, dryRun, log))
+        .start(taskType, subject, call.user(), log -> disks.rescan(only, byName, dryRun, log))
         .toString();
   }
 }

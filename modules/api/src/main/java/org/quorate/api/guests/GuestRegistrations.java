@@ -17,9 +17,8 @@ import org.quorate.ha.manage.commands.HaGuestRules;
 import org.quorate.health.protection.RecoveryTargets;
 import org.quorate.model.GuestType;
 import org.quorate.model.Progress;
-import org.quorate.model.Refused;
+import org.quorate.model.UserId;
 import org.quorate.model.VmId;
-import org.quorate.model.io.ErrorText;
 import org.quorate.operations.journal.Journal;
 import org.quorate.operations.journal.Recovery.Outcome;
 import org.quorate.remote.ownership.ClaimStore;
@@ -41,6 +40,7 @@ public record GuestRegistrations(Tree tree, FileLock lock) {
   private static final String POOL = "pool";
   private static final String CLAIM = "claim";
   private static final String NEW = "new";
+  private static final String CREATOR = "creator";
 
   /** The time of the backup that is restored under its own VMID. */
   private static final String RESTORED = "restored";
@@ -62,7 +62,7 @@ public record GuestRegistrations(Tree tree, FileLock lock) {
     return new GuestIdentities(tree.root());
   }
 
-  PreallocatedDisks preallocatedDisks() {
+  private PreallocatedDisks preallocatedDisks() {
     return new PreallocatedDisks(tree, lock);
   }
 
@@ -99,7 +99,7 @@ public record GuestRegistrations(Tree tree, FileLock lock) {
     if (isNew) {
       vacate(vmid);
     }
-    Map<String, String> details = new HashMap<>(placement(pool).details());
+    Map<String, String> details = new HashMap<>(placement(pool, call.user()).details());
     call.optional("archive")
         .or(() -> call.optional("ostemplate"))
         .filter(name -> BackupName.parse(name).filter(one -> one.vmid().equals(vmid)).isPresent())
@@ -113,9 +113,17 @@ public record GuestRegistrations(Tree tree, FileLock lock) {
         call, taskType, log -> work.run(new GuestPlacement(this::add, details), log));
   }
 
-  /** Before a free ID is taken: its last guest's removal may have been interrupted. */
+  /** Before a free ID is taken: its last guest may not have been destroyed by this release. */
   void vacate(VmId vmid) throws IOException {
     new ClaimStore(tree, lock).vacate(vmid);
+    pools().vacate(vmid);
+  }
+
+  /** As {@link #placement(PoolPlacement)}, for a guest that a user creates. */
+  GuestPlacement placement(PoolPlacement placement, UserId creator) {
+    Map<String, String> details = new HashMap<>(placement(placement).details());
+    details.put(CREATOR, creator.owner().toString());
+    return new GuestPlacement(this::add, details);
   }
 
   public GuestPlacement placement(PoolPlacement placement) {
@@ -155,8 +163,10 @@ public record GuestRegistrations(Tree tree, FileLock lock) {
               .filter(_ -> !placement.isNew()));
     }
     pools().add(type, placement, log);
-    if (placement.isNew()) {
-      preallocatedDisks().forget(placement.vmid());
+    if (placement.isNew() && details.containsKey(CREATOR)) {
+      preallocatedDisks().adopt(vmid, UserId.parse(details.get(CREATOR)));
+    } else if (placement.isNew()) {
+      preallocatedDisks().forget(vmid);
     }
   }
 
@@ -192,25 +202,16 @@ public record GuestRegistrations(Tree tree, FileLock lock) {
         .orElse(0);
   }
 
+  /** Removes a destroyed guest from the cluster's files. After a failure, it must be repeated. */
   public void remove(GuestType type, VmId vmid, boolean purge, Progress log)
-      throws InterruptedException {
+      throws IOException, InterruptedException {
     GuestEntries guest = new GuestEntries(tree, lock, type, vmid, log);
-    GuestPools.forget(guest);
     guest.removeFrom(RecoveryTargets.FILE, RecoveryTargets::withoutGuest);
     DestroyedGuests.forget(guest, purge);
-    try {
-      long created = created(vmid);
-      String mark = mark(vmid);
-      identities().changeFormer(vmid, former -> former.ended(created, now(), mark));
-    } catch (IOException | Refused failed) {
-      log.warn(
-          "the next guest with this ID will count the backups of %s as its own: %s"
-              .formatted(type.label(vmid), ErrorText.describe(failed)));
-    }
-    try {
-      vacate(vmid);
-    } catch (IOException | Refused failed) {
-      log.warn("cannot end the claim of " + type.label(vmid) + ": " + ErrorText.describe(failed));
-    }
+    new ClaimStore(tree, lock).vacate(vmid);
+    GuestPools.forget(guest);
+    long created = created(vmid);
+    String mark = mark(vmid);
+    identities().changeFormer(vmid, former -> former.ended(created, now(), mark));
   }
 }

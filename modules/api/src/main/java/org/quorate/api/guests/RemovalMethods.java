@@ -1,6 +1,8 @@
 package org.quorate.api.guests;
 
 import java.io.IOException;
+import java.util.Optional;
+import java.util.UUID;
 import org.quorate.api.Call;
 import org.quorate.guest.ConfigStore;
 import org.quorate.guest.removal.GuestRemoval;
@@ -9,10 +11,14 @@ import org.quorate.linux.process.Uninterruptible;
 import org.quorate.model.GuestType;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
+import org.quorate.operations.journal.Operation;
 
 /** The handler that destroys a guest, and removes it from HA, its pool and its jobs. */
 public record RemovalMethods(
     ConfigStore<?> configs, HaGuestRules ha, GuestRegistrations registrations) {
+  private static final String PURGE = "purge";
+  private static final String UNREFERENCED = "unreferenced";
+
   /** As {@link GuestRemoval#destroy}. */
   @FunctionalInterface
   public interface Removal {
@@ -35,11 +41,55 @@ public record RemovalMethods(
     return GuestTasks.start(
         call,
         taskType,
-        log ->
-            removal.destroy(
-                unreferenced,
-                deregistration(ha, registrations, configs.type(), vmid, purge, log),
-                log));
+        log -> {
+          Operation record =
+              GuestRemoval.KIND
+                  .of(vmid + "." + UUID.randomUUID())
+                  .with(PURGE, purge)
+                  .with(UNREFERENCED, unreferenced);
+          removal.destroy(
+              unreferenced,
+              new Deregistration(
+                  ha, registrations, configs.type(), vmid, purge, log, Optional.of(record)),
+              log);
+        });
+  }
+
+  /**
+   * Completes a destruction that has failed or was interrupted. The lock shows that it is still the
+   * guest of the record.
+   */
+  void complete(Operation record, Removal removal, Progress log)
+      throws IOException, InterruptedException {
+    VmId vmid = VmId.parse(record.mainSubject());
+    if (!isBeingDestroyed(vmid)) {
+      return;
+    }
+    boolean purge = Boolean.parseBoolean(record.detail(PURGE));
+    GuestRemoval.BeforeRemoval rest =
+        deregistration(ha, registrations, configs.type(), vmid, purge, log);
+    removal.destroy(
+        Boolean.parseBoolean(record.detail(UNREFERENCED)),
+        new GuestRemoval.BeforeRemoval() {
+          @Override
+          public void run() throws IOException, InterruptedException {
+            if (!isBeingDestroyed(vmid)) {
+              throw new IOException(configs.type().label(vmid) + " was unlocked meanwhile");
+            }
+            rest.run();
+          }
+
+          @Override
+          public void beforeIdIsFree() throws IOException, InterruptedException {
+            rest.beforeIdIsFree();
+          }
+        },
+        log);
+    log.line(configs.type().label(vmid) + " was destroyed");
+  }
+
+  private boolean isBeingDestroyed(VmId vmid) throws IOException {
+    return configs.read(vmid).filter(GuestRemoval::isBeingDestroyed).isPresent();
   }
 
   /** Removes a guest that is being destroyed from HA, its pool and its jobs. */
@@ -50,18 +100,28 @@ public record RemovalMethods(
       VmId vmid,
       boolean purge,
       Progress log) {
-    return new GuestRemoval.BeforeRemoval() {
-      @Override
-      public void run() throws IOException, InterruptedException {
-        ha.leave(vmid, purge, log);
-      }
+    return new Deregistration(ha, registrations, type, vmid, purge, log, Optional.empty());
+  }
 
-      /** Otherwise the next guest with this ID would inherit what an interruption leaves. */
-      @Override
-      public void beforeIdIsFree() throws InterruptedException {
-        registrations.remove(type, vmid, purge, log);
-        ha.destroyed(vmid, log);
-      }
-    };
+  private record Deregistration(
+      HaGuestRules ha,
+      GuestRegistrations registrations,
+      GuestType type,
+      VmId vmid,
+      boolean purge,
+      Progress log,
+      Optional<Operation> record)
+      implements GuestRemoval.BeforeRemoval {
+    @Override
+    public void run() throws IOException {
+      ha.leave(vmid, purge, log);
+    }
+
+    /** Otherwise the next guest with this ID would inherit what an interruption leaves. */
+    @Override
+    public void beforeIdIsFree() throws IOException, InterruptedException {
+      ha.destroyed(vmid);
+      registrations.remove(type, vmid, purge, log);
+    }
   }
 }

@@ -1,5 +1,6 @@
 package org.quorate.api.lxc;
 
+import java.nio.file.Path;
 import org.quorate.api.Call;
 import org.quorate.container.config.ContainerConfig;
 
@@ -13,7 +14,7 @@ public final class ArrivalRights {
    *
    * @param path where the caller's privileges for the container count
    */
-  public static void require(Call call, String path, ContainerConfig config) {
-    new OptionRights(call, call.vmid(), path).requireArriving(config);
+  public static void require(Call call, String path, Path etcPve, ContainerConfig config) {
+    new OptionRights(call, call.vmid(), path, etcPve).requireArriving(config);
   }
 }

@@ -232,7 +232,7 @@ public final class ContainerMethods implements MethodSet {
         OptionRights.TEXT,
         call -> {
           ContainerConfig present = configs.require(call.vmid());
-          OptionRights.of(call).requireChange(present, wanted(call));
+          OptionRights.of(call, configs).requireChange(present, wanted(call));
           new TagRights(configs.root()).requireEdit(call, present.file());
         });
   }

@@ -47,7 +47,7 @@ record CreationRights(
   private void requireClone(Call call, ContainerConfig source) {
     ContainerConfig copied =
         call.optional("snapname").flatMap(source::atSnapshot).orElse(source.current());
-    OptionRights.of(call).requireCopy(copied);
+    OptionRights.of(call, configs).requireCopy(copied);
     tags().requireChange(call, Map.of(), copied.values());
     Optional<StorageId> chosen = call.optional("storage").map(StorageId::new);
     for (VolumeId volume : copied.mountedVolumes().values()) {
@@ -68,7 +68,8 @@ record CreationRights(
     boolean replaces =
         (restores || CreationParameters.overwrites(call)) && allocation().replaces(call);
     OptionRights options =
-        new OptionRights(call, call.vmid(), allocation().requireCreation(call, replaces));
+        new OptionRights(
+            call, call.vmid(), allocation().requireCreation(call, replaces), configs.root());
     VolumeId archive = AllocationRights.archive(call, CreationParameters.ARCHIVE);
     options.requireNew(ContainerParameters.givenAtCreation(call));
     if (restores) {
@@ -100,7 +101,7 @@ record CreationRights(
     if (call.isRoot()) {
       return;
     }
-    OptionRights options = OptionRights.of(call);
+    OptionRights options = OptionRights.of(call, configs);
     options.requireCopy(planned);
     planned.values().forEach(options::requireVolume);
     try {

@@ -2,6 +2,7 @@ package org.quorate.api.lxc;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,6 +16,7 @@ import org.quorate.container.config.ContainerConfig;
 import org.quorate.container.config.ContainerNet;
 import org.quorate.container.config.MountPoint;
 import org.quorate.container.config.RootOnly;
+import org.quorate.container.files.ContainerStore;
 import org.quorate.guest.ConfigChange;
 import org.quorate.guest.config.RawLine;
 import org.quorate.model.GuestType;
@@ -33,7 +35,7 @@ import org.quorate.storage.VolumeId;
  * @param path where the caller's privileges count: the container's path, or that of the pool in
  *     which it is being created
  */
-record OptionRights(Call call, VmId vmid, String path) {
+record OptionRights(Call call, VmId vmid, String path, Path etcPve) {
   /** How the documentation refers to these rules. */
   static final String TEXT =
       "the [privileges that container options require](permissions.md#container-options)";
@@ -43,8 +45,8 @@ record OptionRights(Call call, VmId vmid, String path) {
       Message.of("ct.root-only.privilege", "a privileged container");
 
   /** For the existing container that the call names. */
-  static OptionRights of(Call call) {
-    return new OptionRights(call, call.vmid(), "/vms/" + call.vmid());
+  static OptionRights of(Call call, ContainerStore configs) {
+    return new OptionRights(call, call.vmid(), "/vms/" + call.vmid(), configs.root());
   }
 
   void requireChange(ContainerConfig present, ConfigChange change) {
@@ -188,7 +190,10 @@ record OptionRights(Call call, VmId vmid, String path) {
     }
     for (VolumeId volume : ContainerConfig.volumesIn(Map.of(key, value)).values()) {
       try {
-        VolumeRights.require(call, volume, new VolumeRights.Use.Disk(vmid));
+        VolumeRights.require(
+            call,
+            volume,
+            new VolumeRights.Use.Disk(vmid, () -> VolumeRights.attribution(call, etcPve)));
       } catch (IOException unreadable) {
         throw new UncheckedIOException(unreadable);
       }

@@ -22,7 +22,7 @@ record RollbackRights(ContainerStore configs) {
     config
         .atSnapshot(call.path("snapname"))
         .ifPresent(saved -> {
-          OptionRights.of(call).requireReturn(config, saved);
+          OptionRights.of(call, configs).requireReturn(config, saved);
           new TagRights(configs.root()).requireChange(call, config.values(), saved.values());
         });
   }

@@ -155,7 +155,7 @@ record VolumeMethods(ContainerStore configs, ContainerDisks disks, BandwidthLimi
             Permission.guarded(
                 OptionRights.TEXT + ", for the option named in `" + parameter + "`",
                 call ->
-                    OptionRights.of(call)
+                    OptionRights.of(call, configs)
                         .requireUnreserved(configs.require(call.vmid()), call.string(parameter))));
   }
 

@@ -186,7 +186,8 @@ public final class PoolMethods implements MethodSet {
             call.list("vms").stream().map(VmId::parse).toList(),
             call.list("storage").stream().map(StorageId::new).toList(),
             call.flag("delete", false),
-            call.flag("allow-move", false)));
+            call.flag("allow-move", false)),
+        call.user());
     return null;
   }
 

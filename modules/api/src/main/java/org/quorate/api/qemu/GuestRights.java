@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.function.Supplier;
 import org.quorate.api.Call;
 import org.quorate.api.Permission;
 import org.quorate.api.rights.TagRights;
@@ -13,6 +14,7 @@ import org.quorate.api.rights.VolumeRights;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.VolumeAttribution;
 import org.quorate.vm.config.VmConfig;
 import org.quorate.vm.files.VmConfigStore;
 import org.quorate.vm.volume.BorrowedVolumes;
@@ -29,7 +31,7 @@ public record GuestRights(VmConfigStore configs) {
   private static final Permission DISK = Permission.on(VM, "VM.Config.Disk");
 
   OptionRights options(Call call, VmId vmid, String path) {
-    return new OptionRights(call, vmid, path, configs::readAll);
+    return new OptionRights(call, vmid, path, configs::readAll, owners(call));
   }
 
   /**
@@ -47,7 +49,8 @@ public record GuestRights(VmConfigStore configs) {
           all.keySet().removeAll(related);
           return all;
         };
-    new OptionRights(call, call.vmid(), path, others).requireArriving(config.values());
+    new OptionRights(call, call.vmid(), path, others, owners(call))
+        .requireArriving(config.values());
   }
 
   private OptionRights options(Call call) {
@@ -76,6 +79,10 @@ public record GuestRights(VmConfigStore configs) {
   void requireChange(Call call, String path, VmConfig present) throws IOException {
     options(call, call.vmid(), path).requireChange(present);
     tags().requireEdit(call, present.file());
+  }
+
+  private Supplier<VolumeAttribution> owners(Call call) {
+    return () -> VolumeRights.attribution(call, configs.root());
   }
 
   TagRights tags() {
@@ -136,7 +143,7 @@ public record GuestRights(VmConfigStore configs) {
     Set<VolumeId> returning = BorrowedVolumes.in(call.vmid(), saved.get());
     returning.removeAll(BorrowedVolumes.in(call.vmid(), config.values()));
     for (VolumeId volume : returning) {
-      VolumeRights.require(call, volume, new VolumeRights.Use.Disk(call.vmid()));
+      VolumeRights.require(call, volume, new VolumeRights.Use.Disk(call.vmid(), owners(call)));
     }
   }
 }

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
@@ -24,6 +25,7 @@ import org.quorate.model.config.DriveKeys;
 import org.quorate.model.config.Flag;
 import org.quorate.model.config.PropertyString;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.VolumeAttribution;
 import org.quorate.vm.config.Drive;
 import org.quorate.vm.config.VmConfig;
 import org.quorate.vm.volume.CdImages;
@@ -64,16 +66,19 @@ final class OptionRights {
   private final VmId vmid;
   private final String path;
   private final Configs configs;
+  private final Supplier<VolumeAttribution> owners;
 
   /**
    * @param path where the caller's privileges count: the guest's path, or that of the pool in which
    *     it is being created
    */
-  OptionRights(Call call, VmId vmid, String path, Configs configs) {
+  OptionRights(
+      Call call, VmId vmid, String path, Configs configs, Supplier<VolumeAttribution> owners) {
     this.call = call;
     this.vmid = vmid;
     this.path = path;
     this.configs = configs;
+    this.owners = owners;
   }
 
   private static void belongs(String keys, String... privileges) {
@@ -212,7 +217,7 @@ final class OptionRights {
     }
     if (key.startsWith("unused")) {
       for (String volume : PropertyString.parse(value.strip(), "file").asMap().values()) {
-        VolumeRights.require(call, VolumeId.parse(volume), new Use.Disk(vmid));
+        VolumeRights.require(call, VolumeId.parse(volume), new Use.Disk(vmid, owners));
       }
     }
     card(key, value).ifPresent(card -> NetworkRights.require(call, card));
@@ -240,11 +245,14 @@ final class OptionRights {
     requireDrivePrivilege(drive);
     drive.newDisk().ifPresent(disk -> VolumeRights.requireSpace(call, disk.storage()));
     if (!drive.cdrom() && drive.volume().isPresent()) {
-      VolumeRights.require(call, drive.volume().get(), new Use.Disk(vmid));
+      VolumeRights.require(
+          call,
+          drive.volume().get(),
+          drive.isSeed() ? new Use.Cd(vmid) : new Use.Disk(vmid, owners));
     }
     Optional<String> source = drive.importFrom();
     if (source.isPresent()) {
-      VolumeRights.require(call, VolumeId.parse(source.get()), new Use.Import());
+      VolumeRights.require(call, VolumeId.parse(source.get()), new Use.Import(owners));
     }
   }
 }

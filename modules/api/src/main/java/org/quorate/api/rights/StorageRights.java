@@ -81,7 +81,7 @@ public record StorageRights(Storages storages) {
     return rule(
         "the right to import from the [volume](permissions.md#volumes)",
         volume,
-        _ -> new Use.Import());
+        _ -> new Use.Import(storages::attribution));
   }
 
   /** An upload replaces the file of its name, and so changes the guests that use that file. */

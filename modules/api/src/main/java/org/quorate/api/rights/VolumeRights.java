@@ -1,17 +1,26 @@
 package org.quorate.api.rights;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.quorate.access.users.UserFile;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.model.Message;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
+import org.quorate.model.config.FileText;
 import org.quorate.storage.BackupName;
 import org.quorate.storage.Content;
+import org.quorate.storage.StorageConfig;
 import org.quorate.storage.VolumeId;
-import org.quorate.vm.config.Drive;
 import org.quorate.storage.node.Storages;
+import org.quorate.storage.node.VolumeAttribution;
+import org.quorate.tree.Mount;
+import org.quorate.vm.config.Drive;
 
 /**
  * Decides who may use a volume, by its kind, its owner and the use. docs/reference/permissions.md
@@ -22,6 +31,7 @@ public final class VolumeRights {
   public static final String ALLOCATE = "Datastore.Allocate";
   public static final String SPACE = "Datastore.AllocateSpace";
   private static final String TEMPLATE = "Datastore.AllocateTemplate";
+  private static final String DISK = "VM.Config.Disk";
   private static final String AUDIT = "Datastore.Audit";
 
   public static final Message HOST_BACKUP =
@@ -32,7 +42,7 @@ public final class VolumeRights {
   /** What a volume is wanted for. */
   public sealed interface Use {
     /** A disk of the guest, attached or unused. */
-    record Disk(VmId guest) implements Use {}
+    record Disk(VmId guest, Supplier<VolumeAttribution> owners) implements Use {}
 
     /** The medium of one of the guest's CD drives. */
     record Cd(VmId guest) implements Use {}
@@ -44,7 +54,7 @@ public final class VolumeRights {
     record Snippet() implements Use {}
 
     /** The source of {@code import-from}, or an OVF descriptor. */
-    record Import() implements Use {}
+    record Import(Supplier<VolumeAttribution> owners) implements Use {}
 
     /** Restoring, verifying, annotating or removing a backup, or reading its configuration. */
     record Backup(Storages storages) implements Use {}
@@ -99,23 +109,22 @@ public final class VolumeRights {
     Optional<Message> needsAllocate = Optional.of(privileges(storage, ALLOCATE));
     Content kind = volume.content();
     return switch (use) {
-      case Use.Disk(VmId guest) -> belongs(volume, guest) ? Optional.empty() : needsAllocate;
+      case Use.Disk(VmId guest, Supplier<VolumeAttribution> owners) ->
+          belongs(volume, guest) ? diskData(call, volume, owners, DISK) : needsAllocate;
       case Use.Cd(VmId guest) when kind == Content.IMAGES ->
           belongs(volume, guest) ? Optional.empty() : needsAllocate;
       case Use.Cd _, Use.Template _ -> lacks(call, storage, AUDIT, SPACE);
       case Use.Snippet() -> lacks(call, storage, SPACE, TEMPLATE);
-      case Use.Import() when kind == Content.IMAGES ->
-          volume.owner().isEmpty()
-              ? needsAllocate
-              : lacks(call, "/vms/" + volume.owner().get(), "VM.Config.Disk", "VM.Clone");
-      case Use.Import() -> lacks(call, storage, AUDIT, SPACE);
+      case Use.Import(Supplier<VolumeAttribution> owners) when kind == Content.IMAGES ->
+          volume.owner().isEmpty() ? needsAllocate : importedDisk(call, volume, owners);
+      case Use.Import _ -> lacks(call, storage, AUDIT, SPACE);
       case Use.Backup(Storages storages) -> backup(call, volume, storages);
       case Use.View(Storages storages) when kind == Content.BACKUP ->
           backup(call, volume, storages);
-      case Use.View _ ->
+      case Use.View(Storages storages) ->
           volume.owner().isEmpty()
               ? lacks(call, storage, AUDIT, SPACE)
-              : lacks(call, "/vms/" + volume.owner().get(), "VM.Config.Disk", "VM.Audit");
+              : visibleDisk(call, volume, storages);
       case Use.Removal(Storages storages) ->
           kind == Content.BACKUP ? backup(call, volume, storages) : needsAllocate;
     };
@@ -138,7 +147,7 @@ public final class VolumeRights {
       case Use.Snippet() ->
           unless(
               kind == Content.SNIPPETS, Message.of("permission.volume-kind.snippet", "a snippet"));
-      case Use.Import() ->
+      case Use.Import _ ->
           unless(
               kind == Content.IMPORT || kind == Content.IMAGES,
               Message.of("permission.volume-kind.import", "an import volume or a disk"));
@@ -166,6 +175,65 @@ public final class VolumeRights {
             "{path}, {privilege}: the backup belongs to a former guest with this VMID or to another cluster, or its owner is unknown",
             storage,
             ALLOCATE));
+  }
+
+  private static Optional<Message> importedDisk(
+      Call call, VolumeId volume, Supplier<VolumeAttribution> owners) throws IOException {
+    Optional<Message> lacking =
+        lacks(call, "/vms/" + volume.owner().orElseThrow(), DISK, "VM.Clone");
+    return lacking.isPresent() ? lacking : diskData(call, volume, owners, DISK, "VM.Clone");
+  }
+
+  /** A cloud-init drive has a fixed name, and may hold a former guest's data until a start. */
+  private static Optional<Message> diskData(
+      Call call, VolumeId volume, Supplier<VolumeAttribution> owners, String... onAllGuests)
+      throws IOException {
+    if (call.may("/vms", onAllGuests)) {
+      return Optional.empty();
+    }
+    return Drive.isSeedVolume(volume)
+        ? Optional.of(privileges("/storage/" + volume.storage(), ALLOCATE))
+        : unattributed(call, volume, owners.get());
+  }
+
+  private static Optional<Message> visibleDisk(Call call, VolumeId volume, Storages storages)
+      throws IOException {
+    Optional<Message> lacking =
+        lacks(call, "/vms/" + volume.owner().orElseThrow(), DISK, "VM.Audit");
+    return lacking.isPresent() || call.may("/vms", DISK, "VM.Audit")
+        ? lacking
+        : unattributed(call, volume, storages.attribution());
+  }
+
+  /** Privileges on a guest cover only the volumes that were allocated for it. */
+  private static Optional<Message> unattributed(
+      Call call, VolumeId volume, VolumeAttribution owners) throws IOException {
+    return unless(
+        owners.isOfItsGuest(volume) || owners.awaitsGuestOf(volume, call.user()),
+        Message.of(
+            "permission.foreign-volume",
+            "{path}, {privilege}: '{volume}' was not allocated for this guest",
+            "/storage/" + volume.storage(),
+            ALLOCATE,
+            volume));
+  }
+
+  /**
+   * The guests to which a rescan adds a volume that only has their VMID: the caller could attach
+   * it, and no pool or permission would give it to a tenant.
+   */
+  public static Predicate<VmId> adoptsByName(Call call, Path etcPve) throws IOException {
+    if (!call.isRoot() && !call.may("/vms", DISK)) {
+      return _ -> false;
+    }
+    String users = Mount.file(etcPve.resolve(UserFile.PATH)).map(FileText::text).orElse("");
+    Set<String> assigned = UserFile.parse(users).assignedVmids();
+    return vmid -> !assigned.contains(vmid.toString());
+  }
+
+  /** Whose the volumes on the call's node are. */
+  public static VolumeAttribution attribution(Call call, Path etcPve) {
+    return new Storages(etcPve.resolve(StorageConfig.PATH), call.node()).attribution();
   }
 
   private static boolean belongs(VolumeId volume, VmId guest) {

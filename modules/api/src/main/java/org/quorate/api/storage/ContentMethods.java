@@ -244,9 +244,9 @@ final class ContentMethods implements MethodSet {
             : storages.create(
                 storage, vmid, VolumeName.of(vmid, typed), format, bytes, this::requireUnrecorded);
     if (call.may("/vms/" + vmid, "VM.Allocate", "VM.Config.Disk")) {
-      earlyDisks.tryAdd(vmid, made.id(), call.user());
+      earlyDisks.tryAdd(vmid, made.id(), call.user(), call.node());
     } else {
-      earlyDisks.add(vmid, made.id(), call.user());
+      earlyDisks.add(vmid, made.id(), call.user(), call.node());
     }
     return made.id().toString();
   }

@@ -104,7 +104,7 @@ public final class ImportMethods implements MethodSet {
               "To copy a volume to another node, use a shared storage or migrate its guest."));
     }
     copies.check(from, to);
-    to.owner().ifPresent(owner -> earlyDisks.tryAdd(owner, to, call.user()));
+    to.owner().ifPresent(owner -> earlyDisks.tryAdd(owner, to, call.user(), call.node()));
     return call.tasks()
         .start(
             "imgcopy",

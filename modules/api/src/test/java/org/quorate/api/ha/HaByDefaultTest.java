@@ -277,7 +277,7 @@ class HaByDefaultTest extends HaStory implements Enrolment.Local {
     enable();
     call(Verb.POST, DEFAULT + "/100", Map.of("action", "exclude"));
     call(Verb.POST, DEFAULT + "/101", Map.of("action", "exclude"));
-    new HaGuestRules(GuestType.VM, commands).destroyed(ID, Progress.SILENT);
+    new HaGuestRules(GuestType.VM, commands).destroyed(ID);
     Files.delete(directory.resolve("nodes/node1/qemu-server/101.conf"));
     assertThat(enrolled()).containsExactly("vm:100 stopped");
     guest(101, "");

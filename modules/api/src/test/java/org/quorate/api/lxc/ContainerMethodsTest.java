@@ -268,6 +268,14 @@ unprivileged: 1
   }
 
   @Test
+  void aTenantMountsNoSubvolumeThatOnlyHasTheContainersId() throws IOException {
+    Files.createDirectories(node.store.resolve("images/100/subvol-100-disk-7.subvol"));
+    String mount = "mp0=local:100/subvol-100-disk-7.subvol,mp=/data";
+    assertThat(node.refusal(ContainerNode.TENANT, "PUT /100/config", mount))
+        .contains("403", "not allocated for this guest");
+  }
+
+  @Test
   void aRegisteredTagNeedsSysModifyOnEveryRoute() throws IOException {
     Files.writeString(node.pve.resolve("datacenter.cfg"), "registered-tags: prod\n");
     String plain = "rootfs: local:100/vm-100-disk-0.raw,size=1G\nunprivileged: 1\n";

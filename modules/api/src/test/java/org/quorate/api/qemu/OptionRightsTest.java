@@ -4,11 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.quorate.access.users.PrivilegeResolver;
@@ -22,9 +27,11 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.model.NodeName;
 import org.quorate.model.UserId;
 import org.quorate.model.VmId;
 import org.quorate.operations.tasks.Tasks;
+import org.quorate.storage.node.Storages;
 import org.quorate.vm.config.VmConfig;
 
 /** Tests which options of VM 100 a user other than root@pam may change. */
@@ -80,6 +87,16 @@ class OptionRightsTest {
         return Optional.of((path, privilege) -> decision.on(user, path).containsKey(privilege));
       };
 
+  private static Storages storages;
+
+  @BeforeAll
+  static void theGuestsHaveUnusedDisks(@TempDir Path pve) throws IOException {
+    Path guests = Files.createDirectories(pve.resolve("nodes/node1/qemu-server"));
+    Files.writeString(guests.resolve("100.conf"), "unused1: shared:100/vm-100-disk-3.raw\n");
+    Files.writeString(guests.resolve("101.conf"), "unused1: shared:101/vm-101-disk-0.raw\n");
+    storages = new Storages(pve.resolve("storage.cfg"), new NodeName("node1"));
+  }
+
   private static final MethodTable TABLE =
       new MethodTable(
           List.of(() ->
@@ -96,7 +113,12 @@ class OptionRightsTest {
                       Permission.guarded(
                           "options",
                           call ->
-                              new OptionRights(call, call.vmid(), "/vms/100", () -> OTHERS)
+                              new OptionRights(
+                                      call,
+                                      call.vmid(),
+                                      "/vms/100",
+                                      () -> OTHERS,
+                                      () -> storages.attribution())
                                   .requireChange(PRESENT)),
                       call -> null))),
           GIVEN);
@@ -162,6 +184,7 @@ class OptionRightsTest {
           own@pve   | unused0=shared:200/vm-200-disk-0.raw             | Datastore.Allocate)
           own@pve   | unused0=shared:100/vm-100-disk-3.raw,volume=shared:200/vm-200-disk-0.raw | Datastore.Allocate)
           own@pve   | unused0=shared:100/vm-100-disk-3.raw             | yes
+          own@pve   | unused0=shared:100/vm-100-disk-4.raw             | not allocated for this guest
           store@pve | scsi0=shared:200/vm-200-disk-0.raw               | yes
           own@pve   | scsi0=shared:0,import-from=shared:import/a.qcow2 | yes
           own@pve   | scsi0=shared:0,import-from=other:import/a.qcow2  | (/storage/other,

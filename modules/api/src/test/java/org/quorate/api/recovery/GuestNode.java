@@ -12,7 +12,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
+import org.quorate.api.NotManaged;
 import org.quorate.api.guests.GuestRegistrations;
+import org.quorate.api.guests.RemovalWiring;
 import org.quorate.api.wiring.GuestModulesWiring;
 import org.quorate.guest.Guards;
 import org.quorate.guest.PendingRestart;
@@ -118,6 +120,8 @@ final class GuestNode implements ClusterPeers {
     guests.vms.configuration.deviceWatch.start(idle, findings::add);
     registrations((file, edit) -> edit.call())
         .registerRecovery(guests.shared.journal, guests.vms.clones, guests.containers.clones);
+    new RemovalWiring(guests, new NotManaged(), registrations((file, edit) -> edit.call()))
+        .register();
     journal.completeDetection();
     journal.register(
         PendingRestart.KIND,

@@ -33,6 +33,7 @@ import org.quorate.guest.moving.MigrationId;
 import org.quorate.guest.moving.records.DepartureRecords;
 import org.quorate.guest.moving.records.MigrationDiskRecords;
 import org.quorate.guest.recovery.VmOperationKinds;
+import org.quorate.guest.removal.GuestRemoval;
 import org.quorate.guest.volume.Allocation;
 import org.quorate.guest.volume.GuestPlacement;
 import org.quorate.migration.nodes.DiskRequest;
@@ -139,6 +140,7 @@ final class GuestScenarios {
         snapshot(),
         template(),
         clonePlacement(),
+        removal(),
         backup(),
         incoming(),
         outgoing(),
@@ -199,6 +201,25 @@ final class GuestScenarios {
           return copies.getLast();
         };
     return new Scenario(kind, crash, verify, true);
+  }
+
+  /** The first of two disks is freed. */
+  private static CrashScenario removal() {
+    return staged(
+        GuestRemoval.KIND,
+        (node, phase) -> {
+          node.configure(
+              HERE, VM, UNLOCKED + "scsi1: store:900210/" + QCOW2 + "\nlock: destroyed\n");
+          node.image(VM, RAW);
+          Files.writeString(node.root.resolve("pve/user.cfg"), "pool:web::" + VM + "::\n");
+          node.journal.write(
+              GuestRemoval.KIND.of(VM + ".1").with("purge", true).with("unreferenced", false));
+        },
+        (node, phase) -> {
+          assertThat(node.configFile(HERE, VM)).doesNotExist();
+          assertThat(node.images(VM)).isEmpty();
+          assertThat(node.root.resolve("pve/user.cfg")).hasContent("pool:web::::");
+        });
   }
 
   static CrashScenario staged(OperationKind kind, Step stage, Step verify) {

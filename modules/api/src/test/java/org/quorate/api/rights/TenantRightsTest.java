@@ -15,13 +15,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.access.AccessControl;
 import org.quorate.access.pool.PoolEditor;
 import org.quorate.access.store.AccessStore;
+import org.quorate.access.store.GuestGrants;
 import org.quorate.access.store.VmidClaims;
 import org.quorate.api.ApiException;
 import org.quorate.api.Caller;
@@ -35,6 +39,7 @@ import org.quorate.api.backup.BackupJobMethods;
 import org.quorate.api.backup.BackupMethods;
 import org.quorate.api.backup.VerifyMethods;
 import org.quorate.api.guests.GuestRegistrations;
+import org.quorate.api.guests.RemovalWiring;
 import org.quorate.api.pools.PoolMethods;
 import org.quorate.api.qemu.VmMethodsWiring;
 import org.quorate.api.storage.StorageMethods;
@@ -45,11 +50,15 @@ import org.quorate.datastore.BackupWriter;
 import org.quorate.datastore.Datastore;
 import org.quorate.guest.settings.GuestSettings;
 import org.quorate.migration.nodes.ClusterPeers;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
+import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
 import org.quorate.model.Upid;
 import org.quorate.model.UserId;
+import org.quorate.operations.journal.Journal;
+import org.quorate.operations.journal.OperationKind;
 import org.quorate.operations.tasks.TaskBody;
 import org.quorate.operations.tasks.Tasks;
 import org.quorate.storage.VolumeId;
@@ -76,6 +85,12 @@ class TenantRightsTest {
   @TempDir Path dir;
   private Path pve;
   private MethodTable table;
+  private GuestModulesWiring guests;
+  private GuestRegistrations registrations;
+
+  /** Gets the file whose lock is about to be taken. */
+  private Consumer<String> beforeLock = _ -> {};
+
   private Instant now = Instant.parse("2026-01-02T03:04:05Z");
 
   @BeforeEach
@@ -103,11 +118,16 @@ class TenantRightsTest {
         acl:1:/sdn/zones/localnetwork/vmbr0/20:bert@pve:PVESDNUser:
         """);
     Tree tree = new Tree(pve, Tree.LIMIT);
-    FileLock lock = (file, edit) -> edit.call();
+    FileLock lock =
+        (file, edit) -> {
+          beforeLock.accept(file);
+          edit.call();
+        };
+    registrations = new GuestRegistrations(tree, lock);
     AccessControl access = TestAccess.withoutLogins(tree, lock);
     AccessStore users = access.store();
     Storages storages = new Storages(pve.resolve("storage.cfg"), NODE);
-    GuestModulesWiring guests =
+    guests =
         GuestModulesWiring.unguarded(
             GuestSettings.of(NODE, pve, dir.resolve("run")),
             storages,
@@ -128,12 +148,7 @@ class TenantRightsTest {
     table =
         new MethodTable(
             List.of(
-                new VmMethodsWiring(
-                    guests,
-                    new NotManaged(),
-                    sid -> true,
-                    () -> "",
-                    new GuestRegistrations(tree, lock)),
+                new VmMethodsWiring(guests, new NotManaged(), sid -> true, () -> "", registrations),
                 new StorageMethods(storages, NODE, tree, lock, v -> Optional.empty()),
                 new BackupMethods(backups, storages, NODE),
                 new VerifyMethods(storages),
@@ -482,6 +497,200 @@ class TenantRightsTest {
     call(ANNA, "POST /qemu/110/clone newid=111 pool=anna");
     call(ROOT, "PUT /qemu/110/config usb0=host=1234:5678");
     denied(ANNA, "POST /qemu/110/clone newid=112 pool=anna", "only root@pam");
+  }
+
+  private void lockTimesOut(String locked) {
+    beforeLock =
+        file -> {
+          if (file.equals(locked)) {
+            throw new Refused(Message.verbatim("timeout"));
+          }
+        };
+  }
+
+  /** The last line of a task of root@pam. */
+  private String outcome(Verb verb, String path, Map<String, String> parameters) {
+    List<String> log = new ArrayList<>();
+    table.answer(verb, "/nodes/node1" + path, parameters, new TasksAtOnce(NODE, log));
+    return log.getLast();
+  }
+
+  private void recover() throws Exception {
+    beforeLock = _ -> {};
+    Journal journal = guests.shared.journal;
+    registrations.registerRecovery(journal, guests.vms.clones, guests.containers.clones);
+    new RemovalWiring(guests, new NotManaged(), registrations).register();
+    for (OperationKind kind : journal.kinds()) {
+      journal.recoverNow(kind);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"user.cfg", "jobs.cfg"})
+  void aDestructionKeepsTheVmidUntilTheJournalHasCompletedIt(String locked) throws Exception {
+    call(ROOT, "PUT /access/acl path=/vms/110 users=bert@pve roles=PVEVMUser");
+    call(ROOT, "POST /cluster/backup id=a schedule=daily storage=local vmid=110");
+    lockTimesOut(locked);
+    assertThat(outcome(Verb.DELETE, "/qemu/110", Map.of("purge", "1"))).startsWith("TASK ERROR");
+    assertThat(call(ROOT, "GET /qemu/110/config")).asString().contains("lock=destroyed");
+
+    recover();
+    assertThat((List<?>) call(ROOT, "GET /qemu")).isEmpty();
+    assertThat(pve.resolve("user.cfg")).content().doesNotContain("110");
+    assertThat(pve.resolve("jobs.cfg")).content().doesNotContain("110");
+  }
+
+  @Test
+  void anUnlockedGuestIsNotDestroyedByTheJournal() throws Exception {
+    lockTimesOut("user.cfg");
+    outcome(Verb.DELETE, "/qemu/110", Map.of());
+    call(ROOT, "PUT /qemu/110/config delete=lock skiplock=1");
+    recover();
+    assertThat((List<?>) call(ANNA, "GET /qemu")).hasSize(1);
+    assertThat(guests.shared.journal.pending()).isEmpty();
+  }
+
+  @Test
+  void aNewGuestJoinsItsPoolFromTheJournal() throws Exception {
+    lockTimesOut("user.cfg");
+    assertThat(outcome(Verb.POST, "/qemu", Map.of("vmid", "120", "pool", "bert")))
+        .startsWith("TASK ERROR");
+    recover();
+    assertThat((List<?>) call(BERT, "GET /qemu")).hasSize(1);
+  }
+
+  @Test
+  void aNewGuestInheritsNothingFromOneWhoseFileWasRemoved() throws IOException {
+    call(ROOT, "POST /qemu vmid=151");
+    call(ROOT, "PUT /access/acl path=/vms/110 users=user@pve roles=PVEVMAdmin");
+    for (String vmid : List.of("110", "151")) {
+      Files.delete(pve.resolve("nodes/node1/qemu-server/" + vmid + ".conf"));
+    }
+    denied(USER, "PUT /access/acl path=/vms/110 users=anna@pve roles=PVEVMAdmin", "/vms/110");
+    call(ROOT, "PUT /access/acl path=/vms/110 users=bert@pve roles=PVEVMUser");
+    call(ROOT, "POST /qemu vmid=110");
+    call(ROOT, "POST /qemu/110/clone newid=151");
+
+    assertThat((List<?>) call(ANNA, "GET /qemu")).isEmpty();
+    assertThat((List<?>) call(USER, "GET /qemu")).isEmpty();
+    assertThat((List<?>) call(BERT, "GET /qemu")).hasSize(1);
+  }
+
+  @Test
+  void aRestoredUserFileGivesTheNextGuestToNobodyButANewGrantDoes() throws IOException {
+    String grant = "PUT /access/acl path=/vms/110 users=bert@pve roles=PVEVMUser";
+    call(ROOT, grant);
+    String saved = Files.readString(pve.resolve("user.cfg"));
+    call(ROOT, "DELETE /qemu/110");
+    Files.writeString(pve.resolve("user.cfg"), saved);
+    call(ROOT, "POST /qemu vmid=110");
+    assertThat(pve.resolve("user.cfg")).content().doesNotContain("110");
+
+    List<String> notes = new ArrayList<>();
+    GuestGrants grants = new GuestGrants(registrations.tree());
+    assertThat(grants.restored(saved, notes)).doesNotContain("110").contains("/vms/151");
+    assertThat(notes).singleElement().asString().endsWith(": 110");
+
+    call(ROOT, grant);
+    assertThat(grants.restored(saved, notes)).contains("/vms/110").doesNotContain("::110");
+    call(ROOT, "DELETE /qemu/110");
+    call(ROOT, grant);
+    call(ROOT, "PUT /pools/anna vms=110");
+    call(ROOT, "POST /qemu vmid=110");
+    assertThat((List<?>) call(BERT, "GET /qemu")).hasSize(1);
+    assertThat((List<?>) call(ANNA, "GET /qemu")).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "PUT /access/acl path=/vms/110 users=bert@pve roles=PVEVMUser",
+        "PUT /pools/empty vms=110 allow-move=1"
+      })
+  void aGrantThatWaitsForTheLockDoesNotOutliveItsGuest(String grant) {
+    beforeLock =
+        _ -> {
+          beforeLock = _ -> {};
+          call(ROOT, "DELETE /qemu/110");
+        };
+    assertThatThrownBy(() -> call(ROOT, grant)).hasMessageContaining("destroyed");
+    assertThat(pve.resolve("user.cfg")).content().doesNotContain("110");
+  }
+
+  private static String allocate(int vmid, String name) {
+    return "POST " + CONTENT + " vmid=%d filename=vm-%d-%s.raw size=1M".formatted(vmid, vmid, name);
+  }
+
+  /** A volume that was out of sight when its VMID was taken, as one on another node is. */
+  private Path stranger(String name) throws IOException {
+    return Files.write(dir.resolve("store/images/110/vm-110-" + name + ".raw"), new byte[4096]);
+  }
+
+  @Test
+  void aTenantUsesNoVolumeThatOnlyHasTheGuestsVmid() throws IOException {
+    stranger("data");
+    String volume = "local:110/vm-110-data.raw";
+    String reason = "not allocated for this guest";
+    denied(ANNA, "PUT /qemu/110/config scsi1=" + volume, reason);
+    denied(ANNA, "PUT /qemu/110/config unused0=" + volume, reason);
+    denied(ANNA, "POST /qemu vmid=111 pool=anna scsi0=local:0,import-from=" + volume, reason);
+    call(ANNA, "POST /qemu/110/quorate/rescan");
+    call(ROOT, "POST /quorate/rescan");
+    assertThat(call(ANNA, "GET /qemu/110/config")).asString().doesNotContain("data");
+    assertThat(volumes(ANNA, "GET " + CONTENT)).doesNotContain(volume);
+
+    call(ROOT, "PUT /qemu/110/config unused0=" + volume);
+    call(ANNA, "PUT /qemu/110/config scsi1=" + volume);
+    call(ROOT, allocate(110, "given"));
+    call(ANNA, "PUT /qemu/110/config scsi2=local:110/vm-110-given.raw");
+  }
+
+  @Test
+  void aRescanFindsWhatWasAllocatedForTheGuestAndAllOfAGuestWithoutTenants() throws IOException {
+    stranger("data");
+    call(ROOT, allocate(110, "given"));
+    call(ANNA, "POST /qemu/110/quorate/rescan");
+    assertThat(call(ROOT, "GET /qemu/110/config")).asString().contains("given");
+    call(ROOT, "PUT /pools/anna vms=110 delete=1");
+    call(ROOT, "POST /quorate/rescan");
+    assertThat(call(ROOT, "GET /qemu/110/config")).asString().contains("data");
+  }
+
+  @Test
+  void aDestructionFreesOnlyTheVolumesOfItsGuest() throws IOException {
+    call(ROOT, allocate(130, "earlier").replace("1M", "2M"));
+    call(ROOT, "PUT /access/acl path=/vms/130 users=anna@pve roles=PVEVMAdmin");
+    call(ANNA, allocate(130, "first"));
+    call(ANNA, "POST /qemu vmid=130");
+    call(ROOT, allocate(130, "later"));
+    call(ANNA, "DELETE /qemu/130 destroy-unreferenced-disks=1");
+    stranger("data");
+    call(ROOT, "DELETE /qemu/110 destroy-unreferenced-disks=1");
+    assertThat(volumes(ROOT, "GET " + CONTENT))
+        .containsExactlyInAnyOrder("local:130/vm-130-earlier.raw", "local:110/vm-110-data.raw");
+  }
+
+  @Test
+  void aNameOnOneNodeGivesNoRightToAnotherNodesVolumeOfThatName() throws IOException {
+    call(ANNA, allocate(110, "data"));
+    Path record = pve.resolve("priv/quorate-early-disks.cfg");
+    Files.writeString(record, Files.readString(record).replace("node1", "node2"));
+    denied(ANNA, "PUT /qemu/110/config scsi1=local:110/vm-110-data.raw", "not allocated");
+
+    Files.move(
+        pve.resolve("nodes/node1/qemu-server/110.conf"),
+        Files.createDirectories(pve.resolve("nodes/node2/qemu-server")).resolve("110.conf"));
+    String copy = "scsi0=local:0,import-from=local:110/vm-110-disk-0.raw";
+    denied(ANNA, "POST /qemu vmid=111 pool=anna " + copy, "not allocated");
+  }
+
+  @Test
+  void aCloudInitDriveThatMayBeAFormerGuestsIsNotReadAsADisk() throws IOException {
+    stranger("cloudinit");
+    call(ANNA, "PUT /qemu/110/config ide2=local:cloudinit,format=raw");
+    String seed = "local:110/vm-110-cloudinit.raw";
+    denied(ANNA, "PUT /qemu/110/config scsi1=local:0,import-from=" + seed, "Datastore.Allocate");
+    call(ANNA, "PUT /qemu/110/config ide2=" + seed + ",media=cdrom");
   }
 
   private void datacenter(String options) throws IOException {

@@ -15,6 +15,7 @@ import org.quorate.api.console.ConsoleTickets;
 import org.quorate.api.datastore.MaintenanceMethods;
 import org.quorate.api.forward.FakeTopology;
 import org.quorate.api.guests.GuestRegistrations;
+import org.quorate.api.guests.RemovalWiring;
 import org.quorate.api.ha.HaInsightMethods;
 import org.quorate.api.lxc.ContainerMethodsWiring;
 import org.quorate.api.lxcnodes.ContainerTargetMethods;
@@ -206,6 +207,7 @@ record NodeApi(
     registrations.registerRecovery(
         guests.shared.journal, guests.vms.clones, guests.containers.clones);
     Journal journal = guests.shared.journal;
+    new RemovalWiring(guests, ha, registrations).register();
     journal.completeDetection();
     journal.register(
         PendingRestart.KIND,

@@ -615,7 +615,7 @@ class IncrementalBackupTest {
     String file = node.file(VM, "scsi0").toString();
     FailingTargets.run("qemu-img", "resize", "--shrink", file, "4M");
     if (rescan) {
-      node.guests.disks().rescan(Optional.of(VM), false, Progress.SILENT);
+      node.guests.disks().rescan(Optional.of(VM), _ -> true, false, Progress.SILENT);
       FailingTargets.run("qemu-img", "resize", file, "32M");
     } else {
       node.guests.disks().resize(VM, "scsi0", "32M", Optional.empty(), false, Progress.SILENT);

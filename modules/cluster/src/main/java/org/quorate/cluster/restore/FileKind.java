@@ -19,7 +19,7 @@ enum FileKind {
   /** Restored if it is missing: the present one matches something outside /etc/pve. */
   EXTERNAL(
       "ceph\\.conf|ceph/.*|priv/ceph[./].*|priv/storage/.*|priv/vmid-claims/.*",
-      "priv/(former-guests|guest-identities)/.*",
+      "priv/(former-guests|guest-grants|guest-identities)/.*",
       "priv/remotes/.*",
       "remote-guests/([0-9]+|ended)"),
   /** Users, their permissions and their credentials. */

@@ -221,10 +221,10 @@ class VolumeRulesTest {
     node.storages.grow(VolumeId.parse(DATA), DiskSize.parse("2M"), false);
     node.configure(OTHER, "lock: backup\n");
 
-    node.disks.rescan(Optional.empty(), true, node);
+    node.disks.rescan(Optional.empty(), _ -> true, true, node);
     assertThat(node.config(CT).text()).isEqualTo(CONFIG);
-    node.disks.rescan(Optional.empty(), false, node);
-    node.disks.rescan(Optional.of(CT), false, node);
+    node.disks.rescan(Optional.empty(), _ -> true, false, node);
+    node.disks.rescan(Optional.of(CT), _ -> true, false, node);
 
     assertThat(node.volume(CT, "unused0")).isEqualTo(directory);
     assertThat(node.config(CT).text()).contains("size=2M").doesNotContain("unused1");
@@ -238,7 +238,7 @@ class VolumeRulesTest {
     guests.creation().create(vm, Map.of(), node);
     VolumeId directory = node.storages.allocateForContainer(STORE, vm, NO_SIZE, NameClaim.ANY).id();
 
-    guests.disks().rescan(Optional.of(vm), false, node);
+    guests.disks().rescan(Optional.of(vm), _ -> true, false, node);
     assertThat(guests.config(vm).text()).doesNotContain("subvol");
     assertThatThrownBy(
             () -> guests.changes().set(vm, ConfigChange.set(Map.of("scsi0", "" + directory)), node))

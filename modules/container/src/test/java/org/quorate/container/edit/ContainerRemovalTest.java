@@ -75,11 +75,12 @@ class ContainerRemovalTest {
   }
 
   @Test
-  void unreferencedVolumesGoOnRequest() throws Exception {
+  void aVolumeThatOnlyHasTheContainersIdIsKept() throws Exception {
     node.existing("");
     node.image(STRAY);
     destroy(true);
-    assertThat(node.volumes()).isEmpty();
+    assertThat(node.volumes()).containsExactly(STRAY);
+    assertThat(node.log).anyMatch(line -> line.contains("not allocated for this guest"));
   }
 
   @ParameterizedTest

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Predicate;
 import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestConfig;
 import org.quorate.guest.GuestLocks;
@@ -299,13 +300,15 @@ public abstract class DiskOperations<C extends GuestConfig> {
    * Adds unreferenced volumes as unused, and updates the sizes.
    *
    * @param vmid empty for all of this node's guests of the type
+   * @param byName the guests that also get the volumes which only have their ID
    */
-  public final void rescan(Optional<VmId> vmid, boolean dryRun, Progress progress)
+  public final void rescan(
+      Optional<VmId> vmid, Predicate<VmId> byName, boolean dryRun, Progress progress)
       throws IOException, InterruptedException {
     if (vmid.isPresent()) {
-      new VolumeRescan<>(guests, this).one(vmid.get(), dryRun, progress);
+      new VolumeRescan<>(guests, this, byName).one(vmid.get(), dryRun, progress);
     } else {
-      new VolumeRescan<>(guests, this).all(dryRun, progress);
+      new VolumeRescan<>(guests, this, byName).all(dryRun, progress);
     }
   }
 }

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.quorate.guest.GuestConfig;
 import org.quorate.guest.GuestLocks;
@@ -19,8 +20,13 @@ import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.usage.VolumeUsage;
 
-/** Adds a guest's unreferenced volumes as unused, and updates the sizes in its configuration. */
-record VolumeRescan<C extends GuestConfig>(GuestVolumes<C> guests, DiskOperations<C> disks) {
+/**
+ * Adds a guest's unreferenced volumes as unused, and updates the sizes in its configuration.
+ *
+ * @param byName the guests that also get the volumes which only have their ID
+ */
+record VolumeRescan<C extends GuestConfig>(
+    GuestVolumes<C> guests, DiskOperations<C> disks, Predicate<VmId> byName) {
   /** These may hold the data of an earlier guest with the same id. */
   private static final Pattern OF_REPLICATION =
       Pattern.compile(
@@ -90,6 +96,12 @@ record VolumeRescan<C extends GuestConfig>(GuestVolumes<C> guests, DiskOperation
             "skipped '" + volume + "': it is a replica, or a conflict copy left by replication");
       } else if (!known && OF_MIGRATION.matcher(volume.name()).matches()) {
         progress.line("skipped '" + volume + "': it is a migration's copy, and may be incomplete");
+      } else if (!known
+          && !byName.test(vmid)
+          && !guests.storages().attribution().isOfItsGuest(volume)) {
+        progress.line(
+            "skipped '%s': it was not allocated for this guest. If it is the guest's, add it with '%s --unusedN %s'"
+                .formatted(volume, guests.store().type().command("set", vmid), volume));
       } else if (!known) {
         found.add(volume);
       }

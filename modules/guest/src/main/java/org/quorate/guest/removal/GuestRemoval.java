@@ -1,11 +1,15 @@
 package org.quorate.guest.removal;
 
 import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
 import java.util.SortedSet;
+import java.util.TreeSet;
 import org.quorate.guest.ConfigLock;
 import org.quorate.guest.GuestConfig;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.Ownership;
+import org.quorate.guest.config.EditableConfig;
 import org.quorate.guest.files.GuestRulesFile;
 import org.quorate.guest.volume.GuestVolumes;
 import org.quorate.guest.volume.ProtectionOption;
@@ -14,6 +18,10 @@ import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
+import org.quorate.operations.journal.Journal;
+import org.quorate.operations.journal.Operation;
+import org.quorate.operations.journal.OperationKind;
+import org.quorate.operations.journal.TrackedOperation;
 import org.quorate.storage.VolumeId;
 
 /**
@@ -21,7 +29,10 @@ import org.quorate.storage.VolumeId;
  *
  * @param <C> the configuration of the type of guest
  */
-public abstract class GuestRemoval<C extends GuestConfig> {
+public abstract class GuestRemoval<C extends EditableConfig<C>> {
+  /** For both types of guest. The subject is the guest's ID and a random one. */
+  public static final OperationKind KIND = OperationKind.persistent("guest-removal", "removing");
+
   private final GuestVolumes<C> guests;
   private final Ownership ownership;
 
@@ -36,7 +47,12 @@ public abstract class GuestRemoval<C extends GuestConfig> {
     void run() throws IOException, InterruptedException;
 
     /** Runs after the volumes are freed, while the configuration still reserves the guest's ID. */
-    default void beforeIdIsFree() throws InterruptedException {}
+    default void beforeIdIsFree() throws IOException, InterruptedException {}
+
+    /** A record of {@link #KIND}; empty if the caller repeats a removal that does not finish. */
+    default Optional<Operation> record() {
+      return Optional.empty();
+    }
   }
 
   /** Refuses a running guest, with a message that clients compare. */
@@ -51,7 +67,7 @@ public abstract class GuestRemoval<C extends GuestConfig> {
   /** Refuses what {@link #destroy} would refuse, without changing anything. */
   public final void check(VmId vmid, boolean ignoreLock, boolean force) throws IOException {
     C config = guests.store().require(vmid);
-    ConfigLock.requireNoLock(vmid, config, ignoreLock);
+    ConfigLock.requireNoLock(vmid, config, ignoreLock || isBeingDestroyed(config));
     ProtectionOption.requireOff(vmid, config, Message.of("guest.protected.destroy", "destroy it"));
     requireStopped(vmid, force);
     guests.requireNoClones(guests.owned(vmid, config));
@@ -61,7 +77,8 @@ public abstract class GuestRemoval<C extends GuestConfig> {
    * Removes a guest with all of its volumes; missing volumes are no error. The configuration goes
    * last, so that an interrupted removal can be repeated.
    *
-   * @param unreferenced also remove the guest's volumes that its configuration does not name
+   * @param unreferenced also remove the volumes that were allocated for the guest, but that its
+   *     configuration does not name
    * @param force stop a running container; a running VM is always refused
    * @param first runs after all checks have passed, while the guest cannot be started; if it fails,
    *     the guest is unchanged
@@ -84,34 +101,98 @@ public abstract class GuestRemoval<C extends GuestConfig> {
       C config = guests.store().require(vmid);
       SortedSet<VolumeId> volumes = guests.owned(vmid, config);
       if (unreferenced) {
-        for (VolumeId found : guests.stored(vmid, progress)) {
-          if (volumes.stream().noneMatch(found::isSameAs)) {
-            guests.storages().reservations().requireNoActiveWriter(found);
-            volumes.add(found);
-          }
-        }
-        guests.requireNoClones(volumes);
+        addUnreferenced(vmid, volumes, progress);
       }
       first.run();
       // Without quorum the file could not be removed, so fail before anything is stopped or freed.
       guests.store().write(vmid, config);
       release(vmid, progress);
       guests.context().strandedDisks().release(vmid, volumes);
-      for (VolumeId volume : volumes) {
-        try {
-          guests.storages().freeWithGuest(volume, vmid);
-          progress.line("freed '" + volume + "'");
-        } catch (InvalidInput unusable) {
-          progress.warn("cannot free '" + volume + "': " + ErrorText.describe(unusable));
-        }
+      Optional<Operation> record = first.record();
+      if (record.isPresent()) {
+        removeRecorded(record.get(), config, volumes, first, progress);
+      } else {
+        remove(vmid, volumes, first, progress);
       }
-      GuestRulesFile rules = guests.store().rules(vmid);
-      if (rules.remove()) {
-        progress.line("removed " + rules.name());
-      }
-      first.beforeIdIsFree();
-      guests.store().delete(vmid);
       removeHostFiles(vmid, progress);
     }
+  }
+
+  private void addUnreferenced(VmId vmid, SortedSet<VolumeId> volumes, Progress progress)
+      throws IOException {
+    for (VolumeId found : guests.stored(vmid, progress)) {
+      if (volumes.stream().anyMatch(found::isSameAs)) {
+        continue;
+      }
+      guests.storages().reservations().requireNoActiveWriter(found);
+      if (guests.storages().attribution().isOfItsGuest(found)) {
+        volumes.add(found);
+      } else {
+        progress.line(
+            "kept '%s': it was not allocated for this guest. Remove it with 'pvesm free'"
+                .formatted(found));
+      }
+    }
+    guests.requireNoClones(volumes);
+  }
+
+  /** A failure is undone while the guest has all of its volumes, and else left to the journal. */
+  private void removeRecorded(
+      Operation record,
+      C config,
+      SortedSet<VolumeId> volumes,
+      BeforeRemoval first,
+      Progress progress)
+      throws IOException, InterruptedException {
+    VmId vmid = VmId.parse(record.mainSubject());
+    Journal journal = guests.context().journal();
+    SortedSet<VolumeId> remaining = new TreeSet<>(volumes);
+    try (TrackedOperation tracked = journal.track(record)) {
+      guests.store().write(vmid, config.with("lock", ConfigLock.DESTROYED));
+      remove(vmid, remaining, first, progress);
+    } catch (IOException | InterruptedException | RuntimeException failed) {
+      try {
+        if (!volumes.isEmpty()
+            && remaining.equals(volumes)
+            && !isBeingDestroyed(config)
+            && guests.storages().mayExist(volumes.first())) {
+          guests.store().writeWithRetry(vmid, config);
+        } else {
+          journal.write(record);
+          progress.line(
+              guests.label(vmid)
+                  + " keeps its ID until its destruction is completed: see 'quorate operations'");
+        }
+      } catch (IOException | RuntimeException also) {
+        failed.addSuppressed(also);
+      }
+      throw failed;
+    }
+  }
+
+  /** Takes each volume out of the set when it is freed. */
+  private void remove(
+      VmId vmid, SortedSet<VolumeId> volumes, BeforeRemoval first, Progress progress)
+      throws IOException, InterruptedException {
+    for (VolumeId volume : List.copyOf(volumes)) {
+      try {
+        guests.storages().freeWithGuest(volume, vmid);
+        progress.line("freed '" + volume + "'");
+      } catch (InvalidInput unusable) {
+        progress.warn("cannot free '" + volume + "': " + ErrorText.describe(unusable));
+      }
+      volumes.remove(volume);
+    }
+    GuestRulesFile rules = guests.store().rules(vmid);
+    if (rules.remove()) {
+      progress.line("removed " + rules.name());
+    }
+    first.beforeIdIsFree();
+    guests.store().delete(vmid);
+  }
+
+  /** Whether a destruction has begun to take the guest apart. */
+  public static boolean isBeingDestroyed(GuestConfig config) {
+    return config.get("lock").filter(ConfigLock.DESTROYED::equals).isPresent();
   }
 }

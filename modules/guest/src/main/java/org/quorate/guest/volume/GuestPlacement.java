@@ -3,12 +3,14 @@ package org.quorate.guest.volume;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestConfig;
 import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.operations.journal.Journal;
 import org.quorate.operations.journal.Operation;
@@ -58,6 +60,9 @@ public record GuestPlacement(Registry registry, Map<String, String> details) {
     /** Set by {@link #record}, and reset by {@link #close}. */
     private TrackedOperation tracked = () -> {};
 
+    /** Set by {@link #record}. */
+    private Optional<Operation> recorded = Optional.empty();
+
     private Pending(RecordedVolumes.Context<?> context, VmId vmid) {
       this.context = context;
       this.vmid = vmid;
@@ -73,11 +78,26 @@ public record GuestPlacement(Registry registry, Map<String, String> details) {
         record = record.with(detail.getKey(), detail.getValue());
       }
       tracked = context.journal().track(record);
+      recorded = Optional.of(record);
     }
 
-    /** Call before the recorded configuration changes, and before the guest starts. */
+    /**
+     * Call before the recorded configuration changes, and before the guest starts. After a failure,
+     * the journal tries again.
+     */
     public void complete(Progress progress) throws IOException {
-      place(context.store(), vmid, false, progress);
+      try {
+        place(context.store(), vmid, false, progress);
+      } catch (IOException | Refused failed) {
+        close();
+        if (recorded.isPresent()) {
+          context.journal().write(recorded.get());
+          progress.line(
+              context.store().type().label(vmid)
+                  + " exists, and its placement is tried again: see 'quorate operations'");
+        }
+        throw failed;
+      }
       close();
     }
 

@@ -86,7 +86,7 @@ dir: backups
     assertThat(files(NODE1, "own")).isEmpty();
     assertThat(files(NODE1, "other")).isEmpty();
     assertThat(path(NODE2, "own", DIRECTORY).resolve("note")).hasContent("data");
-    containers(NODE2).disks().rescan(Optional.of(CT), false, this);
+    containers(NODE2).disks().rescan(Optional.of(CT), _ -> true, false, this);
     containers(NODE2).driver().destroy(CT, true, true, this);
   }
 }

@@ -94,7 +94,7 @@ class BorrowedVolumesTest {
     set(VM, "scsi1", AS_CSI + ",iops_rd=100");
     assertThat(config().get("scsi1").orElseThrow()).contains("iops_rd=100", "size=8M");
     unlink(VM, "scsi1", force);
-    node.guests.disks().rescan(Optional.of(VM), false, QUIET);
+    node.guests.disks().rescan(Optional.of(VM), _ -> true, false, QUIET);
     assertThat(config().text()).doesNotContain("9999-pvc");
     set(OTHER, "scsi1", AS_CSI);
     node.guests.driver().destroy(OTHER, true, false, QUIET);
@@ -130,7 +130,7 @@ class BorrowedVolumesTest {
     VmId owner = new VmId(9999);
     set(VM, "scsi1", CLAIM);
     node.create(owner, Map.of());
-    node.guests.disks().rescan(Optional.of(owner), false, QUIET);
+    node.guests.disks().rescan(Optional.of(owner), _ -> true, false, QUIET);
     assertThat(node.guests.config(owner).text()).doesNotContain("pvc");
     assertThatThrownBy(() -> set(owner, "scsi0", CLAIM)).hasMessageContaining("VM 100 already");
     set(owner, "scsi0", CLAIM + ",shared=1");

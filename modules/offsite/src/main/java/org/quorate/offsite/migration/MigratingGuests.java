@@ -125,7 +125,7 @@ public final class MigratingGuests<C extends EditableConfig<C>> {
           }
 
           @Override
-          public void beforeIdIsFree() throws InterruptedException {
+          public void beforeIdIsFree() throws IOException, InterruptedException {
             deregistration.beforeIdIsFree();
           }
         };

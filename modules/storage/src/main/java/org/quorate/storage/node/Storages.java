@@ -485,6 +485,11 @@ public final class Storages {
     }
   }
 
+  /** Which guest a volume was allocated for. */
+  public VolumeAttribution attribution() {
+    return new VolumeAttribution(this, etcPve, node);
+  }
+
   /** As {@link PreallocatedDisks#includes}. */
   public boolean isPreallocated(VolumeId volume) throws IOException {
     return PreallocatedDisks.includes(new Tree(etcPve, Tree.LIMIT), volume);

@@ -174,7 +174,7 @@ class ClonesTest {
           .hasMessageContaining("is in use by linked clones (VM 101): destroy them first");
       assertThat(node.guests.config(VM).text()).isEqualTo(template);
     }
-    node.guests.disks().rescan(Optional.of(COPY), false, Progress.SILENT);
+    node.guests.disks().rescan(Optional.of(COPY), _ -> true, false, Progress.SILENT);
     assertThat(node.guests.config(COPY).values()).doesNotContainKey("unused0");
 
     for (String key : List.of("scsi0", "scsi1")) {

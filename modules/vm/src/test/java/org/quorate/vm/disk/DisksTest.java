@@ -179,7 +179,7 @@ class DisksTest {
             .runtime
             .storages
             .allocate(new StorageId("other"), VM, DiskFormat.RAW, DiskSize.parse("1M"));
-    node.guests.disks().rescan(Optional.of(VM), false, Progress.SILENT);
+    node.guests.disks().rescan(Optional.of(VM), _ -> true, false, Progress.SILENT);
     assertThat(option("scsi0")).endsWith("size=11M");
     assertThat(option("unused0")).isEqualTo(lost.id().toString());
   }

@@ -275,7 +275,6 @@ class StoppedVmsTest {
         .hasMessageContaining("is protected");
     set(ConfigChange.set(Map.of("protection", "0", "description", "bye\n")));
     set(ConfigChange.delete("virtio0"));
-    Files.writeString(dir.resolve("store/images/100/vm-100-disk-7.raw"), "forgotten");
     guests.driver().destroy(VM, true, false, Progress.SILENT);
     assertThat(guests.configs().everywhere()).isEmpty();
     assertThat(dir.resolve("store/images/100")).doesNotExist();

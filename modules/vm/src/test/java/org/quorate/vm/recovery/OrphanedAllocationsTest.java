@@ -22,6 +22,7 @@ import org.quorate.guest.disk.DriveSlot;
 import org.quorate.guest.disk.ReassignmentRecord;
 import org.quorate.guest.volume.Allocation;
 import org.quorate.linux.process.Uninterruptible;
+import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.UserId;
 import org.quorate.model.VmId;
@@ -224,7 +225,8 @@ class OrphanedAllocationsTest {
 
   private void preallocate() {
     Tree tree = new Tree(wiring.runtime.settings.nodes().getParent(), Tree.LIMIT);
-    new PreallocatedDisks(tree, (_, edit) -> edit.call()).add(NEW, DISK, UserId.parse("root@pam"));
+    new PreallocatedDisks(tree, (_, edit) -> edit.call())
+        .add(NEW, DISK, UserId.parse("root@pam"), new NodeName("node1"));
   }
 
   private void lookQuietly() {

@@ -268,7 +268,7 @@ class WrittenVolumesTest {
   void anIncompleteCopyIsInUseUntilItsOperationIsRecovered() throws Exception {
     abandonACopy();
 
-    node.guests.disks().rescan(Optional.of(VM), false, Progress.SILENT);
+    node.guests.disks().rescan(Optional.of(VM), _ -> true, false, Progress.SILENT);
     assertThat(node.guests.config(VM).get("unused0")).isEmpty();
     assertThatThrownBy(() -> free("node2", COPY, true)).hasMessageContaining("is in use by");
 

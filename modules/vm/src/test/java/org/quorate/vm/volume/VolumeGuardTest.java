@@ -107,7 +107,7 @@ class VolumeGuardTest {
   }
 
   private List<String> unusedAfterRescan() throws Exception {
-    node.guests.disks().rescan(Optional.of(VM), false, Progress.SILENT);
+    node.guests.disks().rescan(Optional.of(VM), _ -> true, false, Progress.SILENT);
     return node.guests.config(VM).values().entrySet().stream()
         .filter(option -> option.getKey().startsWith("unused"))
         .map(Map.Entry::getValue)

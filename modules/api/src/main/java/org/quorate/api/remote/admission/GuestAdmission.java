@@ -122,7 +122,7 @@ public record GuestAdmission(
       }
       case CONTAINER -> {
         ContainerConfig config = new SentContainer(names).translate(file);
-        ArrivalRights.require(rights.call(), rights.path(), config);
+        ArrivalRights.require(rights.call(), rights.path(), tree.root(), config);
         yield config;
       }
     };

@@ -3,7 +3,6 @@ package org.quorate.ha.manage.commands;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Predicate;
-import org.quorate.ha.files.DefaultsFile;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.model.GuestType;
 import org.quorate.model.Message;
@@ -12,7 +11,6 @@ import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.ServiceId;
 import org.quorate.model.VmId;
-import org.quorate.model.io.ErrorText;
 
 /**
  * The rules between HA and the operations on guests of one type: which operations become requests
@@ -195,20 +193,8 @@ public final class HaGuestRules {
     }
   }
 
-  /**
-   * Call right before the guest's ID becomes free. After a failure, the enrolment job cleans up.
-   */
-  public void destroyed(VmId vmid, Progress log) {
-    try {
-      ha.destroyed(type.service(vmid));
-    } catch (IOException | Refused failed) {
-      log.warn(
-          "cannot remove "
-              + type.label(vmid)
-              + " from "
-              + DefaultsFile.PATH
-              + ": "
-              + ErrorText.describe(failed));
-    }
+  /** Call right before the guest's ID becomes free. */
+  public void destroyed(VmId vmid) throws IOException {
+    ha.destroyed(type.service(vmid));
   }
 }
