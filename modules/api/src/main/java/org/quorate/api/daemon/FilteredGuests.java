@@ -20,9 +20,14 @@ import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.io.ExplainedIOException;
 import org.quorate.tree.Tree;
+import org.quorate.tree.identity.GuestIdentities;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The node's firewall as the guests see it. */
 record FilteredGuests(NodeFirewall firewall, Tree tree) implements GuestFirewall {
+  private static final Logger LOG = LoggerFactory.getLogger(FilteredGuests.class);
+
   static GuestInterface device(Port port) {
     return new GuestInterface(
         port.index(),
@@ -33,6 +38,14 @@ record FilteredGuests(NodeFirewall firewall, Tree tree) implements GuestFirewall
 
   @Override
   public void admit(VmId vmid, List<Port> ports) throws IOException, InterruptedException {
+    try {
+      firewall.log().begin(vmid, new GuestIdentities(tree.root()));
+    } catch (IOException | Refused unrecorded) { // a full disk must not prevent a start
+      LOG.warn(
+          "cannot attribute the firewall log to guest {}: {}",
+          vmid,
+          ErrorText.describe(unrecorded));
+    }
     try {
       firewall.admit(vmid, ports.stream().map(FilteredGuests::device).toList());
     } catch (Refused refused) {

@@ -20,6 +20,7 @@ import org.quorate.metrics.store.MetricStore;
 import org.quorate.model.VmId;
 import org.quorate.tree.FormerGuests;
 import org.quorate.tree.Mount;
+import org.quorate.tree.identity.GuestIdentities;
 
 /** Builds the metric history of this node, its queries and the metric servers. */
 final class MetricsWiring implements AutoCloseable {
@@ -34,7 +35,8 @@ final class MetricsWiring implements AutoCloseable {
         MetricStore.open(
             settings.state().resolve("rrd"),
             () -> existingGuests(guests, settings.etcPve()),
-            node.clock());
+            node.clock(),
+            new GuestIdentities(settings.etcPve()));
     metrics =
         Metrics.of(
             store,

@@ -20,6 +20,7 @@ import org.quorate.firewall.log.FirewallLog;
 import org.quorate.firewall.log.LogQuery;
 import org.quorate.model.GuestType;
 import org.quorate.model.VmId;
+import org.quorate.tree.identity.GuestIdentities;
 
 /** {@code firewall/log}. */
 record FirewallLogMethods(FirewallStore store, FirewallLog log) implements MethodSet {
@@ -72,14 +73,17 @@ record FirewallLogMethods(FirewallStore store, FirewallLog log) implements Metho
     OptionalLong since =
         LongStream.concat(number(call, "since"), earliest.stream().mapToLong(Long::longValue))
             .max();
+    LogQuery query =
+        new LogQuery(
+            guest,
+            count(call, "start", 0),
+            count(call, "limit", DEFAULT_LINES),
+            since,
+            number(call, "until").filter(time -> time > 0).findFirst());
     FirewallLog.Page page =
-        log.read(
-            new LogQuery(
-                guest,
-                count(call, "start", 0),
-                count(call, "limit", DEFAULT_LINES),
-                since,
-                number(call, "until").filter(time -> time > 0).findFirst()));
+        guest.isEmpty() || FirewallRights.readsWholeLog(call)
+            ? log.read(query)
+            : log.readOfPresentGuest(query, new GuestIdentities(store.tree().root()));
     return new Page(
         page.lines().stream().map(line -> new TaskLogLine(line.n(), line.t())).toList(),
         page.total());

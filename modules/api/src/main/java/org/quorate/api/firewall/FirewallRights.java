@@ -33,9 +33,13 @@ final class FirewallRights {
    * ID.
    */
   static Optional<Long> logStart(Call call) throws IOException {
-    return call.may("/nodes/" + call.node(), "Sys.Syslog")
+    return readsWholeLog(call)
         ? Optional.empty()
         : call.claimed(call.vmid()).map(second -> Math.min(second, Long.MAX_VALUE - 1) + 1);
+  }
+
+  static boolean readsWholeLog(Call call) {
+    return call.may("/nodes/" + call.node(), "Sys.Syslog");
   }
 
   /** Whether the caller may list the rules of a file below /etc/pve, or read another file there. */

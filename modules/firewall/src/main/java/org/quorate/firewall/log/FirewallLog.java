@@ -9,12 +9,16 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import org.quorate.firewall.nft.Ruleset;
 import org.quorate.linux.kernel.KernelException;
 import org.quorate.model.Message;
+import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.io.ExplainedIOException;
+import org.quorate.tree.identity.GuestIdentities;
+import org.quorate.tree.identity.GuestStamps;
 
 /** A node's {@code pve-firewall.log}. Thread-safe. A failure of the log never affects filtering. */
 public final class FirewallLog implements AutoCloseable {
@@ -101,10 +105,45 @@ public final class FirewallLog implements AutoCloseable {
     }
   }
 
+  /**
+   * Call before a guest's ports are filtered. The lines that its VMID has until its first start on
+   * this node are those of other guests; their times cannot tell that.
+   */
+  public void begin(VmId vmid, GuestIdentities identities) throws IOException {
+    GuestStamps stamps = stamps(identities);
+    if (stamps.read(vmid).filter(GuestStamps.Stamp::present).isEmpty()) {
+      OptionalLong any = OptionalLong.empty();
+      List<Line> last = read(new LogQuery(Optional.of(vmid), -1, 1, any, any)).lines();
+      stamps.write(vmid, last.isEmpty() ? "" : last.getFirst().t());
+    }
+  }
+
+  private GuestStamps stamps(GuestIdentities identities) {
+    return new GuestStamps(path.resolveSibling("quorate-firewall-guests"), identities);
+  }
+
+  /** As {@link #read(LogQuery)}, without the lines of former guests with the query's VMID. */
+  public Page readOfPresentGuest(LogQuery query, GuestIdentities identities) throws IOException {
+    Optional<GuestStamps.Stamp> stamp = stamps(identities).read(query.guest().orElseThrow());
+    return stamp.map(GuestStamps.Stamp::present).orElse(true)
+        ? readAfter(query, stamp.map(GuestStamps.Stamp::note).orElse(""))
+        : new Page(0, List.of());
+  }
+
   public Page read(LogQuery query) throws IOException {
+    return readAfter(query, "");
+  }
+
+  /** If the log no longer has the line, all of its lines are later ones. */
+  private Page readAfter(LogQuery query, String lastOmitted) throws IOException {
     Deque<Line> kept = new ArrayDeque<>();
     int[] total = {0};
     file.read(line -> {
+      if (!lastOmitted.isEmpty() && line.equals(lastOmitted)) {
+        kept.clear();
+        total[0] = 0;
+        return;
+      }
       if (!query.matches(line)) {
         return;
       }

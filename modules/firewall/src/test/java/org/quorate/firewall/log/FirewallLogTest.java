@@ -12,11 +12,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.model.VmId;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Property;
+import org.quorate.tree.identity.GuestIdentities;
 
 class FirewallLogTest {
   private static final OptionalLong ANY = OptionalLong.empty();
@@ -49,6 +51,32 @@ class FirewallLogTest {
                 .lines())
         .extracting(FirewallLog.Line::t)
         .containsExactly(line(0, 3), line(100, 4));
+  }
+
+  /** Gives VMID 100 to a new guest. */
+  private GuestIdentities nextGuest() throws IOException {
+    Path pve = directory.resolve("pve");
+    Path guests = Files.createDirectories(pve.resolve("nodes/a/qemu-server"));
+    Files.writeString(guests.resolve("100.conf"), "smbios1: uuid=" + UUID.randomUUID() + "\n");
+    return new GuestIdentities(pve);
+  }
+
+  @Test
+  void aGuestDoesNotSeeTheLinesOfAFormerOneWhateverTheirTimes() throws IOException {
+    FirewallLog log = new FirewallLog(directory);
+    VmId vmid = new VmId(100);
+    LogQuery all = new LogQuery(Optional.of(vmid), 0, 0, ANY, ANY);
+    log.begin(vmid, nextGuest());
+    log.write(List.of(line(100, 9), line(100, 9)));
+    GuestIdentities identities = nextGuest();
+    assertThat(log.readOfPresentGuest(all, identities).lines()).isEmpty();
+
+    log.begin(vmid, identities);
+    log.write(List.of(line(100, 1)));
+    log.begin(vmid, identities);
+    assertThat(log.readOfPresentGuest(all, identities))
+        .isEqualTo(new FirewallLog.Page(1, List.of(new FirewallLog.Line(1, line(100, 1)))));
+    assertThat(log.read(all).total()).isEqualTo(3);
   }
 
   @Test

@@ -5,12 +5,14 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -21,10 +23,13 @@ import org.quorate.metrics.rrd.RrdRow;
 import org.quorate.metrics.rrd.Timeframe;
 import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
 import org.quorate.operations.schedule.Scheduler;
+import org.quorate.tree.identity.GuestIdentities;
+import org.quorate.tree.identity.GuestStamps;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -65,7 +70,12 @@ public final class MetricStore implements AutoCloseable {
   /** The type of each guest at its last sample, by the name of its series; removed with that. */
   private final Map<String, GuestType> types = new ConcurrentHashMap<>();
 
-  private MetricStore(Path directory, ExistingGuests living, InstantSource clock) {
+  /** Whose the series of the guests are; empty if nothing tells that. */
+  private final Optional<GuestStamps> stamps;
+
+  private MetricStore(
+      Path directory, ExistingGuests living, InstantSource clock, Optional<GuestStamps> stamps) {
+    this.stamps = stamps;
     this.directory = directory;
     this.living = living;
     this.clock = clock;
@@ -77,7 +87,15 @@ public final class MetricStore implements AutoCloseable {
    * @param directory /var/lib/quorate/rrd
    */
   public static MetricStore open(Path directory, ExistingGuests living, InstantSource clock) {
-    return new MetricStore(directory, living, clock);
+    return new MetricStore(directory, living, clock, Optional.empty());
+  }
+
+  /** As {@link #open(Path, ExistingGuests, InstantSource)}; no guest gets a former one's rows. */
+  public static MetricStore open(
+      Path directory, ExistingGuests living, InstantSource clock, GuestIdentities identities) {
+    Path stamps = directory.resolveSibling(directory.getFileName() + "-guests");
+    return new MetricStore(
+        directory, living, clock, Optional.of(new GuestStamps(stamps, identities)));
   }
 
   /**
@@ -91,6 +109,7 @@ public final class MetricStore implements AutoCloseable {
         PERIOD,
         PERIOD,
         () -> {
+          attributeSampled();
           all.values().forEach(series -> write(series::write));
           if (clockAgrees.getAsBoolean()) {
             clean();
@@ -122,7 +141,38 @@ public final class MetricStore implements AutoCloseable {
   }
 
   public List<MetricRow> ofGuest(VmId vmid, Timeframe frame, boolean peaks) throws IOException {
+    attribute(vmid);
     return rows(MetricKind.GUEST, guestFile(vmid), frame, peaks);
+  }
+
+  private void attributeSampled() {
+    for (String name : types.keySet()) {
+      write(() -> attribute(VmId.parse(name.substring(GUEST.length()))));
+    }
+  }
+
+  /**
+   * Gives a VMID's series to its guest, after setting aside that of a former guest. The samples
+   * since the last write may be of either, and are dropped.
+   */
+  private synchronized void attribute(VmId vmid) throws IOException {
+    String name = guestFile(vmid);
+    Path file = directory.resolve(name);
+    if (stamps.isEmpty() || (!all.containsKey(name) && !Files.exists(file))) {
+      return;
+    }
+    Optional<GuestStamps.Stamp> stamp = stamps.get().read(vmid);
+    if (stamp.filter(GuestStamps.Stamp::present).isPresent()
+        || stamps.get().identities().owners(vmid).present().isEmpty()) {
+      return;
+    }
+    if (stamp.isPresent()) {
+      all.remove(name);
+      if (Files.exists(file)) {
+        Files.move(file, directory.resolve(name + ".former"), StandardCopyOption.REPLACE_EXISTING);
+      }
+    }
+    write(() -> stamps.get().write(vmid, ""));
   }
 
   public List<MetricRow> ofStorage(StorageId storage, Timeframe frame, boolean peaks)
@@ -228,7 +278,7 @@ public final class MetricStore implements AutoCloseable {
     try {
       Files.createDirectories(directory);
       one.run();
-    } catch (IOException full) {
+    } catch (IOException | Refused full) {
       LOG.info("cannot write metrics, will retry: {}", ErrorText.describe(full));
     }
   }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.zip.CRC32;
 import org.junit.jupiter.api.Test;
@@ -25,6 +26,7 @@ import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.json.JsonData;
 import org.quorate.testing.Seeds;
+import org.quorate.tree.identity.GuestIdentities;
 import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -130,6 +132,38 @@ class MetricStoreTest {
           .containsEntry("used", 8L);
     }
     assertThat(directory.resolve("rrd/storage-local.unreadable")).hasContent("not a history");
+  }
+
+  /** Gives VMID 100 to a new guest. */
+  private GuestIdentities nextGuest() throws IOException {
+    Path pve = directory.resolve("pve");
+    Path guests = Files.createDirectories(pve.resolve("nodes/a/qemu-server"));
+    Files.writeString(guests.resolve("100.conf"), "smbios1: uuid=" + UUID.randomUUID() + "\n");
+    return new GuestIdentities(pve);
+  }
+
+  @Test
+  void aGuestDoesNotGetTheRowsOfAFormerOne() throws IOException {
+    VmId vmid = new VmId(100);
+    GuestIdentities identities = nextGuest();
+    try (MetricStore history =
+        MetricStore.open(directory.resolve("rrd"), Set::of, clock, identities)) {
+      for (int cpu : List.of(1, 2, 3)) {
+        now.addAndGet(60);
+        history.guest(GuestType.VM, vmid, Map.of("cpu", cpu));
+      }
+      assertThat(loads(history, vmid)).containsExactly(1L, 2L, 3L);
+      nextGuest();
+      assertThat(loads(history, vmid)).isEmpty();
+      history.guest(GuestType.VM, vmid, Map.of("cpu", 4));
+      assertThat(loads(history, vmid)).containsExactly(4L);
+    }
+  }
+
+  private static List<Number> loads(MetricStore history, VmId vmid) throws IOException {
+    return history.ofGuest(vmid, Timeframe.HOUR, false).stream()
+        .flatMap(row -> row.values().values().stream())
+        .toList();
   }
 
   @Test
