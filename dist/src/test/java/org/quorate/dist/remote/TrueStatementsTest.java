@@ -157,7 +157,8 @@ class TrueStatementsTest {
     for (String guests : List.of("120", "120 121", "120,121", "120 999")) {
       assertThat(site.refusal("vzdump " + guests + " --storage local")).contains("'east2'");
     }
-    site.run("vzdump 120 122 --storage local");
+    assertThat(site.refusal("vzdump 120 122 --storage local")).contains("incomplete", "guest 120");
+    site.run("vzdump 120 122 --storage local --node east1");
     for (String action : List.of("startall", "stopall", "suspendall")) {
       assertThat(site.refusal("pvesh create /nodes/east1/" + action + " --vms 120,999"))
           .contains("failed for guest 120, 999");

@@ -136,7 +136,10 @@ public final class BackupJobMethods implements MethodSet {
             Type.matching("[0-9]{1,2}:[0-9]{1,2}"),
             "Start time as HH:MM (legacy; use with dow)")
         .optional("enabled", Type.BOOLEAN, "Enable the job")
-        .optional("repeat-missed", Type.BOOLEAN, "No effect: missed runs are not repeated")
+        .optional(
+            "repeat-missed",
+            Type.BOOLEAN,
+            "Catch up on a run that a node has missed (default: 1, but without shutting guests down)")
         .optional("comment", Type.text(512), "Comment");
   }
 

@@ -104,6 +104,9 @@ public final class BackupMethods implements MethodSet {
           .start("vzdump", "", call.user(), log -> backups.stopAll(call.all(), log))
           .toString();
     }
+    if (call.optional("job-id").isEmpty()) {
+      BackupRequest.requireOneSelection(call.all());
+    }
     BackupRequest request = BackupRequest.of(call.all(), backups.defaults());
 
     List<VmId> chosen = new ArrayList<>();
@@ -123,24 +126,43 @@ public final class BackupMethods implements MethodSet {
     } else if (!backups.anyElsewhere(elsewhere)) {
       throw ApiException.failed(backups.whyOmitted(elsewhere.getFirst()));
     }
+    List<Message> skipped = new ArrayList<>();
+    List<Message> leftOnRequest = new ArrayList<>();
+    for (VmId vmid : backups.asked(request)) {
+      if (!chosen.contains(vmid) && call.may("/vms/" + vmid, "VM.Backup")) {
+        (isLeftOnRequest(call, request, vmid) ? leftOnRequest : skipped)
+            .add(backups.whyOmitted(vmid));
+      } else if (!chosen.contains(vmid) && call.may("/vms/" + vmid, "VM.Audit")) {
+        skipped.add(
+            Message.of(
+                "backup.guest-denied", "skipping guest {vmid}: you lack VM.Backup for it", vmid));
+      }
+    }
     return call.tasks()
         .start(
             "vzdump",
             request.guests().size() == 1 ? request.guests().getFirst().toString() : "",
             call.user(),
             log -> {
-              for (VmId vmid : elsewhere) {
-                backups.reportOmitted(vmid, log);
-              }
+              leftOnRequest.forEach(why -> log.line("INFO: " + why));
               backups.run(
                   request,
                   chosen,
                   file -> VolumeRights.may(call, file.id(), new VolumeRights.Use.Backup(storages)),
                   peers.apply(call.onward()),
                   call.all(),
+                  skipped,
                   log);
             })
         .toString();
+  }
+
+  /** A call that names a job is one of those that a client sends to each node. */
+  private boolean isLeftOnRequest(Call call, BackupRequest request, VmId vmid) throws IOException {
+
+    return request.exclude().contains(vmid)
+        || !call.optional("node").map(node.value()::equals).orElse(true)
+        || (call.optional("job-id").isPresent() && backups.anyElsewhere(List.of(vmid)));
   }
 
   record VzdumpDefaults(

@@ -240,11 +240,11 @@ class BackupMethodsTest {
     Files.writeString(there.resolve("200.conf"), "memory: 16\n");
     call(Verb.POST, VZDUMP, Map.of("vmid", "200", "storage", "only-there"));
     assertThat(log).endsWith("TASK OK");
-    assertThat(recipients).isEmpty();
+    assertThat(recipients).hasSize(1);
     call(Verb.POST, VZDUMP, Map.of("vmid", "101,200,999"));
     assertThat(log)
         .contains(
-            "INFO: skipping guest 200: it is on node 'node2', run vzdump there",
+            "WARN: skipping guest 200: it is on node 'node2', run vzdump there",
             "WARN: VM 999 does not exist")
         .endsWith("TASK OK");
   }

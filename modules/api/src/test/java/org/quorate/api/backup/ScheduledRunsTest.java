@@ -1,5 +1,6 @@
 package org.quorate.api.backup;
 
+import org.quorate.storage.mount.ExpectedMounts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -136,7 +137,11 @@ class ScheduledRunsTest {
       Path pve = dir.resolve("pve");
       Path own = dir.resolve("daemon" + nodes.size());
       InstantSource clock = () -> now.atZone(ZoneId.systemDefault()).toInstant();
-      storages = new Storages(pve.resolve("storage.cfg"), name);
+      storages =
+          new Storages(
+              pve.resolve("storage.cfg"),
+              name,
+              new ExpectedMounts(Path.of("/proc/self/mountinfo"), dir, Optional.empty()));
       guests =
           GuestModulesWiring.unguarded(
               GuestSettings.of(name, pve, own),
@@ -181,6 +186,7 @@ class ScheduledRunsTest {
     private VolumeId archive(VmId vmid, BackupOptions options, LocalDateTime time, Progress log)
         throws IOException, InterruptedException {
       log.line("copying");
+      options.files().temporaryDirectory().ifPresent(path -> log.line("spooling to " + path));
       if (storages.datastores().isDatastore(options.storage())) {
         options.addedBytes().accept(3 << 20);
         return store(options.storage(), BackupId.VM, vmid.toString());
@@ -745,5 +751,104 @@ class ScheduledRunsTest {
         .doesNotContain("tmpdir");
     assertThat(one.result(one.vzdump(options))).contains("1 of 1");
     assertThat(store.list()).hasSize(1);
+  }
+
+  private void nightly(String options) throws IOException {
+    Files.writeString(
+        dir.resolve("pve/jobs.cfg"), "vzdump: a\n\tschedule 22:00\n\tall 1\n" + options);
+    one.look();
+    two.look();
+  }
+
+  /** The first node has been off, and looks at its jobs until it would have caught up. */
+  private void bootAfter(int hours) throws IOException {
+    now = now.plusHours(hours);
+    one = new Node("node1");
+    for (int minute = 0; minute < 4; minute++) {
+      one.look();
+      one.awaitIdle();
+      now = now.plusMinutes(1);
+    }
+  }
+
+  @Test
+  void theRunsThatANodeHasMissedAreMadeUpOnce() throws Exception {
+    proceed.countDown();
+    nightly("");
+    bootAfter(1);
+    assertThat(saved).isEmpty();
+    bootAfter(3 * 24);
+    bootAfter(1);
+    assertThat(saved).containsExactly("100 node1", "101 node1");
+  }
+
+  @Test
+  void aMissedRunIsNotMadeUpOnRequestOrUnderANewSchedule() throws Exception {
+    nightly("\trepeat-missed 0\n");
+    bootAfter(12);
+    nightly("");
+    bootAfter(1);
+    Files.writeString(dir.resolve("pve/jobs.cfg"), "vzdump: a\n\tschedule 12:00\n\tall 1\n");
+    bootAfter(8);
+    assertThat(saved).isEmpty();
+    assertThat(copying).isFalse();
+  }
+
+  @Test
+  void anOfflineNodesGuestsAreNamedAndSavedWhereverTheyReturn() throws Exception {
+    proceed.countDown();
+    nightly("");
+    online.remove(one.name);
+    now = now.plusHours(4);
+    two.look();
+    two.awaitIdle();
+    assertThat(two.reports)
+        .singleElement()
+        .extracting(BackupReport::log)
+        .asString()
+        .contains("WARN: ", "guest 100", "guest 101", "'node1' is offline");
+    now = now.plusHours(3);
+    two.look();
+    move(VM, one, two);
+    now = now.plusMinutes(2);
+    finish(two);
+    bootAfter(1);
+    assertThat(saved).containsExactly("100 node2", "101 node1");
+  }
+
+  @Test
+  void aRunThatALongOutageHasInterruptedIsCompleted() throws Exception {
+    nightly("");
+    now = now.plusHours(4);
+    one.look();
+    await().untilTrue(copying);
+    bootAfter(5);
+    assertThat(saved).containsExactly("101 node1");
+  }
+
+  @Test
+  void aPoolsGuestOnAnotherNodeIsNamedInTheLogTheStatusAndTheReport() throws Exception {
+    proceed.countDown();
+    move(CT, one, two);
+    Upid task = one.vzdump(Map.of("pool", "web"));
+    assertThat(one.result(task)).isEqualTo("WARNINGS: 1");
+    assertThat(one.tasks.log(task)).content().contains("guest 101").doesNotContain("successfully");
+    assertThat(one.reports).singleElement().asString().contains("guest 101");
+    assertThat(one.result(one.vzdump(Map.of("pool", "web", "exclude", "101")))).isEqualTo("OK");
+    assertThatThrownBy(() -> one.vzdump(Map.of("all", "1", "vmid", "100")))
+        .hasMessageContaining("only one of");
+  }
+
+  @Test
+  void aBackupDoesWithoutATemporaryDirectoryThatIsNotMounted() throws Exception {
+    proceed.countDown();
+    Path scratch = Files.createDirectory(dir.resolve("scratch"));
+    Map<String, String> options = Map.of("vmid", "101", "tmpdir", scratch.toString());
+    one.awaitLine(one.vzdump(options), "spooling");
+    one.awaitIdle();
+    Files.writeString(dir.resolve("fstab"), "/dev/sdz " + scratch + " ext4\n");
+    Upid task = one.vzdump(options);
+    assertThat(one.result(task)).isEqualTo("WARNINGS: 1");
+    assertThat(one.tasks.log(task)).content().contains("is not mounted").doesNotContain("spooling");
   }
 }

@@ -266,7 +266,12 @@ public record ContainerBackups(
       String what = " mount point " + mount.key() + " ('" + mount.path() + "')";
       Optional<Message> reason = ContainerArchive.exclusion(mount);
       if (reason.isPresent()) {
-        progress.line("excluding" + what + ": " + reason.get());
+        String excluding = "excluding" + what + ": " + reason.get();
+        if (mount.hostPath().isPresent() || mount.hasBackupChoice()) {
+          progress.line(excluding);
+        } else {
+          progress.warn(excluding + ". Set backup=1, or backup=0 to confirm that");
+        }
         continue;
       }
       Volume volume =

@@ -59,6 +59,19 @@ public final class BackupCoverage {
             .anyMatch(job -> selects(job, vmid, node) && canRun(job, node, defaults));
   }
 
+  /** The guests that need no job: copies, and those that an enabled job excludes by their IDs. */
+  public Set<VmId> exempted() {
+    Set<VmId> guests = new HashSet<>(jobs.copies());
+    for (Section job : jobs.all().stream().filter(JobSchedule::isEnabled).toList()) {
+      try {
+        guests.addAll(BackupRequest.of(job.properties()).exclude());
+      } catch (InvalidInput broken) {
+        // A job that cannot run exempts nothing, and has a notice.
+      }
+    }
+    return guests;
+  }
+
   /** The first run after a time of the jobs that select the guest; empty if there is none. */
   public Optional<LocalDateTime> nextRun(VmId vmid, NodeName node, LocalDateTime after) {
     return jobs.all().stream()

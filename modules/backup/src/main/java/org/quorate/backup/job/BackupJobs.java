@@ -1,5 +1,8 @@
 package org.quorate.backup.job;
 
+import org.quorate.model.Message;
+import java.time.Duration;
+import org.quorate.model.config.Flag;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -36,6 +39,10 @@ import org.slf4j.LoggerFactory;
 /** Runs the backup jobs when they come due, each node for the guests that it has or gets. */
 public final class BackupJobs {
   static final String TYPE = "vzdump";
+  static final String REPEAT_MISSED = "repeat-missed";
+
+  /** After this long, a late run no longer gives way to the start of the node's guests. */
+  private static final Duration BOOT_WAIT = Duration.ofHours(1);
 
   private static final Logger LOG = LoggerFactory.getLogger(BackupJobs.class);
   private final SectionFile file;
@@ -113,17 +120,21 @@ public final class BackupJobs {
       List<Section> all =
           BackupJobList.read(file).all().stream().filter(job -> job.type().equals(TYPE)).toList();
       List<Section> jobs = all.stream().filter(JobSchedule::isEnabled).toList();
-      runs.refresh(jobs.stream().map(Section::id).collect(Collectors.toSet()));
+      runs.refresh(
+          jobs.stream().map(Section::id).collect(Collectors.toSet()),
+          jobs.stream().filter(BackupJobs::catchesUp).map(Section::id).collect(Collectors.toSet()));
       runs.reportInherited(
           (id, results, due) -> backups.reportInterrupted(recipients(id, all), results, due));
       places.values().removeIf(place -> !place.isWaiting());
       for (Section job : jobs) {
 
-        Optional<LocalDateTime> due =
-            JobSchedule.lastDue(job, seen, now).filter(time -> !time.equals(started.get(job.id())));
-        if (due.isPresent() || runs.isOpen(job.id())) {
+        Optional<LocalDateTime> due = due(job, seen, now);
+        if (due.isPresent() || (runs.isOpen(job.id()) && !runs.isSettling(job.id()))) {
           check(job, due, now, tasks);
-          due.ifPresent(time -> started.put(job.id(), time));
+        }
+        if (due.isPresent()) {
+          started.put(job.id(), due.get());
+          runs.markHandled(job.id());
         }
       }
       runs.save();
@@ -136,6 +147,27 @@ public final class BackupJobs {
       LOG.warn("backup jobs are postponed: {}", ErrorText.describe(again));
       return seen;
     }
+  }
+
+  private static boolean catchesUp(Section job) {
+    return !Flag.isOff(job.get(REPEAT_MISSED).orElse(""));
+  }
+
+  /** The time of the run to begin now: one that has just come due, or the last that was missed. */
+  private Optional<LocalDateTime> due(Section job, LocalDateTime seen, LocalDateTime now) {
+    Optional<LocalDateTime> missed = runs.missed(job).filter(time -> !time.isAfter(now));
+    Optional<LocalDateTime> onTime =
+        JobSchedule.lastDue(job, seen, now).filter(time -> !time.equals(started.get(job.id())));
+    if (onTime.isPresent()) {
+      runs.markLate(job.id(), false);
+      return onTime;
+    }
+    if (missed.isPresent() && catchesUp(job)) {
+      runs.markLate(job.id(), true);
+      return missed.filter(_ -> !runs.isSettling(job.id()));
+    }
+    missed.ifPresent(_ -> runs.markHandled(job.id()));
+    return Optional.empty();
   }
 
   private static Map<String, String> options(Section job) {
@@ -164,13 +196,18 @@ public final class BackupJobs {
   private void check(Section job, Optional<LocalDateTime> due, LocalDateTime now, Tasks tasks) {
     boolean begins = due.isPresent() && isHere(job);
     Map<String, String> options = options(job);
-    if (!begins) {
+    boolean late = runs.isLate(job.id());
+    if (!begins || late) {
       options.remove("stop");
     }
     BackupRequest request;
     List<VmId> here;
     try {
       BackupRequest whole = BackupRequest.of(options, backups.defaults());
+      // Downtime is accepted at the scheduled hour, and at any other only on request.
+      if (late && whole.stopped() && job.get(REPEAT_MISSED).isEmpty()) {
+        options.put("mode", "snapshot");
+      }
       if (backups.savesConfiguration(whole)
           && !(begins
               && backups.isConfigurationNode(
@@ -205,6 +242,7 @@ public final class BackupJobs {
     if (!begins && share.guests().isEmpty()) {
       return;
     }
+    List<Message> skipped = begins ? outOfReach(job) : List.of();
     BackupQueue.Place place = backups.queue().join(request.targetName(), now);
     try {
       start(
@@ -213,7 +251,10 @@ public final class BackupJobs {
           log -> {
             try (share;
                 place) {
-              if (!begins) {
+              if (late) {
+                log.line("INFO: catching up on a run that was missed, in mode " + request.mode());
+                tasks.awaitEnd(Set.of("startall"), "", BOOT_WAIT);
+              } else if (!begins) {
                 log.line(
                     "INFO: continuing the job's last run for guests that it has not backed up");
               }
@@ -222,7 +263,7 @@ public final class BackupJobs {
                   share.guests(),
                   _ -> true,
                   place,
-                  new BackupRounds.Following(nodes.peers(), options, share),
+                  new BackupRounds.Following(nodes.peers(), options, share, skipped),
                   log);
             }
           });
@@ -232,6 +273,17 @@ public final class BackupJobs {
       share.guests().forEach(share::giveBack);
       throw notStarted;
     }
+  }
+
+  private List<Message> outOfReach(Section job) {
+    return runs.outOfReach(job.id()).entrySet().stream()
+        .map(guest ->
+            Message.of(
+                "backup.guest-offline",
+                "skipping guest {vmid}: its node '{node}' is offline",
+                guest.getKey(),
+                guest.getValue()))
+        .toList();
   }
 
   /** The job's guests in the whole cluster, with their nodes. */

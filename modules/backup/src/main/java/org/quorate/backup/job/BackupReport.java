@@ -16,13 +16,15 @@ import org.quorate.model.VmId;
  *
  * @param error why the run as a whole failed; empty text if it came to its end
  * @param log the last lines of its log
+ * @param skipped why guests that it selects were left out, one for each
  */
 public record BackupReport(
     BackupRecipients recipients,
     List<GuestResult> guests,
     Message error,
     List<String> log,
-    long due) {
+    long due,
+    List<Message> skipped) {
   private static final int STORED_ERROR_MAX = 200;
 
   static final Message INTERRUPTED = Message.of("backup.interrupted", "the backup was interrupted");
@@ -36,9 +38,18 @@ public record BackupReport(
     this(recipients, guests, error, log, 0);
   }
 
-  /** See {@link GuestClaims#due}. */
-  BackupReport dueAt(long time) {
-    return new BackupReport(recipients, guests, error, log, time);
+  public BackupReport(
+      BackupRecipients recipients,
+      List<GuestResult> guests,
+      Message error,
+      List<String> log,
+      long due) {
+    this(recipients, guests, error, log, due, List.of());
+  }
+
+  /** With the {@link GuestClaims#due} time and the skipped guests of its run. */
+  BackupReport of(BackupRounds.Following run) {
+    return new BackupReport(recipients, guests, error, log, run.claims().due(), run.skipped());
   }
 
   /** An error within the size that files in {@code /etc/pve} give it. */

@@ -187,6 +187,16 @@ public record BackupRequest(
     return text.matches("[0-9]{1,10}");
   }
 
+  /** Refuses a call that would back up fewer guests than one of its options selects. */
+  public static void requireOneSelection(Map<String, String> options) {
+    if (Stream.of("all", "pool").anyMatch(name -> IgnoredOption.isOverruled(name, options))) {
+      throw new InvalidInput(
+          Message.of(
+              "backup.several-selections",
+              "select the guests by only one of VMIDs, --pool and --all"));
+    }
+  }
+
   /** Whether the options only ask to stop the running backups. */
   public static boolean onlyStops(Map<String, String> options) {
     return isSet(options, "stop", false)
@@ -317,11 +327,6 @@ public record BackupRequest(
             ? storages.dumpDirectory(dumpDirectory.get())
             : storages.stored(target(storages.config(), false).id());
     files.requireNewBackups();
-    Optional<Path> temporary =
-        this.files.temporaryDirectory().filter(path -> path.matches("/\\P{Cntrl}*")).map(Path::of);
-    if (temporary.isPresent()) {
-      storages.requireMounted("tmpdir", temporary.get());
-    }
     return files;
   }
 

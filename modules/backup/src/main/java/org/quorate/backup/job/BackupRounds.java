@@ -27,8 +27,10 @@ final class BackupRounds {
    * How the run reaches guests that leave this node.
    *
    * @param options those of the call or job, without this node's defaults
+   * @param skipped why it does not reach other guests that it selects
    */
-  record Following(BackupPeers peers, Map<String, String> options, GuestClaims claims) {}
+  record Following(
+      BackupPeers peers, Map<String, String> options, GuestClaims claims, List<Message> skipped) {}
 
   private final GuestBackup.Run run;
   private final BackupRequest request;

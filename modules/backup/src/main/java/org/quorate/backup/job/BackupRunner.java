@@ -1,5 +1,6 @@
 package org.quorate.backup.job;
 
+import org.quorate.model.Plural;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -262,14 +263,17 @@ public final class BackupRunner {
     return sources.getFirst();
   }
 
-  /** Another node may back up a guest that it has, but none backs up one that does not exist. */
-  public void reportOmitted(VmId vmid, Progress progress) throws IOException {
-    Optional<NodeName> owner = source(vmid).driver().owner(vmid);
-    if (owner.isEmpty()) {
-      progress.warn(whyOmitted(vmid, owner).text());
-    } else {
-      progress.line("INFO: " + whyOmitted(vmid, owner));
+  /**
+   * The guests that a request asks for, wherever they are. {@code all} means those of this node.
+   * Copies of another cluster's guests are among them only by name.
+   */
+  public List<VmId> asked(BackupRequest request) throws IOException {
+    if (!request.guests().isEmpty()) {
+      return request.guests();
     }
+    return request.pool().isEmpty()
+        ? here(request)
+        : selected(request, pools.apply(request.pool()));
   }
 
   /** Whether another node has one of the guests. */
@@ -319,13 +323,14 @@ public final class BackupRunner {
    */
   public void run(BackupRequest request, List<VmId> chosen, Prunable prunable, Progress log)
       throws IOException, InterruptedException {
-    run(request, chosen, prunable, BackupPeers.NONE, Map.of(), log);
+    run(request, chosen, prunable, BackupPeers.NONE, Map.of(), List.of(), log);
   }
 
   /**
    * As {@link #run(BackupRequest, List, Prunable, Progress)}, and follows guests to other nodes.
    *
    * @param options those of the call
+   * @param skipped why other guests that the call selects are left out
    */
   public void run(
       BackupRequest request,
@@ -333,6 +338,7 @@ public final class BackupRunner {
       Prunable prunable,
       BackupPeers peers,
       Map<String, String> options,
+      List<Message> skipped,
       Progress log)
       throws IOException, InterruptedException {
     try (BackupQueue.Place place = queue.joinManually(request.targetName())) {
@@ -341,7 +347,7 @@ public final class BackupRunner {
           chosen,
           prunable,
           place,
-          new BackupRounds.Following(peers, options, GuestClaims.NONE),
+          new BackupRounds.Following(peers, options, GuestClaims.NONE, skipped),
           log);
     }
   }
@@ -378,6 +384,7 @@ public final class BackupRunner {
       throws IOException, InterruptedException {
     BackupReport.Recorder report = new BackupReport.Recorder(log, clock);
     request.warnings().forEach(report::warn);
+    following.skipped().forEach(why -> report.warn(why.text()));
 
     Map<VmId, Source> guests = new LinkedHashMap<>();
     chosen.forEach(vmid -> guests.put(vmid, source(vmid)));
@@ -402,8 +409,11 @@ public final class BackupRunner {
     } finally {
       place.close();
       BackupReport result = report.end(request.recipients(), rounds.reported());
-      if (!result.guests().isEmpty() || result.failed() || rounds.savedConfiguration()) {
-        listener.finished(result.dueAt(following.claims().due()), log);
+      if (!result.guests().isEmpty()
+          || result.failed()
+          || rounds.savedConfiguration()
+          || !following.skipped().isEmpty()) {
+        listener.finished(result.of(following), log);
       }
     }
     if (report.failures() > 0) {
@@ -414,7 +424,11 @@ public final class BackupRunner {
               report.failures(),
               chosen.size()));
     }
-    log.line(VzdumpLines.JOB_SUCCEEDED);
+    log.line(
+        following.skipped().isEmpty()
+            ? VzdumpLines.JOB_SUCCEEDED
+            : "INFO: Backup job finished, but skipped "
+                + Plural.of(following.skipped().size(), "guest"));
   }
 
   private void logIgnored(BackupRequest request, List<VmId> chosen, Progress log)

@@ -1,5 +1,6 @@
 package org.quorate.backup.job;
 
+import org.quorate.backup.FileBackupOptions;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -266,7 +267,7 @@ final class GuestBackup {
             request.storage(),
             request.compression(),
             request.bytesPerSecond(),
-            request.files(),
+            fileOptions(),
             request.dumpDirectory(),
             pointInTime,
             request.format(),
@@ -283,6 +284,26 @@ final class GuestBackup {
         id.backupId().isPresent() ? hook.with("VOLID", id.toString()) : hook.with("TARFILE", path);
     run.annotate(files, id, vmid.toString(), name);
     return made;
+  }
+
+  /** A {@code tmpdir} that is not mounted is left out, because the backup works without one. */
+  private FileBackupOptions fileOptions() throws IOException {
+    FileBackupOptions given = request.files();
+    String path = given.temporaryDirectory().orElse("");
+    try {
+      if (path.matches("/\\P{Cntrl}*")) {
+        run.storages().requireMounted("tmpdir", Path.of(path));
+      }
+      return given;
+    } catch (InvalidInput unmounted) {
+      log.warn(ErrorText.describe(unmounted));
+      return new FileBackupOptions(
+          given.suspend(),
+          given.compressor(),
+          Optional.empty(),
+          given.excluded(),
+          given.standardExcludes());
+    }
   }
 
   /** A guest has one of the two options. */

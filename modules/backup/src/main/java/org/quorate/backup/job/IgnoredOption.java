@@ -45,6 +45,7 @@ public record IgnoredOption(String name, Message reason, boolean important) {
           "protected",
           "prune-backups",
           "remove",
+          "repeat-missed",
           "schedule",
           "script",
           "starttime",
@@ -75,6 +76,14 @@ public record IgnoredOption(String name, Message reason, boolean important) {
                     name,
                     Message.of("backup.option.minutes", "it must be a number of minutes"),
                     true));
+          } else if (isOverruled(name, options)) {
+            ignored.add(
+                new IgnoredOption(
+                    name,
+                    Message.of(
+                        "backup.option.selection",
+                        "only one of 'vmid', 'pool' and 'all' selects the guests, in this order"),
+                    true));
           } else if (!choices.contains(value)) {
             ignored.add(
                 new IgnoredOption(
@@ -84,6 +93,14 @@ public record IgnoredOption(String name, Message reason, boolean important) {
           }
         });
     return ignored;
+  }
+
+  /** Whether it selects guests, and a narrower selection is given too. */
+  static boolean isOverruled(String name, Map<String, String> options) {
+    boolean named = !options.getOrDefault("vmid", "").isBlank();
+    boolean pool = !options.getOrDefault("pool", "").isBlank();
+    return (name.equals("pool") && pool && named)
+        || (name.equals("all") && Flag.isOn(options.getOrDefault(name, "")) && (named || pool));
   }
 
   /**
@@ -142,9 +159,6 @@ public record IgnoredOption(String name, Message reason, boolean important) {
       case "quiet" ->
           new IgnoredOption(
               name, Message.of("backup.option.full-log", "the task log is always complete"), false);
-      case "repeat-missed" ->
-          new IgnoredOption(
-              name, Message.of("backup.option.missed-runs", "missed runs are not repeated"), false);
       default ->
           new IgnoredOption(
               name, Message.of("backup.option.unsupported", "Quorate does not support it"), true);

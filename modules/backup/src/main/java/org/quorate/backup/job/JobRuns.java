@@ -1,5 +1,10 @@
 package org.quorate.backup.job;
 
+import java.util.stream.Collectors;
+import java.util.TreeMap;
+import java.util.SortedMap;
+import org.quorate.operations.schedule.JobSchedule;
+import org.quorate.model.config.Section;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -44,6 +49,9 @@ final class JobRuns {
   /** Lets a guest's new node publish its part, and start the guest before a backup locks it. */
   private static final Duration ARRIVAL = Duration.ofMinutes(2);
 
+  /** Lets a node that has just booted start its guests before a late run locks them. */
+  private static final Duration SETTLING = Duration.ofMinutes(1);
+
   /**
    * This node's {@link Part} in a job. {@link #open} resets all but the tasks' guests and results.
    */
@@ -51,6 +59,15 @@ final class JobRuns {
     String localTime = "";
     long due;
     long until;
+
+    /** Both are set by {@link #missed} for a new schedule, and {@code handled} by each run. */
+    String schedule = "";
+
+    long handled;
+
+    /** When the run was found to be late; cleared by the next one that is on time. */
+    @Nullable Instant lateSince;
+
     final Map<Integer, String> owed = new HashMap<>();
     final Set<Integer> done = new HashSet<>();
 
@@ -101,7 +118,9 @@ final class JobRuns {
           owed,
           active.keySet(),
           done,
-          Stream.concat(inherited.stream(), unreported.stream()).toList());
+          Stream.concat(inherited.stream(), unreported.stream()).toList(),
+          schedule,
+          handled);
     }
   }
 
@@ -150,8 +169,10 @@ final class JobRuns {
   /**
    * Learns the other nodes' results, closes old runs, and forgets disabled and deleted jobs once
    * their results are reported.
+   *
+   * @param catchingUp the jobs that make up for what an outage has prevented
    */
-  synchronized void refresh(Set<String> enabled) {
+  synchronized void refresh(Set<String> enabled, Set<String> catchingUp) {
     if (saved == null || runs.values().stream().anyMatch(run -> !run.owed.isEmpty())) {
       read();
     }
@@ -169,10 +190,77 @@ final class JobRuns {
       boolean busy = !run.queued.isEmpty() || ofOnlineNodes(job).anyMatch(Part::busy);
       if (busy && run.until < now + OPEN.minus(STEP).toSeconds()) {
         run.until = now + OPEN.toSeconds();
+      } else if (now > run.until && catchingUp.contains(job)) {
+        keepMissedGuests(run);
       } else if (now > run.until) {
         run.owed.clear();
       }
     });
+  }
+
+  /** A closed run still owes the guests of this node, which was down, and of offline ones. */
+  private void keepMissedGuests(Run run) {
+    if (run.lateSince == null && run.owed.containsValue(node.value())) {
+      run.until = clock.instant().plus(OPEN).getEpochSecond();
+    } else {
+      online.get().forEach(member -> run.owed.values().removeIf(member.value()::equals));
+    }
+    if (run.lateSince == null && !run.owed.isEmpty()) {
+      run.lateSince = clock.instant();
+    }
+  }
+
+  /**
+   * The job's latest run that this node has not begun. A job that is new to the node, or has a new
+   * schedule, has missed none.
+   */
+  synchronized Optional<LocalDateTime> missed(Section job) {
+    if (saved == null) {
+      return Optional.empty();
+    }
+    Run run = runs.computeIfAbsent(job.id(), _ -> new Run());
+    Instant now = clock.instant();
+    String schedule = JobSchedule.schedule(job);
+    boolean rescheduled = !run.schedule.isEmpty() && !run.schedule.equals(schedule);
+    if (rescheduled || run.handled == 0 || run.handled > now.getEpochSecond()) {
+      run.handled = now.getEpochSecond();
+    }
+    run.schedule = schedule;
+    ZoneId zone = ZoneId.systemDefault();
+    return JobSchedule.lastMissed(
+            job,
+            LocalDateTime.ofInstant(Instant.ofEpochSecond(run.handled), zone),
+            LocalDateTime.ofInstant(now, zone))
+        .filter(time -> !time.toString().equals(run.localTime)); // the clock was set back after it
+  }
+
+  /** The job's runs until now have been begun, or are not wanted. */
+  synchronized void markHandled(String job) {
+    Optional.ofNullable(runs.get(job))
+        .ifPresent(run -> run.handled = clock.instant().getEpochSecond());
+  }
+
+  /** Says whether the job's next {@link #open} is for a missed run. */
+  synchronized void markLate(String job, boolean late) {
+    Run run = runs.get(job);
+    if (run != null && late == (run.lateSince == null)) {
+      run.lateSince = late ? clock.instant() : null;
+    }
+  }
+
+  synchronized boolean isLate(String job) {
+    return lateSince(job).isPresent();
+  }
+
+  /** Whether a late run must still wait. */
+  synchronized boolean isSettling(String job) {
+    return lateSince(job)
+        .filter(since -> Duration.between(since, clock.instant()).abs().compareTo(SETTLING) < 0)
+        .isPresent();
+  }
+
+  private Optional<Instant> lateSince(String job) {
+    return Optional.ofNullable(runs.get(job)).map(run -> run.lateSince);
   }
 
   /** Receives the results of a job's run, which was due at that time. */
@@ -234,6 +322,20 @@ final class JobRuns {
     return List.copyOf(found);
   }
 
+  /** The owed guests whose nodes are offline, with these, if this node is the one to name them. */
+  synchronized SortedMap<VmId, String> outOfReach(String job) {
+    Set<String> members = online.get().stream().map(NodeName::value).collect(Collectors.toSet());
+    SortedMap<VmId, String> guests = new TreeMap<>();
+    if (members.contains(node.value())
+        && online.get().stream().noneMatch(other -> other.compareTo(node) < 0)) {
+      Objects.requireNonNull(runs.get(job))
+          .owed
+          .forEach((vmid, home) -> guests.put(new VmId(vmid), home));
+      guests.values().removeIf(members::contains);
+    }
+    return guests;
+  }
+
   /** Takes those of the guests that are owed a backup, and that no task has yet. */
   synchronized Share take(String job, List<VmId> here) {
     Run run = Objects.requireNonNull(runs.get(job));
@@ -290,6 +392,8 @@ final class JobRuns {
     run.localTime = part.localTime();
     run.due = part.due();
     run.until = part.until();
+    run.schedule = part.schedule();
+    run.handled = part.handled();
     run.done.addAll(part.done());
     run.owed.putAll(part.owed());
     run.interrupted.addAll(part.active());

@@ -27,6 +27,8 @@ record RunFiles(Tree tree) {
    * @param active the guests that it is backing up
    * @param done the guests that have a result from this node
    * @param unreported the results of its tasks that have not ended
+   * @param schedule the job's, at {@code handled}; empty text in older files
+   * @param handled until when the node has missed no run
    */
   record Part(
       String localTime,
@@ -36,9 +38,13 @@ record RunFiles(Tree tree) {
       Map<Integer, String> owed,
       Set<Integer> active,
       Set<Integer> done,
-      List<BackupReport.GuestResult> unreported) {
+      List<BackupReport.GuestResult> unreported,
+      String schedule,
+      Long handled) {
     Part {
       Objects.requireNonNull(localTime);
+      schedule = Objects.requireNonNullElse(schedule, "");
+      handled = Objects.requireNonNullElse(handled, due);
       owed = Map.copyOf(owed);
       active = Set.copyOf(active);
       done = Set.copyOf(done);

@@ -80,7 +80,7 @@ find data -name lost+found -prune -o -print0 | sort -z | xargs -0 sh -c \
         size,
         "mp1: "
             + host
-            + ",mp=/host\nmp2: pool:vm-7000-disk-2,mp=/scratch,size=0T\nmp3: pool:vm-7000-disk-3,mp=/scratch/deep/kept,backup=1,size=0T\n");
+            + ",mp=/host\nmp2: pool:vm-7000-disk-2,mp=/scratch,backup=0,size=0T\nmp3: pool:vm-7000-disk-3,mp=/scratch/deep/kept,backup=1,size=0T\n");
     if (!mode.equals("stop")) {
       node.start();
     }

@@ -1,11 +1,10 @@
 package org.quorate.cli.backup;
 
-import java.util.ArrayList;
+import java.util.TreeSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Predicate;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.local.CommandSession;
@@ -67,54 +66,90 @@ public final class Vzdump implements ToolDefinition {
               "--node restricts the backup to node '{node}': run vzdump there",
               Quoted.of(given.getOrDefault("node", ""))));
     }
-    if (path.equals("/nodes/" + self + "/vzdump")
-        && !Flag.isOn(given.getOrDefault("cluster-config", "0"))) {
-      if (given.containsKey("vmid")) {
-        Set<String> named = Set.copyOf(List.of(given.getOrDefault("vmid", "").split("[,; ]+", -1)));
-        var anyExists = requireHere(session, row -> named.contains(row.vmid().toString()));
-      } else if (given.containsKey("pool")
-          && !requireHere(session, row -> row.pool().equals(given.get("pool")))) {
-        throw new Refused(
-            Message.of(
-                "backup.empty-pool",
-                "pool '{pool}' does not exist, or has no guests",
-                Quoted.of(given.getOrDefault("pool", ""))));
-      }
+    Map<String, Message> skipped =
+        path.equals("/nodes/" + self + "/vzdump") ? skipped(session, given) : Map.of();
+    if (given.containsKey("node") && !skipped.isEmpty()) {
+      // The method cannot tell this option from the node in its path.
+      parameters.merge(
+          "exclude", String.join(",", skipped.keySet()), (own, more) -> own + "," + more);
     }
     Object answer = session.calls().call(Verb.POST, path, parameters);
+    int code;
     if (quiet == null || !Flag.isOn(quiet)) {
-      return TaskFollower.show(session, answer);
+      code = TaskFollower.show(session, answer);
+    } else {
+      code =
+          answer instanceof String task && task.startsWith("UPID:")
+              ? TaskFollower.quietly(session, Upid.parse(task))
+              : 0;
     }
-    return answer instanceof String task && task.startsWith("UPID:")
-        ? TaskFollower.quietly(session, Upid.parse(task))
-        : 0;
+    if (code == 0
+        && !skipped.isEmpty()
+        && !given.containsKey("node")
+        && !given.containsKey("job-id")) {
+      throw new Refused(
+          Message.of(
+              "backup.incomplete",
+              "the backup is incomplete: {reasons}. To back up only this node's guests, add --node {node}",
+              Message.joined("; ", List.copyOf(skipped.values())),
+              self));
+    }
+    return code;
   }
 
   /**
-   * The method skips other nodes' guests, but a command that would back up none of them fails.
-   * Returns false if none of them exists.
+   * Why the method will skip guests that the command selects, by their IDs.
+   *
+   * @throws Refused if the command would back up nothing
    */
-  private static boolean requireHere(CommandSession session, Predicate<ReportedGuest> named) {
-    List<Message> elsewhere = new ArrayList<>();
+  private static Map<String, Message> skipped(CommandSession session, Map<String, String> given) {
+    if (!given.containsKey("vmid") && !given.containsKey("pool")) {
+      return Map.of();
+    }
+    Set<String> named = ids(given, "vmid");
+    Set<String> missing = ids(given, "vmid");
+    Set<String> excluded = ids(given, "exclude");
+    Map<String, Message> skipped = new LinkedHashMap<>();
+    boolean anyHere = Flag.isOn(given.getOrDefault("cluster-config", "0"));
     for (var row :
         JsonData.readList(
             Rows.of(session.calls().call(Verb.GET, "/cluster/resources", Map.of("type", "vm"))),
             ReportedGuest.class)) {
-      if (named.test(row)) {
+      String id = row.vmid().toString();
+      missing.remove(id);
+      if (given.containsKey("vmid") ? named.contains(id) : row.pool().equals(given.get("pool"))) {
         if (row.node().equals(session.node())) {
-          return true;
+          anyHere = true;
+        } else if (!excluded.contains(id)) {
+          skipped.put(
+              id,
+              Message.of(
+                  "backup.run-on-other-node",
+                  "guest {vmid} is on node '{node}': run vzdump there",
+                  row.vmid(),
+                  row.node()));
         }
-        elsewhere.add(
-            Message.of(
-                "backup.run-on-other-node",
-                "guest {vmid} is on node '{node}': run vzdump there",
-                row.vmid(),
-                row.node()));
       }
     }
-    if (!elsewhere.isEmpty()) {
-      throw new Refused(Message.joined("; ", elsewhere));
+    if (!anyHere && !skipped.isEmpty()) {
+      throw new Refused(Message.joined("; ", List.copyOf(skipped.values())));
+    } else if (!anyHere && !given.containsKey("vmid")) {
+      throw new Refused(
+          Message.of(
+              "backup.empty-pool",
+              "pool '{pool}' does not exist, or has no guests",
+              Quoted.of(given.getOrDefault("pool", ""))));
     }
-    return false;
+    missing.removeAll(excluded);
+    missing.forEach(id ->
+        skipped.put(id, Message.of("backup.guest-unknown", "guest {vmid} does not exist", id)));
+    return skipped;
+  }
+
+  private static Set<String> ids(Map<String, String> given, String option) {
+    Set<String> ids =
+        new TreeSet<>(List.of(given.getOrDefault(option, "").split("[,;\\s\\x00]+", -1)));
+    ids.remove("");
+    return ids;
   }
 }

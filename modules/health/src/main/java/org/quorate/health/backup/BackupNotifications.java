@@ -1,5 +1,7 @@
 package org.quorate.health.backup;
 
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -51,7 +53,11 @@ public record BackupNotifications(
             ? report.error() + "\n"
             : "%s%s\nTotal time: %s\nTotal size: %s\n\nLog:\n%s\n"
                 .formatted(
-                    report.error().isEmpty() ? "" : report.error() + "\n\n",
+                    Stream.concat(
+                            Stream.of(report.error()), report.skipped().stream().limit(ROWS_MAX))
+                        .filter(line -> !line.isEmpty())
+                        .map(line -> line + "\n\n")
+                        .collect(Collectors.joining()),
                     TemplateHelpers.textTable(table),
                     TemplateHelpers.duration(seconds),
                     ByteSize.text(bytes),
@@ -60,7 +66,9 @@ public record BackupNotifications(
         Notification.of(
                 UUID.randomUUID().toString(),
                 clock.instant(),
-                report.failed() ? Severity.ERROR : Severity.INFO,
+                report.failed()
+                    ? Severity.ERROR
+                    : report.skipped().isEmpty() ? Severity.INFO : Severity.WARNING,
                 EventType.VZDUMP,
                 node,
                 title(report),
@@ -78,19 +86,22 @@ public record BackupNotifications(
                     "error",
                     report.error().text(),
                     "status-text",
-                    report.failed() ? "backup failed" : "backup successful"));
+                    report.failed()
+                        ? "backup failed"
+                        : report.skipped().isEmpty() ? "backup successful" : "backup incomplete"));
     if (recipients.jobId().isPresent()) {
       notification = notification.withField(Notification.JOB_ID, recipients.jobId().get());
     }
     if (recipients.bySendmail()) {
       List<String> addresses = addresses(recipients, log);
+      boolean incomplete = report.failed() || !report.skipped().isEmpty();
       // A failure must reach somebody, so the matchers get what cannot be mailed.
       boolean unreachable = addresses.isEmpty() || !Files.isExecutable(sendmail);
       notification =
-          report.failed() && unreachable
+          incomplete && unreachable
               ? notification
               : notification.onlyTo(
-                  recipients.onlyFailures() && !report.failed() ? List.of() : addresses);
+                  recipients.onlyFailures() && !incomplete ? List.of() : addresses);
     } else if (!recipients.mailto().isEmpty()) {
       log.line("INFO: option 'mailto' has no effect with notification-mode 'notification-system'");
     }
@@ -121,6 +132,14 @@ public record BackupNotifications(
             + node;
     if (!report.error().isEmpty()) {
       return subject + " failed: " + report.error();
+    }
+    if (!report.failed() && !report.skipped().isEmpty()) {
+      return subject
+          + " is incomplete: "
+          + report.skipped().getFirst()
+          + (report.skipped().size() > 1
+              ? " (and " + (report.skipped().size() - 1) + " more)"
+              : "");
     }
     if (report.guests().isEmpty()) {
       return subject + " succeeded for the cluster configuration";

@@ -19,7 +19,7 @@ final class CheckedPeriod {
   private LocalDateTime end;
 
   /**
-   * @param file below {@code /run}, since runs are not repeated after a boot
+   * @param file below {@code /run}, because it is written at every check
    */
   CheckedPeriod(Path file, LocalDateTime now) {
     this.file = file;

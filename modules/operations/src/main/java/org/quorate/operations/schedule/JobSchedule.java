@@ -18,7 +18,7 @@ import org.quorate.model.config.SectionConfig;
 public final class JobSchedule {
   private static final Duration EVERY = Duration.ofSeconds(10);
 
-  /** Runs that were missed while a node was off or its clock jumped are not caught up. */
+  /** A run that is older was missed; see {@link #lastMissed}. */
   private static final Duration LATE = Duration.ofMinutes(10);
 
   private JobSchedule() {}
@@ -65,8 +65,27 @@ public final class JobSchedule {
   /** The last time at which a job became due between two checks. */
   public static Optional<LocalDateTime> lastDue(
       Section job, LocalDateTime seen, LocalDateTime now) {
+    return lastWithin(job, seen, now, LATE);
+  }
+
+  /** As {@link #lastDue}, however long ago that was. */
+  public static Optional<LocalDateTime> lastMissed(
+      Section job, LocalDateTime seen, LocalDateTime now) {
+    if (next(job, seen).filter(first -> !first.isAfter(now)).isEmpty()) {
+      return Optional.empty();
+    }
     Optional<LocalDateTime> last = Optional.empty();
-    LocalDateTime from = seen.isBefore(now.minus(LATE)) ? now.minus(LATE) : seen;
+    // A year has too many minutes to visit each.
+    for (Duration past = LATE; last.isEmpty(); past = past.multipliedBy(2)) {
+      last = lastWithin(job, seen, now, past);
+    }
+    return last;
+  }
+
+  private static Optional<LocalDateTime> lastWithin(
+      Section job, LocalDateTime seen, LocalDateTime now, Duration past) {
+    Optional<LocalDateTime> last = Optional.empty();
+    LocalDateTime from = seen.isBefore(now.minus(past)) ? now.minus(past) : seen;
     Optional<LocalDateTime> next = next(job, from);
     while (next.isPresent() && !next.get().isAfter(now)) {
       LocalDateTime time = next.get();
