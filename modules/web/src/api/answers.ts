@@ -1301,7 +1301,7 @@ export type HaSiteRow = {
 };
 
 export type HealthAnswer = {
-  status: 'ok' | 'unknown' | 'warning' | 'critical';
+  status: 'ok' | 'untested' | 'unknown' | 'warning' | 'critical';
   'exit-code': number;
   checks: HealthCheckRow[];
   findings: HealthFinding[];
@@ -1310,7 +1310,7 @@ export type HealthAnswer = {
 
 export type HealthCheckRow = {
   name: string;
-  status: 'ok' | 'unknown' | 'warning' | 'critical';
+  status: 'ok' | 'untested' | 'unknown' | 'warning' | 'critical';
   summary: string;
   'summary-coded'?: CodedMessage;
   age: number;
@@ -1321,7 +1321,7 @@ export type HealthCheckRow = {
 export type HealthFinding = {
   id: string;
   check: string;
-  status: 'ok' | 'unknown' | 'warning' | 'critical';
+  status: 'ok' | 'untested' | 'unknown' | 'warning' | 'critical';
   title: string;
   'title-coded'?: CodedMessage;
   remedy: string;

@@ -17,7 +17,7 @@
   import Unavailable from './Unavailable.svelte';
   import Verdict from './Verdict.svelte';
 
-  const WORST_FIRST = ['critical', 'warning', 'unknown', 'ok'];
+  const WORST_FIRST = ['critical', 'warning', 'unknown', 'untested', 'ok'];
 
   const checked = health();
   const notices = live<FileNoticeRow[]>(() => '/cluster/quorate/notices', 30);

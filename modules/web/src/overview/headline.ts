@@ -40,9 +40,12 @@ export function headline(report: Report | undefined, tolerated = 0, full: string
     return shortage;
   }
   if (report.status === 'ok') {
+    const untested = report.checks.some(check => check.status === 'untested');
     return tolerated
       ? n(tolerated, 'Healthy; the cluster tolerates 1 node failure.', 'Healthy; the cluster tolerates {n} node failures.')
-      : t('All health checks passed.');
+      : untested
+        ? t('No problem was found, but not everything has been tested.')
+        : t('All health checks passed.');
   }
   const { findings } = report;
   if (findings.some(finding => finding.id === 'quorum/lost')) {

@@ -59,6 +59,8 @@ export function sign(status: Status): { shape: Shape; tone: string; word: string
       return { shape: 'warn', tone: 'warn', word: t('Warning') };
     case 'critical':
       return { shape: 'warn', tone: 'bad', word: t('Critical') };
+    case 'untested':
+      return { shape: 'none', tone: 'off', word: t('Not tested') };
     default:
       return { shape: 'unknown', tone: 'warn', word: t('Could not be checked') };
   }

@@ -6,7 +6,7 @@ import { closeBrowser } from '../browser/visitor';
 import { createGuest, cutPower, get, lab, now, on, removeGuest, startOf, type LabGuest, type NodeName } from './nodes';
 import { eventually, explained, says, textOf, visit, type Visit } from './visitor';
 
-const HEALTHY = /^(Healthy; the cluster tolerates 1 node failure|All health checks passed|CPU usage is high on .+)\.$/;
+const HEALTHY = /^(Healthy; the cluster tolerates 1 node failure|All health checks passed|No problem was found, but not everything has been tested|CPU usage is high on .+)\.$/;
 
 /** An incident's detection time is an estimate, and its guests' starts are observed. */
 const ESTIMATE_SECONDS = 3;

@@ -40,7 +40,7 @@ export interface LabGuest {
 
 /** Starts a VM without an operating system, which costs next to nothing. */
 export const createGuest = ({ vmid, name, node, ha, options = '' }: LabGuest) =>
-  on(node, `qm create ${vmid} --name ${name} --memory 64 --cpu qemu64 --virtio0 shared:1 ${options}`, `qm start ${vmid}`, ha ? `ha-manager add vm:${vmid} --state started` : '');
+  on(node, `qm create ${vmid} --name ${name} --memory 64 --cpu qemu64 --virtio0 shared:1 --tags no-backup ${options}`, `qm start ${vmid}`, ha ? `ha-manager add vm:${vmid} --state started` : '');
 
 /** Removes the guest wherever it is, if it exists. */
 export async function removeGuest({ vmid }: LabGuest) {

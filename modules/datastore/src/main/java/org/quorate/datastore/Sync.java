@@ -307,6 +307,8 @@ public final class Sync {
         && BootTest.read(to, copy)
             .filter(own ->
                 own.state() != BootTest.State.NOT_TESTED && own.time() >= result.get().time())
+            // A result that is dated in the future must not outlast every later test.
+            .filter(own -> own.time() <= Instant.now().getEpochSecond())
             .isEmpty()) {
       result.get().write(to, copy);
     }

@@ -23,7 +23,7 @@ public record CheckOutcome(
     SortedSet<NodeName> unchecked,
     boolean failed,
     Coverage coverage) {
-  /** What the summary stands for. It has no effect on the status. */
+  /** What the summary stands for. It has no effect on the cluster's status. */
   public enum Coverage {
     /** It is true only if there is no finding. */
     VERIFIED,
@@ -31,6 +31,10 @@ public record CheckOutcome(
     COUNTED,
     /** As {@link #COUNTED}; some objects are unprotected, which is no finding. */
     PARTIAL,
+    /** As {@link #PARTIAL}; some objects are still to be tested or copied for the first time. */
+    UNTESTED,
+    /** Only an administrator can start the test that the check reports, and has not. */
+    NOT_RUN,
     /** The cluster does not use what the check is about. */
     UNUSED
   }
@@ -77,6 +81,17 @@ public record CheckOutcome(
             HealthStatus::worse);
   }
 
+  /** The {@link #status} of its row in a report, where OK means verified. */
+  public HealthStatus shownStatus() {
+    return coverage == Coverage.UNTESTED || coverage == Coverage.NOT_RUN
+        ? status().worse(HealthStatus.UNTESTED)
+        : status();
+  }
+
+  boolean isPartial() {
+    return coverage == Coverage.PARTIAL || coverage == Coverage.UNTESTED;
+  }
+
   /** One line that agrees with the status. */
   public String text() {
     return result(_ -> true).text();
@@ -84,7 +99,7 @@ public record CheckOutcome(
 
   /** As {@link #text}, for a reader who may see only some findings. */
   Message result(Predicate<Finding> shown) {
-    boolean counted = coverage == Coverage.COUNTED || coverage == Coverage.PARTIAL;
+    boolean counted = coverage == Coverage.COUNTED || isPartial();
     Message found = findings.isEmpty() || counted ? summary : cause(shown);
     if (unchecked.isEmpty()) {
       return found;

@@ -111,11 +111,11 @@ public final class HealthReport {
     CheckOutcome outcome = entry.outcome();
     return new HealthCheckRow(
         entry.name(),
-        outcome.status(),
+        outcome.shownStatus(),
         outcome.result(finding -> shown.test(finding.subject())),
         entry.age().toSeconds(),
         outcome.coverage() == CheckOutcome.Coverage.UNUSED ? true : null,
-        outcome.coverage() == CheckOutcome.Coverage.PARTIAL ? true : null);
+        outcome.isPartial() ? true : null);
   }
 
   private HealthFinding row(Finding finding, Predicate<Map<String, String>> shown) {

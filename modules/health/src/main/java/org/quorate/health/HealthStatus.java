@@ -5,6 +5,8 @@ import java.util.Locale;
 /** The verdict of a check, in ascending order of urgency. */
 public enum HealthStatus {
   OK(0),
+  /** Nothing was found, but something was never tested. Only a check has it, not the cluster. */
+  UNTESTED(0),
   /** It could not be checked, or not on every node. */
   UNKNOWN(3),
   WARNING(1),

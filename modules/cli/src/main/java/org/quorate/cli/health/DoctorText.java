@@ -1,5 +1,7 @@
 package org.quorate.cli.health;
 
+import java.util.function.Predicate;
+import org.quorate.model.Plural;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -34,11 +36,11 @@ final class DoctorText {
     }
     return problems(report)
         + (rows.isEmpty() ? "" : table(rows) + "\n")
-        + "Checks that passed: %d (%d for features that are not in use%s). '%s doctor --all' lists them.\n"
+        + "Checks that passed: %d%s. Not in use: %d. '%s doctor --all' lists them.\n"
             .formatted(
-                report.checks().size() - rows.size(),
+                report.checks().size() - rows.size() - unused,
+                partial == 0 ? "" : " (" + partial + " with unprotected objects)",
                 unused,
-                partial == 0 ? "" : ", " + partial + " with unprotected objects",
                 program);
   }
 
@@ -63,13 +65,27 @@ final class DoctorText {
     for (HealthCheckRow check : checks) {
       out.append(
           "%-14s %-8s %4d s  %s\n"
-              .formatted(check.name(), check.status(), check.age(), check.summary()));
+              .formatted(check.name(), word(check), check.age(), check.summary()));
     }
     if (checks.stream().anyMatch(check -> check.status() == HealthStatus.UNKNOWN)) {
       out.append(
           "\nA node that is offline cannot be checked, and one that has just started takes up to a minute.\nIf a check stays unknown, see 'journalctl -u quorate-api' on the node.\n");
     }
     return out.toString();
+  }
+
+  /** OK means verified. */
+  private static String word(HealthCheckRow check) {
+    if (check.status() != HealthStatus.OK) {
+      return check.status().name();
+    }
+    return Boolean.TRUE.equals(check.unused())
+        ? "UNUSED"
+        : Boolean.TRUE.equals(check.partial()) ? "PARTIAL" : "OK";
+  }
+
+  private static List<String> names(HealthAnswer report, Predicate<HealthCheckRow> which) {
+    return report.checks().stream().filter(which).map(HealthCheckRow::name).toList();
   }
 
   private static String guests(HealthFinding finding) {
@@ -80,22 +96,26 @@ final class DoctorText {
 
   private static String headline(HealthAnswer report) {
     List<HealthFinding> findings = report.findings();
-    List<HealthCheckRow> checks = report.checks();
     if (!findings.isEmpty()) {
       return report.status()
           + ": "
           + findings.getFirst().title()
           + (findings.size() > 1 ? " (and " + (findings.size() - 1) + " more)" : "");
     }
-    List<String> unknown =
-        checks.stream()
-            .filter(check -> check.status() != HealthStatus.OK)
-            .map(HealthCheckRow::name)
-            .toList();
+    List<String> unknown = names(report, check -> check.status().exitCode() != 0);
+    if (!unknown.isEmpty()) {
+      return report.status() + ": could not be checked completely: " + String.join(", ", unknown);
+    }
+    List<String> untested = names(report, check -> check.status() == HealthStatus.UNTESTED);
+    int passed =
+        names(
+                report,
+                check -> check.status() == HealthStatus.OK && !Boolean.TRUE.equals(check.unused()))
+            .size();
     return report.status()
         + ": "
-        + (unknown.isEmpty()
-            ? "all " + checks.size() + " checks passed"
-            : "could not be checked completely: " + String.join(", ", unknown));
+        + Plural.of(passed, "check")
+        + " passed"
+        + (untested.isEmpty() ? "" : "; not tested: " + String.join(", ", untested));
   }
 }

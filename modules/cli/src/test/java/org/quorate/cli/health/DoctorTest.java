@@ -22,9 +22,9 @@ class DoctorTest {
     assertThat(doctor(true, List.of(PASSED, UNUSED)))
         .isEqualTo(
             """
-            OK: all 2 checks passed
+            OK: 1 check passed
 
-            Checks that passed: 2 (1 for features that are not in use). 'quorate doctor --all' lists them.
+            Checks that passed: 1. Not in use: 1. 'quorate doctor --all' lists them.
             """);
   }
 
@@ -34,9 +34,7 @@ class DoctorTest {
     HealthCheckRow partial = row("backups", HealthStatus.OK, null, true);
 
     assertThat(doctor(true, List.of(PASSED, unknown, partial, UNUSED)))
-        .contains(
-            "about clocks",
-            "passed: 3 (1 for features that are not in use, 1 with unprotected objects).")
+        .contains("about clocks", "passed: 2 (1 with unprotected objects). Not in use: 1.")
         .doesNotContain("about quorum", "about backups", "about ceph");
   }
 
@@ -44,15 +42,21 @@ class DoctorTest {
   void aScriptAndTheOptionGetEveryRow() {
     String complete =
         """
-        OK: all 2 checks passed
+        OK: 1 check passed
 
         CHECK          STATUS      AGE  RESULT
         quorum         OK          3 s  about quorum
-        ceph           OK          3 s  about ceph
+        ceph           UNUSED      3 s  about ceph
         """;
 
     assertThat(doctor(false, List.of(PASSED, UNUSED))).isEqualTo(complete);
     assertThat(doctor(true, List.of(PASSED, UNUSED), "--all")).isEqualTo(complete);
+  }
+
+  @Test
+  void whatIsUntestedIsNamedInTheFirstLine() {
+    assertThat(doctor(true, List.of(PASSED, row("validation", HealthStatus.UNTESTED, null, null))))
+        .contains(": 1 check passed; not tested: validation\n", "validation     UNTESTED");
   }
 
   private static HealthCheckRow row(

@@ -1,5 +1,7 @@
 package org.quorate.health.backup;
 
+import java.time.Instant;
+import org.quorate.model.StoredTimes;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.ZoneId;
@@ -29,12 +31,14 @@ public final class Archives {
 
   private record Found(String name, long time) {}
 
+  private final Instant now;
   private final Map<String, Optional<List<String>>> places;
   private final Map<VmId, List<Found>> byGuest = new HashMap<>();
 
   /** Asks no storage if no backup has succeeded. */
-  Archives(Source source, Collection<BackupRecord> records, ZoneId zone)
+  Archives(Source source, Collection<BackupRecord> records, ZoneId zone, Instant now)
       throws IOException, InterruptedException {
+    this.now = now;
     Set<String> directories =
         records.stream()
             .map(record -> place(record.kept().made()))
@@ -82,9 +86,17 @@ public final class Archives {
     if (before.time() > reinstalledSeconds && mayBeHidden(before.name())) {
       return record;
     }
-    Found other = found.stream().max(byTime()).orElse(new Found("", 0));
-    return record.with(
-        new KeptArchive(before.made(), other.name(), Math.min(other.time(), record.success())));
+    Found other =
+        found.stream()
+            .max(
+                Comparator.comparingLong((Found one) -> StoredTimes.orNever(one.time(), now))
+                    .thenComparing(Found::name))
+            .orElse(new Found("", 0));
+    long time =
+        StoredTimes.isFuture(other.time(), now)
+            ? other.time()
+            : Math.min(other.time(), record.success());
+    return record.with(new KeptArchive(before.made(), other.name(), time));
   }
 
   private static Comparator<Found> byTime() {

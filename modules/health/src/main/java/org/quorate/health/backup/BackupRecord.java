@@ -11,14 +11,32 @@ import org.quorate.tree.FormerGuests;
  * @param error the reason of the last failure
  * @param task the UPID of the last attempt; empty text if it is unknown
  * @param kept what is left of the successful backups
+ * @param successOrder ranks the success among the guest's results on all nodes: its time, raised
+ *     above every result that was known then, whose clock may have been ahead
+ * @param failureOrder the same for the failure
  */
 public record BackupRecord(
-    long coveredSince, long success, long failure, Message error, String task, KeptArchive kept) {
+    long coveredSince,
+    long success,
+    long failure,
+    Message error,
+    String task,
+    KeptArchive kept,
+    Long successOrder,
+    Long failureOrder) {
   public static final BackupRecord NONE = new BackupRecord(0, 0, 0, "");
 
   public BackupRecord {
     task = Objects.requireNonNullElse(task, ""); // older files have none
     kept = Objects.requireNonNullElse(kept, new KeptArchive("", "", success));
+    successOrder = success == 0 ? 0L : Objects.requireNonNullElse(successOrder, success);
+    failureOrder = failure == 0 ? 0L : Objects.requireNonNullElse(failureOrder, failure);
+  }
+
+  /** With results in the order of their times. */
+  public BackupRecord(
+      long coveredSince, long success, long failure, Message error, String task, KeptArchive kept) {
+    this(coveredSince, success, failure, error, task, kept, success, failure);
   }
 
   public BackupRecord(long coveredSince, long success, long failure, String error) {
@@ -32,7 +50,22 @@ public record BackupRecord(
   }
 
   BackupRecord with(KeptArchive archive) {
-    return new BackupRecord(coveredSince, success, failure, error, task, archive);
+    return new BackupRecord(
+        coveredSince, success, failure, error, task, archive, successOrder, failureOrder);
+  }
+
+  BackupRecord withCoveredSince(long since) {
+    return new BackupRecord(since, success, failure, error, task, kept, successOrder, failureOrder);
+  }
+
+  /** This single result, ranked after all in that record. */
+  BackupRecord after(BackupRecord earlier) {
+    long order = Math.max(lastOrder(), earlier.lastOrder() + 1);
+    return new BackupRecord(coveredSince, success, failure, error, task, kept, order, order);
+  }
+
+  private long lastOrder() {
+    return Math.max(successOrder, failureOrder);
   }
 
   /** Without what concerns a destroyed guest that had the VMID. */
@@ -47,21 +80,23 @@ public record BackupRecord(
         former.isFormer(lastAttempt()) ? "" : task,
         !succeeded
             ? NONE.kept()
-            : former.isFormer(kept.time()) ? new KeptArchive(kept.made(), "", 0) : kept);
+            : former.isFormer(kept.time()) ? new KeptArchive(kept.made(), "", 0) : kept,
+        successOrder,
+        failureOrder);
   }
 
   /** Whether the archive of the last successful backup is gone. */
   public boolean removed() {
-    return kept.time() < success;
+    return kept.time() != success;
   }
 
   long lastAttempt() {
-    return Math.max(success, failure);
+    return failed() ? failure : success;
   }
 
   /** Whether the last attempt failed. */
   public boolean failed() {
-    return failure > success;
+    return failureOrder > successOrder;
   }
 
   /** Combines the records of two nodes: a guest is backed up wherever it runs. */
@@ -70,15 +105,23 @@ public record BackupRecord(
         coveredSince == 0 || other.coveredSince == 0
             ? Math.max(coveredSince, other.coveredSince)
             : Math.min(coveredSince, other.coveredSince);
+    BackupRecord succeeded = other.successOrder >= successOrder ? other : this;
+    BackupRecord before = other.successOrder >= successOrder ? this : other;
+    BackupRecord failed = other.failureOrder > failureOrder ? other : this;
     return new BackupRecord(
         since,
-        Math.max(success, other.success),
-        Math.max(failure, other.failure),
-        other.failure > failure ? other.error : error,
-        other.lastAttempt() > lastAttempt() ? other.task : task,
-        other.kept.time() > kept.time()
-                || (other.kept.time() == kept.time() && other.success >= success)
-            ? other.kept
-            : kept);
+        succeeded.success,
+        failed.failure,
+        failed.error,
+        other.lastOrder() > lastOrder() ? other.task : task,
+        succeeded.newestKept(before.kept),
+        succeeded.successOrder,
+        failed.failureOrder);
+  }
+
+  /** An earlier backup that is dated after this one counts only if nothing else is left. */
+  private KeptArchive newestKept(KeptArchive earlier) {
+    boolean newer = earlier.time() > kept.time() && (earlier.time() <= success || kept.time() == 0);
+    return removed() && newer ? earlier : kept;
   }
 }

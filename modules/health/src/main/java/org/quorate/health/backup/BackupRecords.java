@@ -1,5 +1,7 @@
 package org.quorate.health.backup;
 
+import java.util.stream.Stream;
+import org.quorate.model.StoredTimes;
 import java.io.IOException;
 import java.time.DateTimeException;
 import java.time.InstantSource;
@@ -52,6 +54,8 @@ public final class BackupRecords {
     }
   }
 
+  private static final String DIRECTORY = "priv/health";
+
   private final Tree tree;
   private final NodeName node;
   private final InstantSource clock;
@@ -83,12 +87,12 @@ public final class BackupRecords {
   private JsonFile<Content> file(NodeName of) {
     return new JsonFile<>(
         tree,
-        "priv/health/backups-" + of + ".json",
+        DIRECTORY + "/backups-" + of + ".json",
         Content.class,
         new Content(Map.of(), Map.of(), ""));
   }
 
-  public Map<VmId, BackupRecord> all(Collection<NodeName> nodes) throws IOException {
+  private Map<VmId, BackupRecord> stored(Collection<NodeName> nodes) throws IOException {
     Map<VmId, BackupRecord> all = new HashMap<>(unsaved);
     for (NodeName one : nodes) {
       file(one)
@@ -96,6 +100,11 @@ public final class BackupRecords {
           .guests()
           .forEach((vmid, record) -> all.merge(new VmId(vmid), record, BackupRecord::merged));
     }
+    return all;
+  }
+
+  public Map<VmId, BackupRecord> all(Collection<NodeName> nodes) throws IOException {
+    Map<VmId, BackupRecord> all = stored(nodes);
     FormerGuests.read(tree, all.keySet())
         .forEach((vmid, former) -> all.computeIfPresent(vmid, (_, one) -> one.ofPresent(former)));
     return all;
@@ -146,6 +155,7 @@ public final class BackupRecords {
         .recipients()
         .jobId()
         .ifPresent(id -> unsavedRuns.put(id, totals.merge(id, run, JobRecord.Run::plus)));
+    Map<VmId, BackupRecord> known = knownResults(report);
     for (BackupReport.GuestResult guest : report.guests()) {
       long end = guest.end() == 0 ? now : guest.end();
       Message error = BackupReport.shortened(guest.error());
@@ -154,15 +164,37 @@ public final class BackupRecords {
           unsaved
               .getOrDefault(guest.vmid(), BackupRecord.NONE)
               .merged(
-                  guest.failed()
-                      ? new BackupRecord(0, 0, end, error, task, BackupRecord.NONE.kept())
-                      : new BackupRecord(
-                          0,
-                          end,
-                          0,
-                          Message.EMPTY,
-                          task,
-                          new KeptArchive(guest.archive(), guest.archive(), end))));
+                  (guest.failed()
+                          ? new BackupRecord(0, 0, end, error, task, BackupRecord.NONE.kept())
+                          : new BackupRecord(
+                              0,
+                              end,
+                              0,
+                              Message.EMPTY,
+                              task,
+                              new KeptArchive(guest.archive(), guest.archive(), end)))
+                      .after(known.getOrDefault(guest.vmid(), BackupRecord.NONE))));
+    }
+  }
+
+  /**
+   * The results that precede those of the report. One that is reported after a restart may be older
+   * than another node's, so their times decide.
+   */
+  private Map<VmId, BackupRecord> knownResults(BackupReport report) {
+    boolean inherited = report.guests().stream().anyMatch(guest -> guest.end() != 0);
+    try {
+      return stored(
+          inherited
+              ? List.of(node)
+              : tree.list(DIRECTORY).stream()
+                  .flatMap(name ->
+                      name.matches("backups-.*\\.json")
+                          ? NodeName.of(name.replaceAll("^backups-|\\.json$", "")).stream()
+                          : Stream.empty())
+                  .toList());
+    } catch (IOException | Refused unreadable) {
+      return Map.copyOf(unsaved); // the result is kept, and ranked by its time
     }
   }
 
@@ -263,21 +295,16 @@ public final class BackupRecords {
       BackupRecord record = before.guests().getOrDefault(vmid.value(), BackupRecord.NONE);
       if (home.equals(node) || record.coveredSince() != 0) {
         long since =
-            record.coveredSince() == 0 ? clock.instant().getEpochSecond() : record.coveredSince();
-        record =
-            new BackupRecord(
-                jobs.nextRun(vmid, home, now).isPresent() ? since : 0,
-                record.success(),
-                record.failure(),
-                record.error(),
-                record.task(),
-                record.kept());
+            StoredTimes.orNever(record.coveredSince(), clock.instant()) == 0
+                ? clock.instant().getEpochSecond()
+                : record.coveredSince();
+        record = record.withCoveredSince(jobs.nextRun(vmid, home, now).isPresent() ? since : 0);
       }
       if (!record.equals(BackupRecord.NONE)) {
         records.put(vmid.value(), record);
       }
     });
-    Archives present = new Archives(archives, records.values(), zone);
+    Archives present = new Archives(archives, records.values(), zone, clock.instant());
     long reinstalled = LocalData.read(tree::read, node).reinstalledSeconds();
     records.replaceAll((vmid, record) -> present.verified(new VmId(vmid), record, reinstalled));
     Map<String, JobRecord> parts = currentJobs(guests, jobs, now);

@@ -1,5 +1,6 @@
 package org.quorate.health.backup;
 
+import org.quorate.model.StoredTimes;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -84,11 +85,15 @@ public record BackupResults(
       Map<NodeName, JobRecord> parts,
       Set<NodeName> concerned,
       Map<NodeName, ZoneId> zones) {
-    long latest = parts.values().stream().mapToLong(part -> part.last().end()).max().orElse(0);
+    long latest =
+        parts.values().stream()
+            .mapToLong(part -> StoredTimes.orNever(part.last().end(), now))
+            .max()
+            .orElse(0);
     List<BackupNodeResult> rows = new ArrayList<>();
     parts.forEach((node, part) -> {
       JobRecord.Run run = part.last();
-      long from = Math.max(run.end(), part.expectedSince());
+      long from = Math.max(StoredTimes.orNever(run.end(), now), part.expectedSince());
       Optional<Long> next =
           JobSchedule.next(
                   job,
@@ -120,7 +125,7 @@ public record BackupResults(
 
   private BackupGuestResult guestRow(
       VmId vmid, NodeName node, BackupRecord record, DueBackups runs, List<String> selectedBy) {
-    long from = Math.max(Math.max(record.success(), record.failure()), record.coveredSince());
+    long from = Math.max(StoredTimes.orNever(record.lastAttempt(), now), record.coveredSince());
     Optional<Instant> next =
         record.coveredSince() == 0 ? Optional.empty() : runs.next(vmid, node, from);
     return new BackupGuestResult(

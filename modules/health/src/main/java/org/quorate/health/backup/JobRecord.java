@@ -1,5 +1,7 @@
 package org.quorate.health.backup;
 
+import java.time.Instant;
+import org.quorate.model.StoredTimes;
 import java.util.Objects;
 import org.quorate.model.Message;
 
@@ -46,7 +48,10 @@ record JobRecord(String schedule, long expectedSince, Run last) {
 
   /** A job that has only just been created, enabled or rescheduled has missed no run. */
   JobRecord expected(String by, long now) {
-    return expectedSince != 0 && schedule.equals(by) ? this : new JobRecord(by, now, last);
+    return StoredTimes.orNever(expectedSince, Instant.ofEpochSecond(now)) != 0
+            && schedule.equals(by)
+        ? this
+        : new JobRecord(by, now, last);
   }
 
   JobRecord notExpected() {

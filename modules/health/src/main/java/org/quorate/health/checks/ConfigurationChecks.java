@@ -92,14 +92,15 @@ public record ConfigurationChecks(
                 .notifiedAfter(Duration.ofMinutes(2))));
     List<String> names = targets.call();
     return CheckOutcome.of(
-        names.isEmpty()
-            ? Message.of(
-                "health.notifications.no-target",
-                "no target is set up, so events reach only the cluster log")
-            : Message.of(
-                "health.notifications.ok",
-                "nothing is waiting for a retry; targets: {targets}",
-                Words.listed(names)),
-        findings);
+            names.isEmpty()
+                ? Message.of(
+                    "health.notifications.no-target",
+                    "no target is set up, so events reach only the cluster log")
+                : Message.of(
+                    "health.notifications.ok",
+                    "nothing is waiting for a retry; targets: {targets}",
+                    Words.listed(names)),
+            findings)
+        .with(names.isEmpty() ? CheckOutcome.Coverage.UNUSED : CheckOutcome.Coverage.VERIFIED);
   }
 }

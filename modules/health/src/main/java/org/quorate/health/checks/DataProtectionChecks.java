@@ -1,5 +1,7 @@
 package org.quorate.health.checks;
 
+import java.util.HashSet;
+import org.quorate.model.StoredTimes;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -52,7 +54,9 @@ public record DataProtectionChecks(
   public CheckOutcome backups() throws Exception {
     Map<VmId, BackupRecord> results = records.all(cluster.nodes());
     Instant now = cluster.clock().instant();
-    DueBackups runs = new DueBackups(records, coverage.call(), cluster.nodes(), now);
+    BackupCoverage jobs = coverage.call();
+    DueBackups runs = new DueBackups(records, jobs, cluster.nodes(), now);
+    Set<VmId> scheduled = new HashSet<>();
     List<Finding> findings = new ArrayList<>();
     Set<NodeName> idle = null; // read only if a backup is late
     int current = 0;
@@ -62,6 +66,7 @@ public record DataProtectionChecks(
     int removed = 0;
     int first = 0;
     int uncovered = 0;
+    int undated = 0;
     Predicate<NodeName> withoutReports = cluster.withoutReports();
     List<NodeName> unrecorded = new ArrayList<>();
     for (ReportedGuest row : cluster.guests()) {
@@ -71,8 +76,13 @@ public record DataProtectionChecks(
       BackupRecord record = results.getOrDefault(vmid, BackupRecord.NONE);
       // A job that has only just selected the guest has missed no run.
       long from =
-          record.coveredSince() == 0 ? 0 : Math.max(record.success(), record.coveredSince());
+          record.coveredSince() == 0
+              ? 0
+              : Math.max(
+                  StoredTimes.orNever(record.success(), now),
+                  StoredTimes.orNever(record.coveredSince(), now));
       Optional<Instant> due = runs.next(vmid, node, from == 0 ? now.getEpochSecond() : from);
+      due.ifPresent(_ -> scheduled.add(vmid));
       if (idle == null && due.filter(now::isAfter).isPresent()) {
         idle = withoutRecentBackupTask(now);
       }
@@ -85,6 +95,9 @@ public record DataProtectionChecks(
         findings.add(failed(type, vmid, record));
       } else if (due.isEmpty()) {
         uncovered++;
+      } else if (StoredTimes.isFuture(record.kept().time(), now)) {
+        undated++;
+        findings.add(undated(type, vmid, record));
       } else if (idle != null
           && now.isAfter(due.get().plus(idle.contains(node) ? START_GRACE : BACKUP_GRACE))) {
         overdue++;
@@ -100,9 +113,18 @@ public record DataProtectionChecks(
         current++;
       }
     }
+    findings.addAll(new UnprotectedGuests(cluster, jobs, scheduled).findings());
     int all =
-        current + failed + overdue + pending + removed + first + uncovered + unrecorded.size();
-    if (all == uncovered) {
+        current
+            + undated
+            + failed
+            + overdue
+            + pending
+            + removed
+            + first
+            + uncovered
+            + unrecorded.size();
+    if (all == uncovered && findings.isEmpty()) {
       return CheckOutcome.unused(
           Message.of("health.backups.unused", "no guest is in a backup job"));
     }
@@ -117,6 +139,9 @@ public record DataProtectionChecks(
                     all),
                 part(failed, Message.of("health.backups.failed", "{count} failed", failed)),
                 part(overdue, Message.of("health.backups.overdue", "{count} overdue", overdue)),
+                part(
+                    undated,
+                    Message.of("health.backups.undated", "{count} of unknown age", undated)),
                 part(pending, Message.of("health.backups.due", "{count} due", pending)),
                 part(
                     removed,
@@ -139,7 +164,7 @@ public record DataProtectionChecks(
                     Message.of(
                         "health.backups.uncovered", "{count} in no backup job", uncovered))));
     return CheckOutcome.of(summary, findings)
-        .with(current == all ? Coverage.COUNTED : Coverage.PARTIAL)
+        .with(first > 0 ? Coverage.UNTESTED : current == all ? Coverage.COUNTED : Coverage.PARTIAL)
         .without(new TreeSet<>(unrecorded));
   }
 
@@ -166,6 +191,19 @@ public record DataProtectionChecks(
                 type.label(vmid),
                 left),
             Message.of("remedy.backups.removed", "Back up the guest again."))
+        .about(Finding.VMID, vmid);
+  }
+
+  private static Finding undated(GuestType type, VmId vmid, BackupRecord record) {
+    return Finding.warning(
+            "backups/" + vmid,
+            Message.of(
+                "finding.backups.undated",
+                "the age of the last backup of {guest} is unknown: its time, {time}, is in the future",
+                type.label(vmid),
+                Words.time(record.kept().time() * 1000, ZoneId.systemDefault())),
+            Message.of(
+                "remedy.backups.undated", "Check the nodes' clocks, and back up the guest again."))
         .about(Finding.VMID, vmid);
   }
 
@@ -222,7 +260,7 @@ public record DataProtectionChecks(
                 last),
             Message.of(
                 "remedy.backups.overdue",
-                "A run that a node misses while it is down is not repeated: run the backup job now."))
+                "Check that its node is online and has quorum, and run the backup job now."))
         .about(Finding.VMID, vmid)
         .causedBy(QuorumChecks.offline(node));
   }
@@ -282,7 +320,7 @@ public record DataProtectionChecks(
                         "the oldest replica is {age} old",
                         Words.period(Duration.ofSeconds(now - oldest)))));
     return CheckOutcome.of(summary, findings)
-        .with(unsynced > 0 ? Coverage.PARTIAL : Coverage.COUNTED)
+        .with(unsynced > 0 ? Coverage.UNTESTED : Coverage.COUNTED)
         .without(cluster.except(reported.keySet()));
   }
 

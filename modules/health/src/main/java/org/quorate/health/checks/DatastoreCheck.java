@@ -100,8 +100,12 @@ public record DatastoreCheck(
                     "{count} of {all} {all|datastore|datastores} not examined yet",
                     all.size() - surveys.size(),
                     all.size()))
-            .with(CheckOutcome.Coverage.PARTIAL)
-        : CheckOutcome.of(summary, findings);
+            .with(CheckOutcome.Coverage.UNTESTED)
+        : CheckOutcome.of(summary, findings)
+            .with(
+                findings.isEmpty() && surveys.stream().anyMatch(survey -> survey.unverified() > 0)
+                    ? CheckOutcome.Coverage.UNTESTED
+                    : CheckOutcome.Coverage.VERIFIED);
   }
 
   /** Compares the newest backup of the cluster configuration with the jobs' schedules. */

@@ -70,6 +70,7 @@ public record HostChecks(ClusterFacts cluster, Supplier<SortedMap<NodeName, Cloc
                 ? Message.of("health.clocks.alone", "there is no other clock to compare")
                 : Message.of("health.clocks.ok", "within {offset} ms of this node", worstMs),
             findings)
+        .with(measured.isEmpty() ? CheckOutcome.Coverage.UNUSED : CheckOutcome.Coverage.VERIFIED)
         .without(unmeasured);
   }
 

@@ -18,7 +18,7 @@ public record LastValidationCheck(ClusterFacts cluster) {
         validated.failures().stream().map(LastValidationCheck::finding).toList();
     Optional<Message> note = validated.note(_ -> true);
     if (findings.isEmpty() && note.isPresent()) {
-      return CheckOutcome.unused(note.get());
+      return CheckOutcome.ok(note.get()).with(CheckOutcome.Coverage.NOT_RUN);
     }
     return CheckOutcome.of(
         Message.of(

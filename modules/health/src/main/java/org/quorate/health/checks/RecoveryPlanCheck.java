@@ -48,7 +48,7 @@ public record RecoveryPlanCheck(Callable<List<PlanStatus>> plans) {
         : CheckOutcome.ok(summary)
             .with(
                 tested < all.size()
-                    ? CheckOutcome.Coverage.PARTIAL
+                    ? CheckOutcome.Coverage.UNTESTED
                     : CheckOutcome.Coverage.COUNTED);
   }
 

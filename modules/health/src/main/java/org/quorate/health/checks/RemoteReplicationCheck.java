@@ -50,7 +50,7 @@ public record RemoteReplicationCheck(Callable<List<RemoteSyncRow>> syncs) {
                 rows.size(),
                 Words.period(Duration.ofSeconds(oldest)));
     return CheckOutcome.of(summary, findings)
-        .with(unsynced > 0 ? Coverage.PARTIAL : Coverage.COUNTED);
+        .with(unsynced > 0 ? Coverage.UNTESTED : Coverage.COUNTED);
   }
 
   private static Finding paused(RemoteSyncRow row) {

@@ -1,5 +1,6 @@
 package org.quorate.health.datastore;
 
+import org.quorate.model.StoredTimes;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -210,7 +211,7 @@ public record DatastoreSurvey(
             .toList(),
         newestConfigurations(
             groups.values().stream().flatMap(List::stream).map(Examined::id).toList(), now),
-        lastBoots(all.stream().filter(backup -> backup.owner().isCurrent()).toList()),
+        lastBoots(all.stream().filter(backup -> backup.owner().isCurrent()).toList(), now),
         GarbageCollection.last(store)
             .map(last ->
                 new DatastoreUsage(
@@ -237,7 +238,7 @@ public record DatastoreSurvey(
             new Suspects(first.id().toString(), suspect.size(), newestFirst.getFirst().suspect()));
   }
 
-  private static Map<String, LastBoot> lastBoots(List<Examined> all) {
+  private static Map<String, LastBoot> lastBoots(List<Examined> all, Instant now) {
     Map<String, LastBoot> last = new TreeMap<>();
     for (Examined backup : all) {
       String group = backup.id().group();
@@ -246,7 +247,10 @@ public record DatastoreSurvey(
         last.merge(
             group,
             new LastBoot(test.time(), test.seconds(), test.state() == BootTest.State.PASSED),
-            (one, other) -> one.time() >= other.time() ? one : other);
+            (one, other) ->
+                StoredTimes.orNever(one.time(), now) >= StoredTimes.orNever(other.time(), now)
+                    ? one
+                    : other);
       }
     }
     return last;
@@ -257,7 +261,7 @@ public record DatastoreSurvey(
     Map<String, Long> newest = new TreeMap<>();
     for (BackupId id : listed) {
       if (id.type().equals(BackupId.HOST)
-          && !id.time().isAfter(now.plus(DatastoreRecord.MAX_SKEW))
+          && !StoredTimes.isFuture(id.time().getEpochSecond(), now)
           && (newest.size() < MAX_CLUSTERS || newest.containsKey(id.id()))) {
         newest.merge(id.id(), id.time().getEpochSecond(), Math::max);
       }

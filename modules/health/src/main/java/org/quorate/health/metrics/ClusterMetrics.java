@@ -1,5 +1,7 @@
 package org.quorate.health.metrics;
 
+import org.quorate.health.HealthStatus;
+import org.quorate.model.StoredTimes;
 import java.io.IOException;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
@@ -144,8 +146,10 @@ public record ClusterMetrics(
     for (HealthReport.Entry check : report.checks()) {
       out.gauge(
           "quorate_check_status",
-          "The status of a health check: 0 OK, 1 warning, 2 critical, 3 unknown.",
-          check.outcome().status().exitCode(),
+          "The status of a health check: 0 OK, 1 warning, 2 critical, 3 unknown, -1 not tested.",
+          check.outcome().shownStatus() == HealthStatus.UNTESTED
+              ? -1
+              : check.outcome().status().exitCode(),
           "check",
           check.name());
       out.gauge(
@@ -309,7 +313,7 @@ public record ClusterMetrics(
       if (record.success() != 0) {
         // Without a sample, a rule on the age would be silent when the last archive is gone.
         Number age = Double.POSITIVE_INFINITY;
-        if (record.kept().time() != 0) {
+        if (StoredTimes.orNever(record.kept().time(), cluster.clock().instant()) != 0) {
           age = cluster.clock().instant().getEpochSecond() - record.kept().time();
         }
         out.gauge(

@@ -1,5 +1,6 @@
 package org.quorate.health.protection;
 
+import org.quorate.model.StoredTimes;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -196,7 +197,7 @@ record CopyCosts(
     Optional<RecoveryCost.RecoveryProof> booted =
         found.stream()
             .flatMap(survey -> Stream.ofNullable(survey.bootTests().get(BackupId.VM + "/" + guest)))
-            .max(Comparator.comparing(DatastoreSurvey.LastBoot::time))
+            .max(Comparator.comparingLong(boot -> StoredTimes.orNever(boot.time(), now)))
             .map(boot ->
                 new RecoveryCost.RecoveryProof(
                     RecoveryCost.RecoveryProof.Kind.BOOT_TEST,

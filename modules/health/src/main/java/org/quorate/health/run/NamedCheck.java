@@ -64,6 +64,7 @@ public record NamedCheck(
   /** Time alone causes no finding about a feature that is not in use. */
   public Duration lifetimeOf(CheckOutcome outcome) {
     return outcome.coverage() == CheckOutcome.Coverage.UNUSED
+            || outcome.coverage() == CheckOutcome.Coverage.NOT_RUN
         ? UnchangedInputs.LONG_LIFETIME
         : lifetime;
   }

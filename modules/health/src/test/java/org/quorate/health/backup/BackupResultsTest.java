@@ -376,4 +376,26 @@ class BackupResultsTest {
       assertThat(shown(records, tree, NODE1)).contains("success=600", "removed=1000");
     }
   }
+
+  @Test
+  void theLastResultIsTheLatestEventOnAnyNodeWhateverItsClockSays() throws Exception {
+    try (Tree tree = new Tree(directory, Duration.ofMinutes(1))) {
+      record Attempt(NodeName node, long time, String error) {}
+      for (Attempt attempt :
+          List.of(
+              new Attempt(NODE1, 90_000_000, ""),
+              new Attempt(NODE2, 5000, "full"),
+              new Attempt(NODE1, 5000, ""),
+              new Attempt(NODE2, 80_000_000, "gone"),
+              new Attempt(NODE1, 10, ""))) {
+        now = Instant.ofEpochSecond(attempt.time());
+        BackupRecords records = records(tree, attempt.node(), "UTC");
+        records.add(report(attempt.error(), Map.of()));
+        records.saveResults();
+        BackupRecord last = records.all(List.of(NODE1, NODE2)).get(VM);
+        assertThat(last.failed()).isEqualTo(!attempt.error().isEmpty());
+        assertThat(last.failed() ? last.failure() : last.kept().time()).isEqualTo(attempt.time());
+      }
+    }
+  }
 }

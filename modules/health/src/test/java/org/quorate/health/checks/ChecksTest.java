@@ -370,7 +370,7 @@ class ChecksTest {
     assertThat(outcome("backups").coverage()).isEqualTo(CheckOutcome.Coverage.UNUSED);
     cluster.write("jobs.cfg", DAILY.replace("02:00", "hourly") + "\texclude 100\n");
     cluster.module.saveBackups();
-    assertThat(outcome("backups").coverage()).isEqualTo(CheckOutcome.Coverage.PARTIAL);
+    assertThat(outcome("backups").coverage()).isEqualTo(CheckOutcome.Coverage.UNTESTED);
     assertThat(outcome("backups").text())
         .isEqualTo(
             "0 of 2 guests with a current backup; 1 without a recorded backup yet; 1 in no backup job");
@@ -1201,7 +1201,9 @@ class ChecksTest {
 
   @Test
   void haByDefaultCannotAddAGuest() throws Throwable {
-    cluster.write("nodes/node1/qemu-server/101.conf", "scsi0: local:101/vm-101-disk-0.raw\n");
+    cluster.write(
+        "nodes/node1/qemu-server/101.conf",
+        "tags: no-backup\nscsi0: local:101/vm-101-disk-0.raw\n");
     comesAndGoes(
         "failover/default:vm:101",
         WARNING,
@@ -1307,6 +1309,74 @@ class ChecksTest {
         "the last one is 3 days old",
         () -> cluster.pass(Duration.ofDays(3)),
         () -> backup(""));
+  }
+
+  @Test
+  void aBackupFromTheFutureIsNotCurrentAndHidesNoLaterResult() throws Throwable {
+    cluster.write("nodes/node1/qemu-server/200.conf", "name: db\n");
+    cluster.write("jobs.cfg", DAILY + "\texclude 100\n");
+    cluster.now = cluster.now.plus(Duration.ofDays(365));
+    backup("");
+    cluster.now = cluster.now.minus(Duration.ofDays(365));
+    assertThat(outcome("backups").findings()).singleElement().asString().contains("in the future");
+    backup("no space left");
+    assertThat(outcome("backups").findings()).singleElement().asString().contains("no space left");
+    backup("");
+    comesAndGoes(
+        "backups/200",
+        WARNING,
+        "the last one is 3 days old",
+        () -> cluster.pass(Duration.ofDays(3)),
+        () -> backup(""));
+  }
+
+  @Test
+  void aGuestWithADiskNeedsABackupJobOrAnOptOut() throws Throwable {
+    String file = "nodes/node1/qemu-server/200.conf";
+    String disk = "scsi0: local:200/vm-200-disk-0.raw";
+    for (String optOut : List.of(",backup=0\n", "\ntags: web;no-backup\n")) {
+      comesAndGoes(
+          "backups/uncovered",
+          WARNING,
+          "1 guest is in no backup job",
+          () -> cluster.write(file, disk + "\n"),
+          () -> cluster.write(file, disk + optOut));
+    }
+    for (String selection : List.of("", "\texclude 200\n")) {
+      comesAndGoes(
+          "backups/uncovered",
+          WARNING,
+          "in no backup job",
+          () -> {
+            cluster.write(file, disk + "\n");
+            cluster.write("jobs.cfg", "");
+          },
+          () -> cluster.write("jobs.cfg", DAILY + selection));
+    }
+  }
+
+  @Test
+  void aMountPointIsLeftOutOfBackupsOnlyByChoice() throws Throwable {
+    String file = "nodes/node1/lxc/200.conf";
+    String mount = "rootfs: local:200/vm-200-disk-0.raw\nmp0: local:200/vm-200-disk-1.raw,mp=/a";
+    cluster.write("jobs.cfg", DAILY);
+    comesAndGoes(
+        "backups/mount-points",
+        WARNING,
+        "mount points",
+        () -> cluster.write(file, mount + "\n"),
+        () -> cluster.write(file, mount + ",backup=0\n"));
+  }
+
+  @Test
+  void whatWasNeverTestedIsNotShownAsOk() throws Exception {
+    cluster.write("jobs.cfg", DAILY);
+    for (String check : List.of("backups", "validation")) {
+      HealthReport report =
+          new HealthReport(List.of(new HealthReport.Entry(check, outcome(check), Duration.ZERO)));
+      assertThat(report.data(_ -> true).checks().getFirst().status().word()).isEqualTo("untested");
+      assertThat(report.status().exitCode()).isZero();
+    }
   }
 
   private String archiveName() {
@@ -1669,7 +1739,7 @@ class ChecksTest {
 
   @Test
   void aGuestLosesItsLocalDisk() throws Throwable {
-    cluster.write("nodes/node2/lxc/190.conf", "rootfs: local:subvol-190-disk-0\n");
+    cluster.write("nodes/node2/lxc/190.conf", "tags: no-backup\nrootfs: local:subvol-190-disk-0\n");
     comesAndGoes(
         "storages/lost:190",
         WARNING,
@@ -1677,7 +1747,9 @@ class ChecksTest {
         () ->
             cluster.write(
                 "nodes/node2/local-data", "disk 190 local:subvol-190-disk-0 - ended MISSING\n"),
-        () -> cluster.write("nodes/node2/lxc/190.conf", "rootfs: local:subvol-190-disk-1\n"));
+        () ->
+            cluster.write(
+                "nodes/node2/lxc/190.conf", "tags: no-backup\nrootfs: local:subvol-190-disk-1\n"));
   }
 
   @Test

@@ -693,7 +693,7 @@ class DatastoreMaintenanceTest {
     define(NO_JOBS, NO_JOBS);
     try (BackupWriter writer = store(COPY).begin()) {
       writer.addBlob("a.blob", new byte[1]);
-      writer.commit(backUp(MAIN, "host", "test"));
+      writer.commit(backUp(MAIN, "host", "test", Manifest.WITHOUT_SECRETS));
     }
     node(1)
         .maintenance()
@@ -779,6 +779,7 @@ class DatastoreMaintenanceTest {
   private void saveConfiguration(String name) throws IOException {
     try (BackupWriter writer = store(MAIN).begin()) {
       writer.addBlob("a.blob", new byte[1]);
+      writer.attribute(Manifest.WITHOUT_SECRETS, "1");
       writer.commit(
           new BackupId(BackupId.HOST, name, Instant.ofEpochSecond(cluster.now.getEpochSecond())));
     }

@@ -207,7 +207,8 @@ final class TestCluster implements ClusterView, AutoCloseable {
   }
 
   void guest(String options) throws IOException {
-    write("nodes/node2/qemu-server/100.conf", "name: web\nmemory: 512\n" + options);
+    write(
+        "nodes/node2/qemu-server/100.conf", "name: web\nmemory: 512\ntags: no-backup\n" + options);
   }
 
   void corosync(String device) throws IOException {
