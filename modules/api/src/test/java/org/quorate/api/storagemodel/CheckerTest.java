@@ -37,7 +37,10 @@ class CheckerTest {
   }
 
   private void run(Operation operation, String node) throws Exception {
-    Command command = Command.step(operation).to(node);
+    run(Command.step(operation).to(node));
+  }
+
+  private void run(Command command) throws Exception {
     assertThat(sequence.run(List.of(command).iterator(), Integer.MAX_VALUE)).isEmpty();
   }
 
@@ -105,6 +108,22 @@ class CheckerTest {
   void aReplicaThatTheGuestNeverWas() throws Exception {
     replicate();
     cluster.pool("node2", Storage.TANK).write(DISK, DAMAGE);
+    assertBroken(Invariant.REPLICA_CONTENT);
+  }
+
+  @Test
+  void aDamagedReplicaBesideTheRemovedBaseOfAnotherGuest() throws Exception {
+    replicate();
+    for (Operation operation : List.of(Operation.CREATE, Operation.TEMPLATE)) {
+      run(Command.step(operation).of(101));
+    }
+    for (Operation operation :
+        List.of(Operation.CREATE_JOB, Operation.SYNC, Operation.REMOVE_REPLICA)) {
+      run(Command.step(operation).of(101).to("node2"));
+    }
+    assertThat(sequence.model().guests.get(101).tampered).containsExactly("node2");
+    cluster.pool("node2", Storage.TANK).write(DISK, DAMAGE);
+
     assertBroken(Invariant.REPLICA_CONTENT);
   }
 }

@@ -176,12 +176,11 @@ final class ReplicationOperations {
         .effect(c.invalidateReplicas())
         .effect(c.change(guest -> guest.tampered.add(node)))
         .effect(model -> {
-          if (volume
-              .name()
-              .contains("base-")) { // a linked clone may have left its disk there as a replica
-            for (Model.Guest guest : model.guests.values()) {
-              guest.tampered.add(node);
-              guest.replicas.remove(node);
+          // A linked clone may have left its disk there as a replica.
+          for (GuestFile file : c.seen().guests().values()) {
+            if (file.bases().contains(volume)) {
+              model.guests.get(file.vmid()).tampered.add(node);
+              model.guests.get(file.vmid()).replicas.remove(node);
             }
           }
         })
