@@ -254,6 +254,8 @@ suite_datastore_kernel() {
 suite_storage_model() {
   prepare lab
   script "random sequences on directories" bin/test-storage-model dir "${seed:-1001}" "$(usual_or_soak 200 50)"
+  script "two administrators on directories" bin/test-storage-model --administrators dir "${seed:-1}" 60
+  script "two administrators on containers" bin/test-storage-model --administrators containers "${seed:-1}" 20
   script "kill points on directories" bin/test-storage-model --kill-points dir "${seed:-1}" 20
 }
 

@@ -63,27 +63,41 @@ final class CallSites {
   private static final String CGROUP = "org/quorate/containment/container/ContainerCgroup";
   private static final Set<String> CGROUP_METHODS = Set.of("name", "monitorName", "present");
 
-  /** The hook's type, by the owner, name and descriptor of the method that it replaces. */
-  private static final Map<String, MethodTypeDesc> REPLACEMENTS = replacements();
+  /** Reading the wall clock is no effect, so a dead daemon may do it. */
+  private static final Pattern CLOCK = Pattern.compile("java/time/.*|.*\\.currentTimeMillis");
+
+  /** These compare the clock with their own kernel's times, which the test cannot set wrong. */
+  private static final Pattern KEEPS_CLOCK =
+      Pattern.compile(
+          "org/quorate/(linux|containment)/.*"
+              + "|.*/(EarlierBoot|LaunchFiles|RootCopy|VmStatusReader|HoldWatch)");
+
+  private record Hook(String name, MethodTypeDesc type) {}
+
+  /** By the owner, name and descriptor of the method that each replaces. */
+  private static final Map<String, Hook> REPLACEMENTS = replacements();
 
   private CallSites() {}
 
-  private static Map<String, MethodTypeDesc> replacements() {
-    Map<String, MethodTypeDesc> all = new HashMap<>();
+  private static Map<String, Hook> replacements() {
+    Map<String, Hook> all = new HashMap<>();
     for (Method hook : Hooks.class.getMethods()) {
       if (hook.isAnnotationPresent(Hooks.Replaces.class)) {
         Class<?> owner = hook.getAnnotation(Hooks.Replaces.class).value();
         MethodType type = MethodType.methodType(hook.getReturnType(), hook.getParameterTypes());
-        MethodType original = type.parameterType(0) == owner ? type.dropParameterTypes(0, 1) : type;
+        boolean virtual = type.parameterCount() > 0 && type.parameterType(0) == owner;
+        MethodType original = virtual ? type.dropParameterTypes(0, 1) : type;
+        String named = hook.getAnnotation(Hooks.Replaces.class).method();
+        String method = named.isEmpty() ? hook.getName() : named;
         if (Stream.of(owner.getMethods())
-            .filter(one -> one.getName().equals(hook.getName()))
+            .filter(one -> one.getName().equals(method))
             .map(one -> MethodType.methodType(one.getReturnType(), one.getParameterTypes()))
             .noneMatch(original::equals)) {
           throw new AssertionError(hook + " matches no method of " + owner);
         }
         all.put(
-            owner.getName().replace('.', '/') + "." + hook.getName() + original.descriptorString(),
-            type.describeConstable().orElseThrow());
+            owner.getName().replace('.', '/') + "." + method + original.descriptorString(),
+            new Hook(hook.getName(), type.describeConstable().orElseThrow()));
       }
     }
     return all;
@@ -102,6 +116,7 @@ final class CallSites {
             .containsAll(CGROUP_METHODS)) {
       throw new AssertionError(CGROUP + " lacks one of the methods " + CGROUP_METHODS);
     }
+    boolean keepsClock = KEEPS_CLOCK.matcher(name).matches();
     return FILES.transformClass(
         model,
         (type, member) -> {
@@ -113,6 +128,10 @@ final class CallSites {
                 MethodTransform.transformingCode((code, element) -> {
                   if (cgroup) {
                     renameCgroup(code, element, caller);
+                  } else if (keepsClock
+                      && element instanceof InvokeInstruction call
+                      && readsClock(call.method())) {
+                    code.with(element);
                   } else {
                     insertHooks(code, element, caller);
                   }
@@ -125,7 +144,8 @@ final class CallSites {
 
   private static boolean needsHooks(ClassModel model) {
     for (PoolEntry entry : model.constantPool()) {
-      if (entry instanceof MemberRefEntry called && (isGuarded(called, "") || opens(called))) {
+      if (entry instanceof MemberRefEntry called
+          && (isGuarded(called, "") || opens(called) || readsClock(called))) {
         return true;
       }
     }
@@ -139,8 +159,13 @@ final class CallSites {
   private static boolean isGuarded(MemberRefEntry called, String caller) {
     String name = name(called);
     return EFFECT.matcher(name).matches()
-        || REPLACEMENTS.containsKey(name + called.type().stringValue())
+        || (REPLACEMENTS.containsKey(name + called.type().stringValue()) && !readsClock(called))
         || (!caller.equals("close") && NATIVE.matcher(name).matches());
+  }
+
+  private static boolean readsClock(MemberRefEntry called) {
+    return REPLACEMENTS.containsKey(name(called) + called.type().stringValue())
+        && CLOCK.matcher(name(called)).matches();
   }
 
   private static boolean opens(MemberRefEntry called) {
@@ -166,11 +191,11 @@ final class CallSites {
     if (isGuarded(call.method(), caller)) {
       code.invokestatic(HOOKS, "requireAlive", MethodTypeDesc.of(CD_void));
     }
-    MethodTypeDesc hook = REPLACEMENTS.get(name(call.method()) + call.type().stringValue());
+    Hook hook = REPLACEMENTS.get(name(call.method()) + call.type().stringValue());
     if (hook == null) {
       code.with(call);
     } else {
-      code.invokestatic(HOOKS, call.name().stringValue(), hook);
+      code.invokestatic(HOOKS, hook.name(), hook.type());
     }
     if (opens(call.method())) {
       code.dup().invokestatic(HOOKS, "opened", MethodTypeDesc.of(CD_void, CD_Object));

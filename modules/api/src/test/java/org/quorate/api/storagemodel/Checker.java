@@ -33,6 +33,7 @@ record Checker(Model model, Observation seen, Statistics statistics) {
     if (seen.cluster().hasDatastores()) {
       checkBackups();
     }
+    seen.tenants().ifPresent(view -> view.check(model, statistics));
   }
 
   private void checkBackups() {

@@ -29,7 +29,7 @@ record Command(
     Optional<Script> script) {
   /**
    * @param choices the questions that are answered with yes
-   * @param point where a daemon is killed; empty for no kill
+   * @param point where the fault strikes; empty if it needs no place
    */
   record Script(Set<String> choices, String point) {}
 
@@ -83,7 +83,11 @@ record Command(
   }
 
   Command killedAt(String point) {
-    return scripted(Fault.KILLED_DAEMON, new Script(script.orElseThrow().choices(), point));
+    return under(Fault.KILLED_DAEMON, point);
+  }
+
+  Command under(Fault injected, String point) {
+    return scripted(injected, new Script(script.orElseThrow().choices(), point));
   }
 
   private Command scripted(Fault injected, Script fixed) {

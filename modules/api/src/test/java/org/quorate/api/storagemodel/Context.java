@@ -1,5 +1,7 @@
 package org.quorate.api.storagemodel;
 
+import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -116,24 +118,35 @@ record Context(Command command, TestCluster cluster, Model model, Observation se
       }
     });
     return new Plan(node, text.toString(), () -> cluster.call(node, verb, path, options))
-        .under(Fault.KILLED_DAEMON);
+        .under(
+            Fault.KILLED_DAEMON, Fault.SECOND_ADMINISTRATOR, Fault.LOCK_TIMEOUT, Fault.WRONG_CLOCK);
   }
 
   /** Plans a {@code qm} or {@code pct} command on the command's guest. */
   Plan qm(String subcommand, Verb verb, String path, Map<String, String> options) {
     String words = subcommand.contains("%d") ? subcommand : subcommand + " %d";
-    if (isContainer()) {
-      return ContainerCalls.pct(this, words, verb, path, options);
-    }
     String node = guest().node;
-    String line = "qm " + words;
-    return call(
-        node, line.formatted(vmid()), verb, "/nodes/" + node + "/qemu/" + vmid() + path, options);
+    Plan plan =
+        isContainer()
+            ? ContainerCalls.pct(this, words, verb, path, options)
+            : call(
+                node,
+                "qm " + words.formatted(vmid()),
+                verb,
+                "/nodes/" + node + "/qemu/" + vmid() + path,
+                options);
+    String disk = options.getOrDefault("disk", "scsi0");
+    return plan.requires(is(guest -> guest.node.equals(node) && guest.disks.containsKey(disk)));
   }
 
-  /** A change of the command's guest in a model. */
+  /** Whether a model has the command's guest, in such a state. */
+  Predicate<Model> is(Predicate<Model.Guest> state) {
+    return in -> in.guests.containsKey(vmid()) && state.test(in.guests.get(vmid()));
+  }
+
+  /** A change of the command's guest in a model, unless a concurrent command has destroyed it. */
   Consumer<Model> change(Consumer<Model.Guest> change) {
-    return changed -> change.accept(changed.guests.get(vmid()));
+    return changed -> Optional.ofNullable(changed.guests.get(vmid())).ifPresent(change);
   }
 
   /** For commands after which the product may rightly distrust the guest's replicas. */

@@ -48,7 +48,11 @@ final class CopyOperations {
               guest.snapshots.put(
                   name,
                   new Model.Snapshot(
-                      Map.copyOf(guest.disks), memory, memory ? guest.memory : 0, false));
+                      Map.copyOf(guest.disks),
+                      memory && guest.running,
+                      memory ? guest.memory : 0,
+                      false));
+              guest.doubted.remove(name);
             }))
         .variant(c.guest().running ? "live" : "stopped")
         .mustSucceedIf(capable)
@@ -59,7 +63,7 @@ final class CopyOperations {
     String name = c.command().pick("name", SNAPSHOTS);
     return Optional.of(name)
         .filter(any -> c.isAvailable() && c.guest().snapshots.containsKey(name))
-        .filter(any -> c.file().snapshots().contains(name));
+        .filter(any -> c.file().snapshots().contains(name) && !c.guest().doubted.contains(name));
   }
 
   static Optional<Plan> rollback(Context c) {
@@ -119,9 +123,14 @@ final class CopyOperations {
     }
     snapshot.ifPresent(name -> options.put("snapname", name));
     Optional<Model.Snapshot> state = snapshot.map(c.guest().snapshots::get);
-    Map<String, Model.Disk> disks = state.map(Model.Snapshot::disks).orElse(c.guest().disks);
+
     return c.qm("clone", Verb.POST, "/clone", options)
-        .effect(model -> model.create(newId, node, disks))
+        .effect(model ->
+            model.create(
+                newId,
+                node,
+                state.map(Model.Snapshot::disks).orElse(model.guests.get(c.vmid()).disks)))
+        .requires(model -> !model.guests.containsKey(newId))
         .variant(linked ? "linked" : snapshot.isPresent() ? "snapshot" : "full")
         .writesTo(c.pool(node))
         .mustSucceedIf(!linked && state.filter(Model.Snapshot::mayBeLost).isEmpty())
@@ -266,6 +275,7 @@ final class CopyOperations {
         (container ? "pct restore" : "qmrestore") + " " + archive.label() + " " + c.vmid();
     return c.call(node, line, Verb.POST, "/nodes/" + node + (container ? "/lxc" : "/qemu"), options)
         .onAttempt(replace ? c.invalidateReplicas() : model -> {})
+        .requires(c.is(guest -> !replace || guest.running || !guest.node.equals(node)).negate())
         .effect(model -> model.create(c.vmid(), node, archive.disks()))
         .effect(c.change(guest -> guest.running = start))
         .effect(

@@ -1,5 +1,7 @@
 package org.quorate.api.storagemodel;
 
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -65,6 +67,9 @@ final class Daemon implements NodeForwarder, InstantSource {
   /** Threads that have no checkpoint ahead get this long to end before the next daemon starts. */
   static final Duration DRAIN_LIMIT = Duration.ofSeconds(30);
 
+  private static final Pattern LOCK_WAIT =
+      Pattern.compile("ReentrantLock\\.tryLock|Thread\\.sleep[^,]*, [^,]*ClusterLock\\.");
+
   private static final long MAX_PAUSE_MS = 200;
   private static final ThreadGroup ALL_DAEMONS = new ThreadGroup("daemons");
 
@@ -94,7 +99,12 @@ final class Daemon implements NodeForwarder, InstantSource {
     this.cluster = cluster;
     locks = Files.createTempDirectory(cluster.runDirectory(node).getParent(), "locks");
     threads = new ThreadGroup(ALL_DAEMONS, node);
-    process = new DaemonProcess(cluster.host(node), this::reach);
+    process =
+        new DaemonProcess(
+            cluster.host(node),
+            this::reach,
+            () -> cluster.clocks().error(node),
+            lock -> cluster.faults().timesOut(lock, false));
     api = process.inside(() -> NodeApi.of(this, cluster));
   }
 
@@ -193,6 +203,7 @@ final class Daemon implements NodeForwarder, InstantSource {
   }
 
   private void runTask(TaskBody body) {
+    reach(FaultInjector.TASK);
     try {
       body.run(
           new Progress() {
@@ -290,7 +301,7 @@ final class Daemon implements NodeForwarder, InstantSource {
   @Override
   public Instant instant() {
     checkpoint();
-    return Instant.now().plus(cluster.faults().clockOffset());
+    return Instant.now().plus(cluster.faults().clockOffset()).plus(process.clockError());
   }
 
   private void checkpoint() {
@@ -387,9 +398,19 @@ final class Daemon implements NodeForwarder, InstantSource {
   }
 
   private boolean isWorking() {
+    return threads().anyMatch(one -> !stopped.contains(one) && !isIdle(one));
+  }
+
+  private Stream<Thread> threads() {
     Thread[] all = new Thread[threads.activeCount() + 8];
-    return Arrays.stream(all, 0, threads.enumerate(all))
-        .anyMatch(one -> !stopped.contains(one) && !isIdle(one));
+    return Arrays.stream(all, 0, threads.enumerate(all));
+  }
+
+  /** Whether a command waits for the lock of a guest, a storage or a file. */
+  boolean waitsForLock() {
+    return threads()
+        .filter(one -> one.getState() == Thread.State.TIMED_WAITING)
+        .anyMatch(one -> LOCK_WAIT.matcher(Arrays.toString(one.getStackTrace())).find());
   }
 
   /**

@@ -1,5 +1,7 @@
 package org.quorate.api.storagemodel;
 
+import java.util.function.Supplier;
+import java.util.function.Predicate;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -38,6 +40,8 @@ final class DaemonProcess {
 
   private final String host;
   private final Consumer<String> points;
+  private final Supplier<Duration> clockError;
+  private final Predicate<String> lockTimeouts;
   private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
   private final Set<AutoCloseable> resources = ConcurrentHashMap.newKeySet();
 
@@ -49,10 +53,22 @@ final class DaemonProcess {
   /**
    * @param host unique on this machine
    * @param points is told each kill point, and may kill the daemon
+   * @param lockTimeouts whether the wait for the cluster lock of that name times out
    */
-  DaemonProcess(String host, Consumer<String> points) {
+  DaemonProcess(
+      String host,
+      Consumer<String> points,
+      Supplier<Duration> clockError,
+      Predicate<String> lockTimeouts) {
+    this.clockError = clockError;
+    this.lockTimeouts = lockTimeouts;
     this.host = host;
     this.points = points;
+  }
+
+  /** One without kill points or faults. */
+  DaemonProcess(String host) {
+    this(host, _ -> {}, () -> Duration.ZERO, _ -> false);
   }
 
   static Optional<DaemonProcess> current() {
@@ -86,6 +102,14 @@ final class DaemonProcess {
 
   String host() {
     return host;
+  }
+
+  Duration clockError() {
+    return clockError.get();
+  }
+
+  boolean timesOut(String lock) {
+    return lockTimeouts.test(lock);
   }
 
   boolean isDead() {

@@ -1,5 +1,8 @@
 package org.quorate.api.storagemodel;
 
+import java.util.ArrayList;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 import static org.quorate.api.storagemodel.Context.options;
 
 import java.util.List;
@@ -136,7 +139,10 @@ final class DiskOperations {
     Map<String, String> options = options("disk", key, "target-vmid", to, "target-disk", targetKey);
     return c.qm("disk move", Verb.POST, "/move_disk", options)
         .onAttempt(c.invalidateReplicas())
-        .onAttempt(model -> model.guests.get(to).replicas.clear())
+        .onAttempt(
+            model -> Optional.ofNullable(model.guests.get(to)).ifPresent(it -> it.replicas.clear()))
+        .requires(model ->
+            model.guests.containsKey(to) && !model.guests.get(to).disks.containsKey(targetKey))
         .effect(model -> {
           Model.Disk disk = model.guests.get(c.vmid()).disks.remove(key);
           model.guests.get(to).disks.put(targetKey, disk);
@@ -156,7 +162,7 @@ final class DiskOperations {
         .effect(
             c.change(guest -> {
               Model.Disk disk = guest.disks.remove(key);
-              if (!free) {
+              if (!free && disk != null) {
                 guest.unused.add(disk);
               }
             }))
@@ -212,5 +218,48 @@ final class DiskOperations {
             .mustSucceedIf(true)
             .planned()
         : Optional.empty();
+  }
+
+  /** Frees a volume that a storage lists now and no configuration names. No guest may miss it. */
+  static Optional<Plan> freeVolume(Context c) {
+    List<Model.Located> unnamed = new ArrayList<>();
+    for (Storage storage : List.of(Storage.TANK, Storage.POND, Storage.NAS, Storage.BOTH)) {
+      for (String node :
+          c.cluster().isLocal(storage) ? c.cluster().nodesOn() : List.of(c.command().node())) {
+        Object rows = c.cluster().call(node, Verb.GET, content(node, storage), options());
+        for (JsonNode row : JsonMapper.shared().valueToTree(rows)) {
+          if (!row.path("content").asString().equals("backup")) {
+            unnamed.add(new Model.Located(node, Volume.parse(row.path("volid").asString())));
+          }
+        }
+      }
+    }
+    for (GuestFile file : Observation.guestsNow(c.cluster()).values()) {
+      for (Volume named : file.named()) {
+        Pool pool = c.cluster().pool(file.node(), named.storage());
+        unnamed.removeIf(one ->
+            one.volume().name().equals(named.name())
+                && c.cluster().pool(one.node(), one.volume().storage()).equals(pool));
+      }
+    }
+    if (unnamed.isEmpty()) {
+      return Optional.empty();
+    }
+    Model.Located one = c.command().pick("volume", unnamed);
+    String path =
+        content(one.node(), one.volume().storage())
+            + "/"
+            + one.volume().toString().replace("/", "%2F");
+    return c.call(
+            one.node(),
+            "pvesm free " + one.volume(),
+            Verb.DELETE,
+            path,
+            options("force", c.command().chance("force", 50)))
+        .planned();
+  }
+
+  private static String content(String node, Storage storage) {
+    return "/nodes/" + node + "/storage/" + storage + "/content";
   }
 }

@@ -1,5 +1,7 @@
 package org.quorate.api.storagemodel;
 
+import java.util.Set;
+
 /** What goes wrong during one command. */
 enum Fault {
   NONE,
@@ -18,5 +20,15 @@ enum Fault {
   /** The running guest writes to a disk at a checkpoint. The command must cope with that. */
   CONCURRENT_WRITE,
   /** Another cluster removes the guest's backups and collects the garbage at a checkpoint. */
-  CONCURRENT_COLLECTION
+  CONCURRENT_COLLECTION,
+  /** The command is held after one of its effects, while a second administrator gives another. */
+  SECOND_ADMINISTRATOR,
+  /** Somebody else has one of the cluster locks that the command needs, until it has ended. */
+  LOCK_TIMEOUT,
+  /** One node's clock is set wrong before the command, and is corrected after it or a later one. */
+  WRONG_CLOCK;
+
+  /** Those that only a run with two administrators has. */
+  static final Set<Fault> OF_ADMINISTRATORS =
+      Set.of(SECOND_ADMINISTRATOR, LOCK_TIMEOUT, WRONG_CLOCK);
 }

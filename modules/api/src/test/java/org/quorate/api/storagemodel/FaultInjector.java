@@ -1,5 +1,7 @@
 package org.quorate.api.storagemodel;
 
+import java.util.Optional;
+import java.util.function.Predicate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,6 +17,9 @@ final class FaultInjector {
   /** A checkpoint that follows no effect, such as a line of a task's log. */
   static final String NO_EFFECT = "";
 
+  /** Between a request's checks and its task. A command can be held there, but not killed. */
+  static final String TASK = "task";
+
   /** Background work counts as part of a command until it has had no effect for this long. */
   private static final Duration QUIET = Duration.ofMillis(400);
 
@@ -23,7 +28,7 @@ final class FaultInjector {
   /** The kill points of the current command so far, as {@code node1/qmp:cont@2} for the second. */
   private final List<String> points = new ArrayList<>();
 
-  /** The point at which a daemon is killed; empty if checkpoints are counted instead. */
+  /** The point or the lock at which the fault strikes; empty if they are counted instead. */
   private String target = "";
 
   private Fault fault = Fault.NONE;
@@ -38,8 +43,15 @@ final class FaultInjector {
   private boolean struck;
   private Supplier<Boolean> meanwhile = () -> false;
 
+  /** Counts every checkpoint, to show that the daemons make progress. */
+  private long passed;
+
+  /** What a command that finds a cluster lock taken does: true if its wait times out. */
+  private Predicate<String> contention = _ -> false;
+
   /**
-   * @param concurrent the concurrent write or collection; false if it is impossible at that moment
+   * @param concurrent the concurrent write, collection or command; false if it is impossible at
+   *     that moment
    */
   synchronized void arm(
       Fault armed, String on, int checkpoints, String point, Supplier<Boolean> concurrent) {
@@ -49,7 +61,7 @@ final class FaultInjector {
     node = on;
     remaining = checkpoints;
     meanwhile = concurrent;
-    struck = armed == Fault.CLOCK_AHEAD;
+    struck = armed == Fault.CLOCK_AHEAD || armed == Fault.WRONG_CLOCK;
   }
 
   /** Ends the fault, and returns whether it struck. */
@@ -75,23 +87,47 @@ final class FaultInjector {
     }
   }
 
-  private void record(Daemon daemon, String name) {
+  /** Returns whether it is a further point. */
+  private boolean record(Daemon daemon, String name) {
     String prefix = daemon.node() + "/" + name + "@";
     boolean polled =
         name.startsWith("seen:") && !points.isEmpty() && points.getLast().startsWith(prefix);
     if (struck || polled || name.equals(NO_EFFECT)) {
-      return;
+      return false;
     }
     points.add(prefix + (points.stream().filter(one -> one.startsWith(prefix)).count() + 1));
-    if (points.getLast().equals(target)) {
-      struck = true;
-      daemon.kill();
+    return true;
+  }
+
+  void checkpoint(Daemon daemon, String name) {
+    // Without the monitor, which the second administrator's command needs at its own checkpoints.
+    if (hold(daemon, name).map(Supplier::get).isEmpty()) {
+      strike(daemon, name);
     }
   }
 
-  synchronized void checkpoint(Daemon daemon, String name) {
+  private synchronized Optional<Supplier<Boolean>> hold(Daemon daemon, String name) {
+    passed++;
+    if (fault != Fault.SECOND_ADMINISTRATOR || !record(daemon, name)) {
+      return Optional.empty();
+    }
+    struck = target.isEmpty() ? remaining-- == 0 : points.getLast().equals(target);
+    return Optional.of(meanwhile).filter(_ -> struck);
+  }
+
+  synchronized long passed() {
+    return passed;
+  }
+
+  private synchronized void strike(Daemon daemon, String name) {
+    if (Fault.OF_ADMINISTRATORS.contains(fault) || name.equals(TASK)) {
+      return;
+    }
     if (!target.isEmpty()) {
-      record(daemon, name);
+      if (record(daemon, name) && points.getLast().equals(target)) {
+        struck = true;
+        daemon.kill();
+      }
       return;
     }
     boolean kills = fault == Fault.KILLED_DAEMON || fault == Fault.KILLED_PEER;
@@ -115,8 +151,37 @@ final class FaultInjector {
         callsToDrop = LOST_CALLS;
       }
       case CONCURRENT_WRITE, CONCURRENT_COLLECTION -> struck = meanwhile.get();
-      case NONE, FULL_STORAGE, WRITE_ERRORS, CLOCK_AHEAD -> {}
+      case NONE,
+          FULL_STORAGE,
+          WRITE_ERRORS,
+          CLOCK_AHEAD,
+          SECOND_ADMINISTRATOR,
+          LOCK_TIMEOUT,
+          WRONG_CLOCK -> {}
     }
+  }
+
+  synchronized void onContention(Predicate<String> timesOut) {
+    contention = timesOut;
+  }
+
+  /**
+   * Whether the wait for a cluster lock times out. It does so at once, to keep the test short.
+   *
+   * @param taken whether another command has it
+   */
+  synchronized boolean timesOut(String lock, boolean taken) {
+    if (fault != Fault.LOCK_TIMEOUT) {
+      return taken && contention.test(lock);
+    }
+    if (target.isEmpty() && remaining-- == 0) {
+      target = lock;
+    }
+    if (target.equals(lock) && !struck) {
+      points.add("waiting for " + lock);
+      struck = true;
+    }
+    return target.equals(lock);
   }
 
   synchronized boolean dropsCall() {

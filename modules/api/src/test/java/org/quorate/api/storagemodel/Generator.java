@@ -27,7 +27,7 @@ final class Generator {
       int factor =
           switch (operation.group) {
             case BASIC -> 2;
-            case SCRIPTED -> 0;
+            case SCRIPTED, ADMINISTRATORS -> 0;
             case DATASTORE -> datastores ? 1 + random.nextInt(2) : 0;
             case INSTRUMENTED -> Instrumented.isActive() ? 1 : 0;
             case REPLICATION -> replication ? 2 + random.nextInt(2) : 0;
@@ -48,7 +48,8 @@ final class Generator {
     vmids.addAll(Collections.nCopies(random.nextInt(8), Command.VMIDS.getFirst()));
     nodes.addAll(Collections.nCopies(2 * random.nextInt(3), TestCluster.NODES.getFirst()));
     for (Fault fault : Fault.values()) {
-      if (datastores || fault != Fault.CONCURRENT_COLLECTION) {
+      if ((datastores || fault != Fault.CONCURRENT_COLLECTION)
+          && !Fault.OF_ADMINISTRATORS.contains(fault)) {
         faults.addAll(Collections.nCopies(fault == Fault.NONE ? 1 : random.nextInt(4), fault));
       }
     }
@@ -57,6 +58,49 @@ final class Generator {
     }
     qcow2Percent = List.of(0, 50, 100, 100).get(random.nextInt(4));
     faultPercent = List.of(0, 20, 40, 60).get(random.nextInt(4)) + (datastores ? 15 : 0);
+  }
+
+  /** Short sequences in which most commands meet another, a lock timeout or a wrong clock. */
+  static Generator ofAdministrators(long seed) {
+    return new Generator(seed);
+  }
+
+  private Generator(long seed) {
+    this.seed = seed;
+    SplittableRandom random = new SplittableRandom(seed);
+    boolean owners = random.nextBoolean();
+    for (Operation operation : Operation.values()) {
+      operations.addAll(Collections.nCopies(forAdministrators(operation, owners), operation));
+    }
+    storages.addAll(List.of(Storage.TANK, Storage.TANK, Storage.NAS, Storage.POND));
+    storages.add(pick(random, List.of(Storage.TANK, Storage.NAS, Storage.BOTH, Storage.TWIN)));
+    vmids.addAll(Collections.nCopies(owners ? 12 : 4, Command.VMIDS.getFirst()));
+    faults.add(Fault.KILLED_DAEMON);
+    faults.addAll(Collections.nCopies(owners ? 4 : 16, Fault.SECOND_ADMINISTRATOR));
+    faults.addAll(Collections.nCopies(owners ? 5 : 1, Fault.LOCK_TIMEOUT));
+    faults.addAll(Collections.nCopies(owners ? 5 : 1, Fault.WRONG_CLOCK));
+    qcow2Percent = List.of(0, 50, 100, 100).get(random.nextInt(4));
+    faultPercent = 90;
+  }
+
+  /**
+   * @param owners whether the seed stresses users, backups and reused VMIDs, or else volumes
+   */
+  private static int forAdministrators(Operation operation, boolean owners) {
+    return switch (operation) {
+      case CREATE -> owners ? 30 : 10;
+      case DESTROY -> owners ? 24 : 3;
+      case GRANT, BACKUP_AND_PRUNE -> owners ? 20 : 3;
+      case RESTORE_SAVED -> owners ? 6 : 12;
+      case PRUNE_SAVED -> owners ? 10 : 1;
+      case CLONE -> owners ? 4 : 10;
+      case MIGRATE -> owners ? 3 : 16;
+      case MOVE_DISK, REASSIGN -> owners ? 0 : 16;
+      case START, STOP, ROLLBACK, ATTACH_UNUSED, FREE_UNUSED, REMOVE_DISK -> owners ? 0 : 6;
+      case ADD_DISK, SNAPSHOT, DELETE_SNAPSHOT -> owners ? 0 : 3;
+      case WRITE, RESIZE, TEMPLATE, FREE_VOLUME -> owners ? 0 : 1;
+      default -> 0;
+    };
   }
 
   /** Only a guest that keeps running between its backups has incremental ones. */

@@ -45,14 +45,22 @@ final class GuestOperations {
     if (c.command().chance("cloud-init", 12)) {
       options.put("ide2", c.command().storage() + ":cloudinit");
     }
-    Plan plan;
     if (c.isContainer()) {
       options.keySet().retainAll(disks.keySet());
+    }
+    boolean pooled = c.cluster().hasTenants() && c.command().chance("pool", 30);
+    if (pooled) {
+      options.put("pool", Tenant.POOL);
+    }
+    Plan plan;
+    if (c.isContainer()) {
       plan = ContainerCalls.create(c, node, options).variant("container");
     } else {
       plan = c.call(node, "qm create " + c.vmid(), Verb.POST, "/nodes/" + node + "/qemu", options);
     }
     return plan.effect(model -> model.create(c.vmid(), node, disks))
+        .effect(pooled ? model -> model.owners.grant(c.vmid(), Tenant.MEMBER) : _ -> {})
+        .requires(model -> !model.guests.containsKey(c.vmid()))
         .creates(disks.keySet())
         .mustSucceedIf(true)
         .planned();
@@ -96,6 +104,8 @@ final class GuestOperations {
             "",
             options("purge", purge, "destroy-unreferenced-disks", unreferenced));
     return plan.effect(model -> model.guests.remove(c.vmid()))
+        .effect(model -> model.owners.revoke(c.vmid()))
+        .requires(c.is(guest -> !guest.running))
         .onAttempt(c.invalidateReplicas())
         .mustBeRefusedIf(c.file().isSet("protection"))
         .mustSucceedIf(!c.file().isTemplate())
@@ -176,7 +186,8 @@ final class GuestOperations {
     if (!c.isRegular() || c.guest().running) {
       return Optional.empty();
     }
-    Plan plan = c.qm("template", Verb.POST, "/template", options());
+    Plan plan =
+        c.qm("template", Verb.POST, "/template", options()).requires(c.is(guest -> !guest.running));
     return respelled(c, plan, "template").onAttempt(c.invalidateReplicas()).planned();
   }
 

@@ -81,7 +81,7 @@ final class HaManagers implements AutoCloseable {
     Path path = Files.createDirectories(run.resolve("quorate")).resolve("api.sock");
     Files.deleteIfExists(path);
     ApiSocket socket = new ApiSocket(cluster, node, path);
-    DaemonProcess process = new DaemonProcess(cluster.host(node), _ -> {});
+    DaemonProcess process = new DaemonProcess(cluster.host(node));
     EmbeddedManager manager =
         process.inside(() ->
             new EmbeddedManager(

@@ -1,5 +1,9 @@
 package org.quorate.api.storagemodel;
 
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
 import java.io.IOException;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
@@ -32,6 +36,9 @@ public final class Hooks {
   @Retention(RetentionPolicy.RUNTIME)
   @interface Replaces {
     Class<?> value();
+
+    /** The method's name, if it is not the hook's. */
+    String method() default "";
   }
 
   /** A kill after one of these leaves the same state as a kill at the previous point. */
@@ -120,6 +127,11 @@ public final class Hooks {
 
   @Replaces(Files.class)
   public static Path createDirectory(Path file, FileAttribute<?>... attributes) throws IOException {
+    String name = String.valueOf(file.getFileName());
+    if (file.resolveSibling("").endsWith("priv/lock")
+        && DaemonProcess.current().filter(daemon -> daemon.timesOut(name)).isPresent()) {
+      throw TestCluster.lockTimeout(name);
+    }
     return point("create", Files.createDirectory(file, attributes));
   }
 
@@ -219,5 +231,31 @@ public final class Hooks {
   @Replaces(QueryThreads.class)
   public static void start(String name, Runnable query) {
     Thread.ofPlatform().daemon().name(name).start(query);
+  }
+
+  @Replaces(value = Instant.class, method = "now")
+  public static Instant instant() {
+    return Instant.now()
+        .plus(DaemonProcess.current().map(DaemonProcess::clockError).orElse(Duration.ZERO));
+  }
+
+  @Replaces(System.class)
+  public static long currentTimeMillis() {
+    return instant().toEpochMilli();
+  }
+
+  @Replaces(InstantSource.class)
+  public static InstantSource system() {
+    return Hooks::instant;
+  }
+
+  @Replaces(LocalDateTime.class)
+  public static LocalDateTime now() {
+    return now(ZoneId.systemDefault());
+  }
+
+  @Replaces(LocalDateTime.class)
+  public static LocalDateTime now(ZoneId zone) {
+    return LocalDateTime.ofInstant(instant(), zone);
   }
 }

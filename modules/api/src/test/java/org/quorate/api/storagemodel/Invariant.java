@@ -52,6 +52,15 @@ enum Invariant {
   DAMAGE_REPORTED,
   /** A collection leaves no unused chunk, not even those of an interrupted backup. */
   NO_GARBAGE,
+  /** A user has access to exactly the guests that were granted, and not to their successors. */
+  ACCESS,
+  /**
+   * Only its own guest's retention removes a backup, and leaves the last one and as many as it is
+   * to keep.
+   */
+  BACKUPS_KEPT,
+  /** A guest's users can read its backups, and none of another guest that had its VMID. */
+  BACKUP_OWNER,
   /**
    * Where the HA managers run: a managed guest starts only where the master wants it, under an
    * armed watchdog unless HA is disarmed, and its HA status agrees with its node and power state.
@@ -65,6 +74,8 @@ enum Invariant {
   PROGRESS;
 
   static final Set<Invariant> OF_DATASTORES = Set.copyOf(EnumSet.range(BACKUPS_LISTED, NO_GARBAGE));
+
+  static final Set<Invariant> OF_TENANTS = Set.copyOf(EnumSet.range(ACCESS, BACKUP_OWNER));
 
   /** A broken invariant. */
   static final class Violation extends RuntimeException {

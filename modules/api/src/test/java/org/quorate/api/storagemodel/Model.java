@@ -50,6 +50,9 @@ final class Model {
     boolean running;
     boolean hibernated;
 
+    /** Differs for each guest that was created or restored. */
+    int identity;
+
     /** Whether the real HA managers control it. */
     boolean managed;
 
@@ -64,6 +67,9 @@ final class Model {
 
     /** Oldest first. */
     final Map<String, Snapshot> snapshots = new LinkedHashMap<>();
+
+    /** Snapshots whose content depends on the unknown order of two concurrent commands. */
+    final Set<String> doubted = new HashSet<>();
 
     /** Its state after each step. */
     final List<State> history = new ArrayList<>();
@@ -104,6 +110,8 @@ final class Model {
     Guest copy() {
       Guest copy = new Guest(node);
       copy.running = running;
+      copy.identity = identity;
+      copy.doubted.addAll(doubted);
       copy.managed = managed;
       copy.returnsTo = returnsTo;
       copy.hibernated = hibernated;
@@ -171,6 +179,8 @@ final class Model {
    */
   final Set<Located> leftBehind = new HashSet<>();
 
+  Owners owners = new Owners();
+
   private int lastDiskId;
 
   Model copy() {
@@ -182,6 +192,7 @@ final class Model {
     copy.damagedChunks.putAll(damagedChunks);
     copy.leftBehind.addAll(leftBehind);
     copy.lastDiskId = lastDiskId;
+    copy.owners = owners.copy();
     return copy;
   }
 
@@ -194,7 +205,31 @@ final class Model {
     Guest guest = new Guest(node);
     guest.managed = guests.containsKey(vmid) && guests.get(vmid).managed;
     disks.forEach((key, disk) -> guest.disks.put(key, newDisk(disk.content())));
+    guest.identity = owners.newIdentity();
+    if (guests.containsKey(vmid)) {
+      owners.relate(guest.identity, guests.get(vmid).identity);
+    }
     guests.put(vmid, guest);
+  }
+
+  /** Stops relying on what differs in another model that fits the cluster as well. */
+  void doubt(Model other) {
+    owners.doubt(other.owners);
+    guests.forEach((vmid, guest) ->
+        guest.snapshots.forEach((name, own) -> {
+          Snapshot its = other.guests.get(vmid).snapshots.get(name);
+          if (its == null
+              || own.memory() != its.memory()
+              || !contents(own.disks()).equals(contents(its.disks()))) {
+            guest.doubted.add(name);
+          }
+        }));
+  }
+
+  static Map<String, Content> contents(Map<String, Disk> disks) {
+    Map<String, Content> contents = new TreeMap<>();
+    disks.forEach((key, disk) -> contents.put(key, disk.content()));
+    return contents;
   }
 
   /** Appends the present state to each guest's history. Only names are taken from what is seen. */

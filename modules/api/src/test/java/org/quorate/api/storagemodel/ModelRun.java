@@ -48,7 +48,10 @@ final class ModelRun {
 
   private Optional<String> run(long seed) throws Exception {
     long began = System.nanoTime();
-    Generator generator = new Generator(seed, settings.datastores());
+    Generator generator =
+        settings.administrators()
+            ? Generator.ofAdministrators(seed)
+            : new Generator(seed, settings.datastores());
     Optional<List<Command>> selection = Settings.selection(generator);
     // Bounded, since a sequence may reach a state in which hardly any command applies.
     Iterator<Command> commands =

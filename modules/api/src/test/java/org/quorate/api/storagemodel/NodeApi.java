@@ -1,5 +1,10 @@
 package org.quorate.api.storagemodel;
 
+import java.util.ArrayList;
+import org.quorate.access.AccessControl;
+import org.quorate.api.access.AccessApi;
+import org.quorate.api.access.TestAccess;
+import org.quorate.api.pools.PoolMethods;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -7,7 +12,6 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Stream;
 import org.quorate.api.MethodSet;
 import org.quorate.api.MethodTable;
 import org.quorate.api.backup.BackupMethods;
@@ -194,9 +198,16 @@ record NodeApi(
                 view,
                 InstantSource.system(),
                 new Evacuation(resources.files(), view, (_, _, _) -> List.of())));
+    List<MethodSet> all = new ArrayList<>(methods);
+    all.addAll(ha.methods());
+    AccessControl access = TestAccess.withoutLogins(tree, lock);
+    if (cluster.hasTenants()) {
+      all.addAll(AccessApi.methods(access, Optional::empty));
+      all.add(new PoolMethods(access.store(), access.pools(), _ -> List.of()));
+    }
     return new NodeApi(
         guests,
-        new MethodTable(Stream.concat(methods.stream(), ha.methods().stream()).toList()),
+        cluster.hasTenants() ? new MethodTable(all, access.store()) : new MethodTable(all),
         new ManualScheduler(jobs, guests),
         ha.requests(),
         registrations);

@@ -1,5 +1,6 @@
 package org.quorate.api.storagemodel;
 
+import java.nio.file.NoSuchFileException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -27,6 +28,7 @@ import tools.jackson.databind.json.JsonMapper;
  * @param restarts for each guest, the node where the forecast restarts it if its own node fails
  * @param backups what the directories of the datastores hold
  * @param listed the rows of {@code pvesm list} for the datastores
+ * @param tenants what the users can read, if the cluster has any
  */
 record Observation(
     TestCluster cluster,
@@ -37,7 +39,8 @@ record Observation(
     Set<String> configuredJobs,
     Map<Integer, String> restarts,
     Map<Store.Backup, DatastoreFiles.Backup> backups,
-    Map<Store.Backup, JsonNode> listed) {
+    Map<Store.Backup, JsonNode> listed,
+    Optional<TenantView> tenants) {
 
   /** A row of {@code pvesr status}; times in seconds since 1970. */
   record Job(
@@ -110,7 +113,34 @@ record Observation(
         configured,
         restarts(cluster, guests),
         backups(cluster),
-        listed(cluster));
+        listed(cluster),
+        cluster.hasTenants() ? Optional.of(TenantView.of(cluster, guests)) : Optional.empty());
+  }
+
+  /** With other configurations; the rest is not read again. */
+  Observation with(Map<Integer, GuestFile> files) {
+    return new Observation(
+        cluster,
+        files,
+        instances,
+        volumes,
+        jobs,
+        configuredJobs,
+        restarts,
+        backups,
+        listed,
+        tenants);
+  }
+
+  /** As {@link #guests(TestCluster)}, while a command may move or remove their files. */
+  static Map<Integer, GuestFile> guestsNow(TestCluster cluster) {
+    try {
+      return guests(cluster);
+    } catch (NoSuchFileException moved) {
+      return guestsNow(cluster);
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    }
   }
 
   static Map<Store.Backup, DatastoreFiles.Backup> backups(TestCluster cluster) {

@@ -49,6 +49,11 @@ enum Operation {
   DAMAGE_CHUNK(Group.DATASTORE, 2, DatastoreOperations::damage),
   VERIFY(Group.DATASTORE, 12, DatastoreOperations::verify),
   COPY_OFFSITE(Group.DATASTORE, 3, DatastoreOperations::sync),
+  FREE_VOLUME(Group.ADMINISTRATORS, 0, DiskOperations::freeVolume),
+  GRANT(Group.ADMINISTRATORS, 0, TenantOperations::grant),
+  BACKUP_AND_PRUNE(Group.ADMINISTRATORS, 0, TenantOperations::backup),
+  PRUNE_SAVED(Group.ADMINISTRATORS, 0, TenantOperations::prune),
+  RESTORE_SAVED(Group.ADMINISTRATORS, 0, TenantOperations::restore),
   SUSPEND(Group.SCRIPTED, 0, PowerOperations::suspend),
   REFUSED(Group.SCRIPTED, 0, Refusal::plan),
   START_HA(Group.SCRIPTED, 0, HaOperations::startManagers),
@@ -65,6 +70,8 @@ enum Operation {
     INSTRUMENTED,
     /** Every seed of a run with datastores. */
     DATASTORE,
+    /** Every seed of a run with two administrators, which has weights of its own. */
+    ADMINISTRATORS,
     /** No seed: only scenarios and the contract test. */
     SCRIPTED
   }

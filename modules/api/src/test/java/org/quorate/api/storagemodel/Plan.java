@@ -39,6 +39,9 @@ final class Plan {
   /** Applied to the model whether or not it succeeds. */
   Consumer<Model> attempt = model -> {};
 
+  /** Whether it can succeed in that state, which a concurrent command may have brought about. */
+  Predicate<Model> precondition = model -> true;
+
   Expectation expectation = Expectation.EITHER;
 
   /** Counted separately in the statistics, such as {@code live}. */
@@ -83,6 +86,11 @@ final class Plan {
 
   Plan onAttempt(Consumer<Model> change) {
     attempt = attempt.andThen(change);
+    return this;
+  }
+
+  Plan requires(Predicate<Model> condition) {
+    precondition = precondition.and(condition);
     return this;
   }
 

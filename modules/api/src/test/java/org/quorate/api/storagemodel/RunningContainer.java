@@ -38,7 +38,7 @@ record RunningContainer(long initPid, boolean frozen) {
 
   static Optional<RunningContainer> find(String host, int vmid) throws IOException {
     ContainerCgroup cgroup = ContainerCgroup.of(new VmId(vmid));
-    return new DaemonProcess(host, _ -> {})
+    return new DaemonProcess(host)
         .inside(() ->
             cgroup.isRunning()
                 ? Optional.of(new RunningContainer(cgroup.initPid().orElse(0), cgroup.isFrozen()))
@@ -49,7 +49,7 @@ record RunningContainer(long initPid, boolean frozen) {
   static void killAll(String host, Path run) throws IOException {
     for (VmId vmid : Command.VMIDS.stream().map(VmId::new).toList()) {
       VolumeRelease.Outcome outcome =
-          new DaemonProcess(host, _ -> {})
+          new DaemonProcess(host)
               .inside(() ->
                   Uninterruptible.get(() -> {
                     ContainerCgroup.of(vmid).kill(Host.LIMIT);

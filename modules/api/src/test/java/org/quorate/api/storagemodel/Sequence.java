@@ -99,6 +99,7 @@ final class Sequence {
           executed.add(command);
           long began = System.nanoTime();
           step(command, plan.get());
+          cluster.clocks().commandEnded();
           Duration took = Duration.ofNanos(System.nanoTime() - began);
           if (took.compareTo(SLOW_STEP) > 0) {
             annotate(took.toSeconds() + " s");
@@ -126,7 +127,8 @@ final class Sequence {
     transcript.add(plan.node + ": " + plan.text);
     Fault fault = plan.faults.contains(command.fault()) ? command.fault() : Fault.NONE;
     Optional<String> failure;
-    Optional<String> struck = inject(context, plan, fault);
+    SecondAdministrator second = new SecondAdministrator(context, plan);
+    Optional<String> struck = inject(context, plan, fault, second);
     try {
       failure = attempt(plan);
       cluster.faults().awaitTarget();
@@ -144,6 +146,10 @@ final class Sequence {
     }
     struck.ifPresent(any -> statistics.count(fault, "struck"));
     failure.ifPresent(message -> annotate("failed: " + message));
+    if (fault == Fault.SECOND_ADMINISTRATOR && struck.isPresent() && second.given().isPresent()) {
+      settleBoth(command, new Attempt(plan, failure, false), second.given().get());
+      return;
+    }
     boolean written = fault == Fault.CONCURRENT_WRITE && struck.isPresent();
     if (Instrumented.isActive() && cluster.isOn(plan.node) && cluster.daemon(plan.node).isDead()) {
       checkSavedMemory(plan.node, command.vmid());
@@ -159,6 +165,8 @@ final class Sequence {
     boolean harmless =
         fault == Fault.CONCURRENT_WRITE
             || fault == Fault.CLOCK_AHEAD
+            || fault == Fault.WRONG_CLOCK
+            || fault == Fault.SECOND_ADMINISTRATOR
             || fault == Fault.CONCURRENT_COLLECTION;
     boolean faulty = struck.isPresent() && !harmless;
     String outcome = failure.isEmpty() ? "done" : faulty ? "interrupted" : "refused";
@@ -172,28 +180,17 @@ final class Sequence {
       context.change(guest -> guest.write("scsi0", context.randomWrite("scsi0"))).accept(before);
     }
     DatastoreBackups.note(before, command, faulty || failure.isPresent());
-    plan.attempt.accept(before);
-    Model after = before.copy();
-    plan.effect.accept(after);
+    List<Model> legal = new Attempt(plan, failure, faulty).outcomes(before);
     if (faulty) {
       awaitRecoveries();
     }
     if (faulty && failure.isPresent() && plan.needsRepeat.test(Observation.of(cluster))) {
       annotate("repeated: " + attempt(plan).orElse("done"));
     }
-    List<Model> legal = new ArrayList<>(List.of(failure.isEmpty() ? after : before));
-    if (faulty && failure.isPresent()) {
-      legal.add(after);
-      for (Model complete : List.of(before, after)) {
-        plan.interruption.ifPresent(change -> {
-          legal.add(complete.copy());
-          change.accept(legal.getLast());
-        });
-      }
-    }
+
     if (plan.allowsLoss.test(faulty)) {
       annotate("a loss was announced");
-      legal.add(after.copy());
+      legal.add(new Attempt(plan, Optional.empty(), false).outcomes(before).getFirst());
       plan.loss.accept(legal.getLast());
     }
     settle(legal, faulty || cluster.ha().isPresent() ? AFTER_FAULT : AFTER_SUCCESS);
@@ -202,6 +199,40 @@ final class Sequence {
     }
     if (failure.isEmpty()) {
       fillNewDisks(command, plan);
+    }
+  }
+
+  /** Either command may be refused. Those that succeeded must have taken effect in some order. */
+  private void settleBoth(Command command, Attempt first, SecondAdministrator.Given given)
+      throws IOException, InterruptedException {
+    Attempt second = given.attempt();
+    transcript.add("  meanwhile " + second.plan().node + ": " + second.plan().text);
+    second.failure().ifPresent(message -> annotate("failed: " + message));
+    statistics.count(command.operation(), first.failure().isEmpty() ? "done" : "refused");
+    statistics.count(
+        "MEANWHILE/" + given.command().operation(),
+        second.failure().isEmpty() ? "done" : "refused");
+    awaitRecoveries();
+    if (second.faulty()
+        && second.failure().isPresent()
+        && second.plan().needsRepeat.test(Observation.of(cluster))) {
+      annotate("repeated: " + attempt(second.plan()).orElse("done"));
+    }
+    Model before = model.copy();
+    DatastoreBackups.note(before, command, true);
+    List<Model> legal = first.outcomes(before, second);
+
+    settle(legal, first.failure().or(second::failure).isPresent() ? AFTER_FAULT : AFTER_SUCCESS);
+    for (Model other : legal) {
+      if (violation(other).isEmpty()) {
+        model.doubt(other);
+      }
+    }
+    if (first.failure().isEmpty()) {
+      fillNewDisks(command, first.plan());
+    }
+    if (second.failure().isEmpty()) {
+      fillNewDisks(given.command(), second.plan());
     }
   }
 
@@ -235,12 +266,20 @@ final class Sequence {
   }
 
   /** Sets the fault up, and returns its description if it can strike. */
-  private Optional<String> inject(Context context, Plan plan, Fault fault) throws IOException {
+  private Optional<String> inject(
+      Context context, Plan plan, Fault fault, SecondAdministrator second) throws IOException {
     Command command = context.command();
     boolean kills = fault == Fault.KILLED_DAEMON || fault == Fault.KILLED_PEER;
     boolean collects = fault == Fault.CONCURRENT_COLLECTION;
     int density = (kills || collects) && Instrumented.isActive() ? 4 : 1;
-    int checkpoint = command.choose("checkpoint", density * (command.chance("early", 50) ? 3 : 14));
+    int checkpoints =
+        switch (fault) {
+          case SECOND_ADMINISTRATOR ->
+              command.chance("early", 20) ? 1 : SecondAdministrator.points(context);
+          case LOCK_TIMEOUT -> command.chance("early", 60) ? 1 : 3;
+          default -> density * (command.chance("early", 50) ? 3 : 14);
+        };
+    int checkpoint = command.choose("checkpoint", checkpoints);
     String point = command.script().map(Command.Script::point).orElse("");
     int kib = command.pick("free", FREE_KIB);
     cluster
@@ -250,7 +289,12 @@ final class Sequence {
             plan.node,
             checkpoint,
             point,
-            () -> collects ? collectConcurrently(plan) : writeConcurrently(context));
+            () ->
+                switch (fault) {
+                  case CONCURRENT_COLLECTION -> collectConcurrently(plan);
+                  case SECOND_ADMINISTRATOR -> second.act();
+                  default -> writeConcurrently(context);
+                });
     return switch (fault) {
       case NONE -> Optional.empty();
       case FULL_STORAGE ->
@@ -263,6 +307,9 @@ final class Sequence {
               : Optional.empty();
       case KILLED_DAEMON, KILLED_PEER, UNREACHABLE_PEER, CONCURRENT_COLLECTION ->
           Optional.of(fault + (point.isEmpty() ? " at checkpoint " + checkpoint : ""));
+      case SECOND_ADMINISTRATOR -> Optional.of("held");
+      case LOCK_TIMEOUT -> Optional.of("lock timeout");
+      case WRONG_CLOCK -> Optional.of(cluster.clocks().setWrong(command, plan.node));
       case CLOCK_AHEAD ->
           Optional.of("clock " + FaultInjector.CLOCK_ERROR.toDays() + " days ahead");
       case CONCURRENT_WRITE ->
@@ -322,6 +369,10 @@ final class Sequence {
 
   /** Waits until the cluster is in one of the legal states, which becomes the model. */
   private void settle(List<Model> legal, Duration limit) throws IOException, InterruptedException {
+    if (legal.isEmpty()) {
+      throw new Invariant.Violation(
+          Invariant.MUST_REFUSE, "a command has reported a success that it cannot have had");
+    }
     if (cluster.ha().isPresent()) {
       cluster.ha().get().await("finish its tasks", _ -> true);
     }
@@ -337,18 +388,12 @@ final class Sequence {
       List<Invariant.Violation> violations = new ArrayList<>();
       for (Model candidate :
           legal.stream().sorted(Comparator.comparing(this::lacksSnapshot)).toList()) {
-        Model recorded = candidate.copy();
-        recorded.record(seen);
-        try {
-          new Checker(recorded, seen, statistics).check();
-          if (cluster.ha().isPresent()) {
-            cluster.ha().get().checker.check(recorded, statistics);
-          }
-          model = recorded;
+        Optional<Invariant.Violation> violation = violation(candidate);
+        if (violation.isEmpty()) {
+          model = recorded(candidate);
           return;
-        } catch (Invariant.Violation violation) {
-          violations.add(violation);
         }
+        violations.add(violation.get());
       }
       if (lastTry) {
         // The candidate that passed the most checks gives the best diagnosis.
@@ -356,6 +401,26 @@ final class Sequence {
       }
       Thread.sleep(pauseMs);
       awaitRecoveries();
+    }
+  }
+
+  private Model recorded(Model candidate) {
+    Model recorded = candidate.copy();
+    recorded.record(seen);
+    return recorded;
+  }
+
+  private Optional<Invariant.Violation> violation(Model candidate)
+      throws IOException, InterruptedException {
+    Model recorded = recorded(candidate);
+    try {
+      new Checker(recorded, seen, statistics).check();
+      if (cluster.ha().isPresent()) {
+        cluster.ha().get().checker.check(recorded, statistics);
+      }
+      return Optional.empty();
+    } catch (Invariant.Violation violation) {
+      return Optional.of(violation);
     }
   }
 
@@ -370,6 +435,9 @@ final class Sequence {
   private void fillNewDisks(Command command, Plan plan) throws IOException, InterruptedException {
     for (String key : plan.newDisks) {
       Context context = context(command);
+      if (!context.isRegular() || !context.guest().disks.containsKey(key)) {
+        continue; // a concurrent command has taken it away
+      }
       writes++;
       Plan write = DiskOperations.write(context, key, new Content.Write(context.pattern(), 0, 12));
       annotate("%s: 0x%02x".formatted(key, context.pattern()));

@@ -17,6 +17,7 @@ import org.quorate.testing.Seeds;
  * @param containers whether most guests are containers, which needs root and directories
  * @param datastores whether the cluster has datastores, which most commands then concern
  * @param encrypted whether they have a key; see {@link #forSeed}
+ * @param administrators whether two of them act at once, on guests that have users and backups
  * @param shrinkRuns how many runs may be spent on shrinking one failure
  */
 record Settings(
@@ -28,7 +29,8 @@ record Settings(
     int shrinkRuns,
     boolean containers,
     boolean datastores,
-    boolean encrypted) {
+    boolean encrypted,
+    boolean administrators) {
   static final String PREFIX = "quorate.model.";
 
   static Settings of(boolean mounts, int sequences, int steps) {
@@ -41,28 +43,71 @@ record Settings(
         Integer.getInteger(PREFIX + "shrink", 60),
         false,
         false,
+        false,
         false);
   }
 
   Settings withContainers() {
     return new Settings(
-        StorageKind.DIR, mounts, seeds, steps, parallel, shrinkRuns, true, datastores, encrypted);
+        StorageKind.DIR,
+        mounts,
+        seeds,
+        steps,
+        parallel,
+        shrinkRuns,
+        true,
+        datastores,
+        encrypted,
+        administrators);
   }
 
   Settings withDatastores() {
     return new Settings(
-        kind, mounts, seeds, steps, parallel, shrinkRuns, containers, true, encrypted);
+        kind,
+        mounts,
+        seeds,
+        steps,
+        parallel,
+        shrinkRuns,
+        containers,
+        true,
+        encrypted,
+        administrators);
+  }
+
+  Settings withAdministrators() {
+    return new Settings(
+        kind, mounts, seeds, steps, parallel, shrinkRuns, containers, datastores, encrypted, true);
   }
 
   Settings on(StorageKind other) {
     return new Settings(
-        other, mounts, seeds, steps, parallel, shrinkRuns, containers, datastores, encrypted);
+        other,
+        mounts,
+        seeds,
+        steps,
+        parallel,
+        shrinkRuns,
+        containers,
+        datastores,
+        encrypted,
+        administrators);
   }
 
-  /** Odd seeds encrypt their datastores. */
+  /** Odd seeds encrypt their datastores. With two administrators, every third seed has some. */
   Settings forSeed(long seed) {
+    boolean stores = datastores || (administrators && seed % 3 == 0);
     return new Settings(
-        kind, mounts, seeds, steps, parallel, shrinkRuns, containers, datastores, seed % 2 != 0);
+        kind,
+        mounts,
+        seeds,
+        steps,
+        parallel,
+        shrinkRuns,
+        containers,
+        stores,
+        seed % 2 != 0,
+        administrators);
   }
 
   private static List<Long> seeds(int count) {

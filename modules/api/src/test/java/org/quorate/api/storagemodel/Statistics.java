@@ -28,12 +28,16 @@ final class Statistics {
     return gaps(
         Stream.of(Operation.values())
             .filter(one ->
-                one.group != Operation.Group.SCRIPTED && one.group != Operation.Group.DATASTORE),
+                one.group != Operation.Group.SCRIPTED
+                    && one.group != Operation.Group.DATASTORE
+                    && one.group != Operation.Group.ADMINISTRATORS),
         variants,
         Stream.of(Fault.values())
-            .filter(one -> one != Fault.NONE && one != Fault.CONCURRENT_COLLECTION),
+            .filter(one -> one != Fault.NONE && one != Fault.CONCURRENT_COLLECTION)
+            .filter(one -> !Fault.OF_ADMINISTRATORS.contains(one)),
         Stream.of(Invariant.values())
-            .filter(one -> one != Invariant.HA_RULES && !Invariant.OF_DATASTORES.contains(one)));
+            .filter(one -> one != Invariant.HA_RULES && !Invariant.OF_DATASTORES.contains(one))
+            .filter(one -> !Invariant.OF_TENANTS.contains(one)));
   }
 
   private List<String> gaps(
@@ -66,6 +70,19 @@ final class Statistics {
             Fault.CONCURRENT_WRITE,
             Fault.CONCURRENT_COLLECTION),
         Invariant.OF_DATASTORES.stream());
+  }
+
+  /** What a run with two administrators never exercised. */
+  List<String> administratorGaps(Collection<String> variants) {
+    return gaps(
+        Stream.of(
+            Operation.GRANT,
+            Operation.BACKUP_AND_PRUNE,
+            Operation.PRUNE_SAVED,
+            Operation.RESTORE_SAVED),
+        variants,
+        Fault.OF_ADMINISTRATORS.stream(),
+        Invariant.OF_TENANTS.stream());
   }
 
   /** Counts a check, and throws if it fails. */

@@ -1,5 +1,6 @@
 package org.quorate.api.storagemodel;
 
+import java.util.concurrent.TimeUnit;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -49,10 +50,14 @@ final class TestCluster implements AutoCloseable {
   private final Set<String> poweredOff = ConcurrentHashMap.newKeySet();
   private final List<AutoCloseable> resources = new ArrayList<>();
   private final List<String> log = new CopyOnWriteArrayList<>();
-  private final ReentrantLock edits = new ReentrantLock();
+  private final Map<String, ReentrantLock> fileLocks = new ConcurrentHashMap<>();
+  private final Clocks clocks = new Clocks();
 
   /** Set before the start if guests can be containers. */
   private boolean containers;
+
+  /** Set before the start if there are users besides root. */
+  private boolean tenants;
 
   /** Set once, by {@link #startHa}. */
   private volatile Optional<HaManagers> ha = Optional.empty();
@@ -65,6 +70,7 @@ final class TestCluster implements AutoCloseable {
   static TestCluster started(Settings settings) throws Exception {
     TestCluster cluster = new TestCluster(settings.kind());
     cluster.containers = settings.containers();
+    cluster.tenants = settings.administrators();
     try {
       cluster.start(settings.mounts());
       if (settings.datastores()) {
@@ -95,6 +101,9 @@ final class TestCluster implements AutoCloseable {
     Files.createFile(etcPve().resolve(".version"));
     NodeCertificates.install(etcPve());
     writeFirmware();
+    if (tenants) {
+      Files.writeString(etcPve().resolve("user.cfg"), Tenant.USER_CFG);
+    }
     if (containers) {
       // The root of an unprivileged container has to reach its files.
       Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwxr-xr-x"));
@@ -276,13 +285,29 @@ final class TestCluster implements AutoCloseable {
 
   FileLock fileLock() {
     return (file, edit) -> {
-      edits.lock();
+      ReentrantLock lock = fileLocks.computeIfAbsent(file, _ -> new ReentrantLock());
+      if (faults.timesOut(file, lock.isLocked() && !lock.isHeldByCurrentThread())
+          || !lock.tryLock(Host.LIMIT.toSeconds() / 5, TimeUnit.SECONDS)) {
+        throw lockTimeout(file);
+      }
       try {
         edit.call();
       } finally {
-        edits.unlock();
+        lock.unlock();
       }
     };
+  }
+
+  static IOException lockTimeout(String lock) {
+    return new IOException("cannot lock the configuration (" + lock + ") in time");
+  }
+
+  Clocks clocks() {
+    return clocks;
+  }
+
+  boolean hasTenants() {
+    return tenants;
   }
 
   Daemon daemon(String node) {
