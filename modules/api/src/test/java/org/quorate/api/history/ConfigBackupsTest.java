@@ -37,14 +37,17 @@ class ConfigBackupsTest {
   private ConfigBackups cluster(String database) throws IOException {
     Path pve = Files.createDirectories(dir.resolve(database + ".pve"));
     Path file = dir.resolve(database);
-    try (InputStream sample = getClass().getResourceAsStream("/org/quorate/api/released/0.4.0/" + database)) {
+    try (InputStream sample =
+        getClass().getResourceAsStream("/org/quorate/api/released/0.4.0/" + database)) {
       Files.copy(sample, file);
     }
     Files.write(pve.resolve(CA), SavedDatabase.files(file).get(CA));
-    Files.writeString(pve.resolve("storage.cfg"), "datastore: common\n\tpath " + store.root() + "\n");
+    Files.writeString(
+        pve.resolve("storage.cfg"), "datastore: common\n\tpath " + store.root() + "\n");
     ClusterInfo info = new ClusterInfo(NODE, 1, true, true, true, false, "demo", 1, 3, List.of());
     return new ConfigBackups(
-        new ConfigCopies(file, pve, () -> info, () -> now), new Storages(pve.resolve("storage.cfg"), NODE));
+        new ConfigCopies(file, pve, () -> info, () -> now),
+        new Storages(pve.resolve("storage.cfg"), NODE));
   }
 
   private BackupId save(ConfigBackups cluster) throws IOException {

@@ -36,6 +36,10 @@ import org.quorate.tree.FormerGuests;
 import org.quorate.tree.JsonFile;
 import org.quorate.tree.Tree;
 import org.quorate.tree.replication.LocalData;
+import org.quorate.tree.identity.GuestUid;
+import org.quorate.tree.identity.GuestIdentities;
+import java.util.ArrayList;
+import java.util.Optional;
 
 /** {@code priv/health/backups-NODE.json}: the results of the backups that each node has made. */
 public final class BackupRecords {
@@ -44,9 +48,16 @@ public final class BackupRecords {
    * The file's content, by VMID and by job ID.
    *
    * @param zone the time zone in which the node runs its jobs; empty text if it is unknown
+   * @param owners whose the results of a VMID are; without an entry, their times decide
    */
-  record Content(Map<Integer, BackupRecord> guests, Map<String, JobRecord> jobs, String zone) {
+  record Content(
+      Map<Integer, BackupRecord> guests,
+      Map<String, JobRecord> jobs,
+      String zone,
+      Map<Integer, GuestUid> owners) {
     Content {
+      owners =
+          Collections.unmodifiableMap(new TreeMap<>(Objects.requireNonNullElse(owners, Map.of())));
       zone = Objects.requireNonNullElse(zone, "");
       guests = Collections.unmodifiableMap(new TreeMap<>(guests));
       // Older files have no jobs.
@@ -89,7 +100,7 @@ public final class BackupRecords {
         tree,
         DIRECTORY + "/backups-" + of + ".json",
         Content.class,
-        new Content(Map.of(), Map.of(), ""));
+        new Content(Map.of(), Map.of(), "", Map.of()));
   }
 
   private Map<VmId, BackupRecord> stored(Collection<NodeName> nodes) throws IOException {
@@ -105,9 +116,34 @@ public final class BackupRecords {
 
   public Map<VmId, BackupRecord> all(Collection<NodeName> nodes) throws IOException {
     Map<VmId, BackupRecord> all = stored(nodes);
-    FormerGuests.read(tree, all.keySet())
-        .forEach((vmid, former) -> all.computeIfPresent(vmid, (_, one) -> one.ofPresent(former)));
+    Map<VmId, FormerGuests> reused = FormerGuests.read(tree, all.keySet());
+    List<Content> files = new ArrayList<>();
+    for (NodeName one : reused.isEmpty() ? List.<NodeName>of() : nodes) {
+      files.add(file(one).read());
+    }
+    for (var former : reused.entrySet()) {
+      VmId vmid = former.getKey();
+      Optional<GuestUid> present = new GuestIdentities(tree.root()).owners(vmid).present();
+      BackupRecord own = unsaved.getOrDefault(vmid, BackupRecord.NONE).ofPresent(former.getValue());
+      for (Content content : files) {
+        own = own.merged(ofPresent(content, vmid, present, former.getValue()));
+      }
+      all.put(vmid, own);
+    }
     return all;
+  }
+
+  private static BackupRecord ofPresent(
+      Content content, VmId vmid, Optional<GuestUid> present, FormerGuests former) {
+    BackupRecord record = content.guests().getOrDefault(vmid.value(), BackupRecord.NONE);
+    BackupRecord byTime = record.ofPresent(former);
+    GuestUid owner = content.owners().get(vmid.value());
+    if (owner == null) {
+      return byTime;
+    }
+    return present.equals(Optional.of(owner))
+        ? record
+        : BackupRecord.NONE.withCoveredSince(byTime.coveredSince());
   }
 
   /** The results of one node's backups, by VMID. */
@@ -233,14 +269,25 @@ public final class BackupRecords {
     if (added.isEmpty() && addedRuns.isEmpty()) {
       return;
     }
-    Map<Integer, BackupRecord> records = new TreeMap<>(guests(node));
+    Content before = file(node).read();
+    Map<Integer, BackupRecord> records = new TreeMap<>(before.guests());
+    Map<Integer, GuestUid> owners = new TreeMap<>(before.owners());
     for (var result : added.entrySet()) {
+      VmId vmid = result.getKey();
+      Optional<GuestUid> owner =
+          new GuestIdentities(tree.root())
+              .owners(vmid)
+              .presentSince(result.getValue().lastAttempt());
+      if (owner.isPresent()) {
+        records.put(vmid.value(), ofPresent(before, vmid, owner, FormerGuests.read(tree, vmid)));
+      }
+      owners.compute(vmid.value(), (_, _) -> owner.orElse(null));
       records.merge(
           result.getKey().value(),
           withContents(result.getKey(), result.getValue()),
           BackupRecord::merged);
     }
-    file(node).write(new Content(records, jobs(node), zone.getId()));
+    file(node).write(new Content(records, jobs(node), zone.getId(), owners));
     added.forEach(unsaved::remove);
     addedRuns.forEach(unsavedRuns::remove);
   }
@@ -308,8 +355,11 @@ public final class BackupRecords {
     long reinstalled = LocalData.read(tree::read, node).reinstalledSeconds();
     records.replaceAll((vmid, record) -> present.verified(new VmId(vmid), record, reinstalled));
     Map<String, JobRecord> parts = currentJobs(guests, jobs, now);
+    Map<Integer, GuestUid> owners = new TreeMap<>(before.owners());
+    owners.keySet().retainAll(records.keySet());
     Content after =
-        new Content(records, parts, records.isEmpty() && parts.isEmpty() ? "" : zone.getId());
+        new Content(
+            records, parts, records.isEmpty() && parts.isEmpty() ? "" : zone.getId(), owners);
     synchronized (this) {
       // A result that was stored while the storages answered is left to the next call.
       if (!after.equals(before) && file(node).read().equals(before)) {

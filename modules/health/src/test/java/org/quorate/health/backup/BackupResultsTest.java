@@ -37,6 +37,7 @@ import org.quorate.tree.identity.GuestIdentities;
 import org.quorate.storage.BackupOwner;
 import org.quorate.datastore.BackupWriter;
 import org.quorate.datastore.BackupId;
+import org.quorate.tree.FormerGuests;
 
 class BackupResultsTest {
   private static final NodeName NODE1 = new NodeName("node1");
@@ -155,6 +156,26 @@ class BackupResultsTest {
           .isEqualTo(
               List.of(
                   Map.of("vmid", 101, "success", 900L, "due", 1020L, "jobs", List.of("often"))));
+    }
+  }
+
+  @Test
+  void aGuestKeepsItsResultsAlthoughItsPredecessorEndedAtALaterTime() throws Exception {
+    now = Instant.now().plusSeconds(5);
+    try (Tree tree = new Tree(directory, Duration.ofMinutes(1))) {
+      GuestIdentities identities = new GuestIdentities(directory);
+      long nextYear = now.plus(Duration.ofDays(365)).getEpochSecond();
+      identities.changeFormer(VM, former -> former.ended(0, nextYear));
+      var exists = owner();
+      identities.created(VM);
+      BackupRecords records = records(tree, NODE1, "UTC");
+      records.add(report("", Map.of()));
+      records.saveResults();
+      assertThat(records.all(List.of(NODE1)).get(VM).success()).isEqualTo(now.getEpochSecond());
+
+      identities.changeFormer(VM, _ -> FormerGuests.parse("1000 2\n"));
+      identities.created(VM);
+      assertThat(records.all(List.of(NODE1)).get(VM).success()).as("its successor's").isZero();
     }
   }
 

@@ -43,6 +43,11 @@ public final class VmidOwners {
     return guest.filter(one -> one.uid().equals(uid) || one.replaced().contains(uid)).isPresent();
   }
 
+  /** As {@link #present}, unless it began after that time, in seconds since 1970. */
+  public Optional<GuestUid> presentSince(long seconds) {
+    return guest.filter(one -> one.sinceSeconds() <= seconds).map(RecordedGuest::uid);
+  }
+
   /**
    * The guest that made a backup which names no owner.
    *
