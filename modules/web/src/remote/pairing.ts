@@ -24,7 +24,8 @@ const sending = (): FormField[] => [
     name: 'if-unreachable',
     label: t('If it does not answer after a boot of this cluster'),
     options: [
-      { value: '', label: t('Start the guests after a delay') },
+      { value: '', label: t('Default: wait, unless a delay is set') },
+      { value: 'start', label: t('Start the guests after a delay') },
       { value: 'wait', label: t('Wait for it') },
     ],
   },

@@ -129,9 +129,15 @@ public final class Reconciler {
       parts.store().edit(table -> recordRunning(table, remote));
     }
     askedMs.put(remote, uptimeMs.getAsLong());
-    Optional<Duration> delay = UnreachablePolicy.delay(parts.remotes(), remote);
-    if (delay.isPresent()) {
-      List<VmId> assumed = parts.store().edit(table -> assume(table, remote, delay.get()));
+    endWait(remote, false);
+    endWait(remote, true);
+  }
+
+  private void endWait(RemoteName remote, boolean migration) throws IOException {
+    Optional<Duration> delay = UnreachablePolicy.delay(parts.remotes(), remote, migration);
+    if (delay.isPresent() && !due(parts.store().read(), remote, migration, delay.get()).isEmpty()) {
+      List<VmId> assumed =
+          parts.store().edit(table -> assume(table, due(table, remote, migration, delay.get())));
       if (!assumed.isEmpty()) {
         parts
             .log()
@@ -142,9 +148,16 @@ public final class Reconciler {
     }
   }
 
-  private List<VmId> assume(ClaimTable table, RemoteName remote, Duration delay) {
+  private List<StoredClaim> due(
+      ClaimTable table, RemoteName remote, boolean migration, Duration delay) {
     return table.of(remote).stream()
-        .filter(claim -> isPending(claim) && hasLasted(claim, delay))
+        .filter(
+            claim -> claim.migration() == migration && isPending(claim) && hasLasted(claim, delay))
+        .toList();
+  }
+
+  private static List<VmId> assume(ClaimTable table, List<StoredClaim> claims) {
+    return claims.stream()
         .map(claim -> table.put(Steps.after(claim, new ClaimInput.Assume(), 0)).vmid())
         .toList();
   }

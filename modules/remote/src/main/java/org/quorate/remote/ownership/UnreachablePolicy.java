@@ -35,18 +35,26 @@ public final class UnreachablePolicy {
     return Duration.ofSeconds(Long.parseLong(seconds));
   }
 
-  /** How long the guests wait; empty for no limit, which an invalid option means too. */
-  static Optional<Duration> delay(Remotes remotes, RemoteName remote) throws IOException {
+  /**
+   * How long a guest waits; empty for no limit, which an invalid option means too. A delay that was
+   * set is a choice of {@link #START}.
+   *
+   * @param migration whether the claim is a migration's, so that the remote has no replica that it
+   *     could have failed over to
+   */
+  static Optional<Duration> delay(Remotes remotes, RemoteName remote, boolean migration)
+      throws IOException {
     try {
-      if (!remotes.option(remote, OPTION).orElse(START).equals(START)) {
+      Optional<String> chosen = remotes.option(remote, DELAY_OPTION);
+      String fallback = migration || chosen.isPresent() ? START : WAIT;
+      if (!remotes.option(remote, OPTION).orElse(fallback).equals(START)) {
         return Optional.empty();
       }
-      return Optional.of(
-          remotes.option(remote, DELAY_OPTION).map(UnreachablePolicy::parseDelay).orElse(DELAY));
+      return Optional.of(chosen.map(UnreachablePolicy::parseDelay).orElse(DELAY));
     } catch (InvalidInput invalid) {
       return Optional.empty();
     } catch (Refused unknown) {
-      return remotes.names().contains(remote) ? Optional.empty() : Optional.of(DELAY);
+      return migration && !remotes.names().contains(remote) ? Optional.of(DELAY) : Optional.empty();
     }
   }
 }

@@ -55,7 +55,7 @@ public final class RemoteOptions {
           new RemoteOption(
               UnreachablePolicy.OPTION,
               Half.BOTH,
-              "What this cluster does with the guests that it shares with the remote, if it boots and the remote does not answer: start or wait. Default: start.",
+              "What this cluster does with the guests that it shares with the remote, if it boots and the remote does not answer: wait or start. Default: wait, unless unreachable-delay is set.",
               oneOf(UnreachablePolicy.START, UnreachablePolicy.WAIT)),
           new RemoteOption(
               UnreachablePolicy.DELAY_OPTION,

@@ -156,7 +156,8 @@ class StoredOwnershipTest {
   }
 
   @Test
-  void byDefaultTheGuestStartsAfterFiveMinutesWithoutTheRemote() throws Exception {
+  void withThePolicyStartTheGuestStartsAfterFiveMinutesWithoutTheRemote() throws Exception {
+    a.options.put(UnreachablePolicy.OPTION, UnreachablePolicy.START);
     cutLink();
     a.reboot();
     pass(UnreachablePolicy.DELAY, a);
@@ -173,8 +174,17 @@ class StoredOwnershipTest {
   }
 
   @Test
-  void withThePolicyWaitOnlyTheOverrideStartsIt() throws Exception {
-    a.options.put(UnreachablePolicy.OPTION, UnreachablePolicy.WAIT);
+  void aDelayThatWasChosenImpliesThePolicyStart() throws Exception {
+    a.options.put(UnreachablePolicy.DELAY_OPTION, "20");
+    cutLink();
+    a.reboot();
+    pass(Duration.ofMinutes(1), a);
+
+    assertThat(a.status().state()).isEqualTo(State.UNCONFIRMED);
+  }
+
+  @Test
+  void byDefaultOnlyTheOverrideStartsIt() throws Exception {
     cutLink();
     a.reboot();
     pass(Duration.ofMinutes(7), a);
