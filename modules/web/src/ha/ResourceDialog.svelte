@@ -137,7 +137,7 @@
       label={t('Max. replica age (min)')}
       type="number"
       bind:value={form.age}
-      placeholder={t('no limit')}
+      placeholder={t('as scheduled')}
       hint={t('No automatic failover to an older replica.')}
     />
     <Field name="impaired-storage" label={t('On storage failure')} bind:value={form.storage} options={POLICIES} />

@@ -17,7 +17,7 @@
     { id: 'taken', label: t('Time'), text: row => moment(row.taken), order: row => row.taken },
     { id: 'age', label: t('Age'), text: row => duration(row.age), order: row => row.age, right: true },
     { id: 'bytes', label: t('Size'), text: row => size(row.bytes), order: row => row.bytes, right: true },
-    { id: 'point', label: 'ID', text: row => row.point },
+    { id: 'point', label: 'ID', text: row => (row.suspect ? t('{point} (suspect)', { point: row.point }) : row.point) },
   ];
 </script>
 

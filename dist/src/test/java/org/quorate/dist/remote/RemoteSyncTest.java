@@ -276,6 +276,36 @@ class RemoteSyncTest {
     awaitReplicaOf(104, disk(104, "disk-0.raw"));
   }
 
+  @Test
+  void aSecondGuestEndsTheTrackingAndAMissedWriteMakesThePointsSuspect() throws Exception {
+    create(130, "--scsi0 local:0.00390625,format=raw");
+    Path raw = disk(130, "disk-0.raw");
+    east.run("pvesm add datastore suspects --path " + directory.resolve("suspects"));
+    east.run("qm start 130");
+    sync(130);
+    create(131, "--scsi0 local:130/vm-130-disk-0.raw,shared=1");
+    fill(raw, 1);
+    east.run("qm set 131 --delete scsi0");
+    assertThat(sync(130)).contains("scsi0: comparing 4");
+    awaitReplicaOf(130, raw);
+
+    east.run("quorate remote replicate west --guests 130 --schedule yearly");
+    east.run("vzdump 130 --storage suspects");
+    int earlier = west.json("quorate remote points 130").size();
+    fill(raw, 2);
+    assertThat(east.run("vzdump 130 --storage suspects")).contains("missed a write");
+
+    awaitReplicaOf(130, raw);
+    assertThat(
+            west.json("quorate remote points 130")
+                .valueStream()
+                .map(row -> row.path("suspect").asBoolean()))
+        .startsWith(false)
+        .filteredOn(suspect -> suspect)
+        .hasSizeGreaterThanOrEqualTo(earlier);
+    east.run("qm stop 130");
+  }
+
   /** Returns when data of the stopped VM's sync, which must then be refused, crosses the link. */
   private static FutureTask<String> beginDoomedSync(int vmid) throws Exception {
     create(vmid, "--scsi0 local:0.03125,format=qcow2");

@@ -1,5 +1,8 @@
 package org.quorate.guest;
 
+import org.quorate.storage.usage.Reference;
+import org.quorate.storage.usage.DiskSharing;
+import java.util.List;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
@@ -226,6 +229,7 @@ public class ConfigStore<C extends GuestConfig> {
       if (directory != null) {
         Files.createDirectories(directory);
       }
+      noteSharing(vmid, config.text());
       Files.write(file, config.bytes(), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
       LockOwners.clear(vmid);
       config.get("lock").ifPresent(lock -> LockOwners.set(vmid, lock));
@@ -261,6 +265,7 @@ public class ConfigStore<C extends GuestConfig> {
     try {
       config.get("lock").ifPresent(lock -> LockOwners.set(vmid, lock));
       String text = config.text();
+      noteSharing(vmid, text);
       identities.change(
           vmid,
           text,
@@ -321,6 +326,7 @@ public class ConfigStore<C extends GuestConfig> {
   public void delete(VmId vmid) throws IOException {
     OperationGuard.await();
     try {
+      noteSharing(vmid, "");
       catalogs.exclusively(() -> {
         if (Files.exists(file(node, vmid))) {
           catalogs.retire(vmid);
@@ -331,6 +337,25 @@ public class ConfigStore<C extends GuestConfig> {
       });
     } catch (FileSystemException refused) {
       throw explained(vmid, refused);
+    }
+  }
+
+  /** Call before the guest's file gets this text. */
+  private void noteSharing(VmId vmid, String next) throws IOException {
+    String now = Mount.file(file(node, vmid)).map(FileText::text).orElse("");
+    distrustCopies(new DiskSharing(nodes, vmid).atChange(now, next));
+  }
+
+  /** Call before the guest starts: its disks may have been added by editing its file. */
+  void noteStart(VmId vmid, GuestConfig config) throws IOException {
+    distrustCopies(new DiskSharing(nodes, vmid).atStart(config.text()));
+  }
+
+  /** The copies of other guests' disks are trusted only while no second guest can have written. */
+  private void distrustCopies(List<Reference> disks) throws IOException {
+    new ChangeTracking(root()).noteSecondGuest(disks);
+    for (Reference disk : disks) {
+      catalogs.markInUse(disk.guest());
     }
   }
 

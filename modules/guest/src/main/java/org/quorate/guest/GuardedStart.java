@@ -161,6 +161,7 @@ public final class GuardedStart {
     requireNoTemplate(vmid, config);
     HaRule rule = options.fromHa() ? HaRule.NONE : ha;
     rule.require(store.type(), vmid);
+    store.noteStart(vmid, config);
     Launched launched;
     try {
       launched =

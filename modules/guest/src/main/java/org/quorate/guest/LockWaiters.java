@@ -13,9 +13,6 @@ public final class LockWaiters {
   /** The number of waiters; no entry for zero. */
   private final Map<VmId, Integer> waiting = new ConcurrentHashMap<>();
 
-  /** How often an operation has had its turn since the daemon started. */
-  private final Map<VmId, Long> turns = new ConcurrentHashMap<>();
-
   /** From when, in {@link System#nanoTime}, a sync to a remote yields to one within the cluster. */
   private final Map<VmId, Long> yielding = new ConcurrentHashMap<>();
 
@@ -25,12 +22,6 @@ public final class LockWaiters {
 
   public void got(VmId guest) {
     waiting.computeIfPresent(guest, (id, count) -> count > 1 ? count - 1 : null);
-    turns.merge(guest, 1L, Long::sum);
-  }
-
-  /** Changes whenever an operation, such as a start, locks the guest. */
-  public long turns(VmId guest) {
-    return turns.getOrDefault(guest, 0L);
   }
 
   /**

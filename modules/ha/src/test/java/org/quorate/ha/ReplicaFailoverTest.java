@@ -5,6 +5,10 @@ import static org.quorate.ha.ReplicatedCluster.DISK;
 import static org.quorate.ha.ReplicatedCluster.SECOND_DISK;
 import static org.quorate.ha.Stage.node;
 
+import org.quorate.ha.status.LrmMode;
+import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
+import java.time.Instant;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -328,12 +332,12 @@ class ReplicaFailoverTest {
         .contains("its replica there is of unknown age")
         .doesNotContain("min old");
     waitsAfterFailure(100, "node3");
-    assertThat(cluster.why(100)).contains("its timestamp is in the future", "--max-replica-age 0");
+    assertThat(cluster.why(100)).contains("its timestamp is in the future", "pvesr recover 100");
   }
 
   @Test
   void withoutALimitItIsUsedAndItsAgeIsUnknown() throws IOException {
-    cluster.guest(100, "node3", DISK);
+    cluster.guest(100, "node3", DISK, "max-replica-age 0");
     cluster.replica(100, 0, "node2", -1440);
     cluster.settle();
     assertThat(cluster.forecast("node3")).contains("from its replica there, of unknown age");
@@ -342,13 +346,62 @@ class ReplicaFailoverTest {
         .doesNotContain("replica-minutes");
   }
 
-  @Test
-  void theForecastCountsTheTimeThatFencingTakes() throws IOException {
-    cluster.guest(100, "node3", DISK, "max-replica-age 5");
-    cluster.replica(100, 0, "node2", 4);
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          */15              | 2027-01-08T12:00:02Z | 2027-01-08T12:29:00Z |                    | node2
+          */15              | 2027-01-08T12:00:02Z | 2027-01-08T12:31:00Z |                    | nowhere
+          */15              | 2001-01-08T12:00:02Z | 2001-01-08T12:14:00Z |                    | node2
+          */15              | 2041-01-08T12:00:02Z | 2041-01-08T12:14:00Z |                    | node2
+          */15              | 2041-01-08T12:00:02Z | 2041-01-22T12:00:00Z |                    | nowhere
+          */15              | 2027-01-08T12:00:02Z | 2027-01-07T12:00:00Z |                    | nowhere
+          mon..fri 2:00 UTC | 2027-01-08T02:00:02Z | 2027-01-11T02:10:00Z |                    | node2
+          mon..fri 2:00 UTC | 2027-01-05T02:00:02Z | 2027-01-06T03:00:00Z |                    | nowhere
+          */15              | 2027-01-08T12:00:02Z | 2027-01-22T12:00:00Z | max-replica-age 0  | node2
+          */15              | 2027-01-08T12:00:02Z | 2027-01-08T12:59:00Z | max-replica-age 60 | node2
+          */15              | 2027-01-08T12:00:02Z | 2027-01-08T12:04:50Z | max-replica-age 5  | node2
+          */15              | 2027-01-08T12:00:02Z | 2027-01-08T12:06:00Z | max-replica-age 5  | nowhere
+          """)
+  void theAgeIsMeasuredAtTheFailureOnTheFailedNodesClock(
+      String schedule, Instant synced, Instant failed, @Nullable String option, String runsOn)
+      throws IOException {
+    cluster.schedule = schedule;
+    cluster.guest(100, "node3", DISK, Stream.ofNullable(option).toArray(String[]::new));
+    cluster.job(100, 0, "node2");
+    cluster.sync(100, 0, "node2", ReplicatedCluster.now() - synced.getEpochSecond());
     cluster.settle();
+    cluster.lastStatus("node3", failed.getEpochSecond(), LrmMode.ACTIVE);
+
     assertThat(cluster.forecast("node3"))
-        .contains("not recovered", "the maximum replica age is 5 min");
+        .contains(runsOn.equals("node2") ? "vm:100 on node2" : "not recovered");
+    cluster.fail("node3");
+
+    assertThat(cluster.runsOn(100)).isEqualTo(runsOn);
+    assertThat(cluster.why(100).contains("pvesr recover 100")).isEqualTo(runsOn.equals("nowhere"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "false, , nowhere",
+    "false, max-replica-age 60, nowhere",
+    "true, , node2",
+    "false, max-replica-age 0, node2"
+  })
+  void afterAShutdownOnlyAFinalSyncAllowsAFailover(
+      boolean synced, @Nullable String option, String runsOn) throws IOException {
+    cluster.guest(100, "node3", DISK, Stream.ofNullable(option).toArray(String[]::new));
+    cluster.catalog(100, synced ? ReplicaCatalog::atRest : ReplicaCatalog::inUse);
+    cluster.replica(100, 0, "node2", 1);
+    cluster.settle();
+    cluster.lastStatus("node3", ReplicatedCluster.now(), LrmMode.SHUTDOWN);
+
+    cluster.fail("node3");
+
+    assertThat(cluster.runsOn(100)).isEqualTo(runsOn);
+    assertThat(cluster.why(100).contains("without a final sync"))
+        .isEqualTo(runsOn.equals("nowhere"));
   }
 
   @Test

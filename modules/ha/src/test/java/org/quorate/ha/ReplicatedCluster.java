@@ -3,6 +3,11 @@ package org.quorate.ha;
 import static org.quorate.ha.Stage.node;
 import static org.quorate.ha.Stage.sid;
 
+import org.quorate.ha.status.LrmStatus;
+import org.quorate.ha.status.LrmState;
+import org.quorate.ha.status.LrmMode;
+import java.time.ZoneOffset;
+import java.time.LocalTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,6 +62,9 @@ final class ReplicatedCluster implements AutoCloseable {
   /** What nodes publish about unreachable storages. */
   final Map<String, ImpairmentReport> reports = new HashMap<>();
 
+  /** Of the jobs that are added. By default, no sync has been due for eleven hours. */
+  String schedule = LocalTime.now(ZoneOffset.UTC).plusHours(12).getHour() + ":00 UTC";
+
   private final Path root;
 
   /** Counts up for identities and recovery points. */
@@ -105,7 +113,21 @@ final class ReplicatedCluster implements AutoCloseable {
   }
 
   void job(int vmid, int number, String target) throws IOException {
-    append("replication.cfg", "local: %d-%d\n\ttarget %s\n\n".formatted(vmid, number, target));
+    append(
+        "replication.cfg",
+        "local: %d-%d\n\ttarget %s\n\tschedule %s\n\n".formatted(vmid, number, target, schedule));
+  }
+
+  /** The last status of a node's LRM, at that time on the node's own clock. */
+  void lastStatus(String name, long seconds, LrmMode mode) throws IOException {
+    files.write(
+        node(name),
+        new LrmStatus(
+            LrmState.ACTIVE,
+            mode,
+            seconds,
+            Map.of(),
+            Map.of("quorate", 2, "rechecks", 1, "clock", 1)));
   }
 
   /** A job with a complete sync; later calls make newer replicas. */

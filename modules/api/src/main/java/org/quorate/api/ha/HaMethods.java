@@ -146,7 +146,7 @@ public final class HaMethods implements MethodSet {
             "max-replica-age",
             Type.integer(0, AGE_MAX),
             "Maximum replica age in minutes for an automatic failover; an older replica requires"
-                + " manual action (0: no limit)")
+                + " 'pvesr recover' (default: what the job's schedule allows; 0: accept any loss)")
         .optional(
             "impaired-storage",
             Type.oneOf("tell", "wait", "relocate"),

@@ -2,6 +2,9 @@ package org.quorate.api.storagemodel;
 
 import static org.quorate.api.storagemodel.Context.options;
 
+import org.quorate.ha.status.ServiceState;
+import java.util.function.Predicate;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
@@ -92,9 +95,7 @@ final class HaOperations {
           ha.shutDown(node, request, stopAll::isAlive);
           c.cluster().powerOff(node);
           if (failsOver) {
-            ha.await(
-                "start the guest on another node",
-                status -> runsOn(status, c.vmid()).filter(c.cluster()::isOn).isPresent());
+            awaitFailover(c, ha, syncFails && !migrate);
             home.set(Observation.guests(c.cluster()).get(c.vmid()).node());
           } else if (!c.guest().managed && !c.guest().replicas.isEmpty()) {
             home.set(c.guest().replicas.getLast());
@@ -126,6 +127,32 @@ final class HaOperations {
         .under(Fault.KILLED_DAEMON)
         .mustSucceedIf(true)
         .planned();
+  }
+
+  /** A guest without a final sync waits for its node, until the administrator accepts the loss. */
+  private static void awaitFailover(Context c, HaManagers ha, boolean mustWait)
+      throws IOException, InterruptedException {
+    Predicate<ManagerStatus> runs =
+        status -> runsOn(status, c.vmid()).filter(c.cluster()::isOn).isPresent();
+    AtomicBoolean waits = new AtomicBoolean();
+    ha.await(
+        "decide on the guest's failover",
+        status -> {
+          waits.set(
+              HaChecker.service(status, c.vmid())
+                  .filter(service -> service.state() == ServiceState.RECOVERY)
+                  .isPresent());
+          return waits.get() || runs.test(status);
+        });
+    if (waits.get()) {
+      String other = c.cluster().nodesOn().getFirst();
+      String path = "/cluster/ha/resources/" + (c.isContainer() ? "ct:" : "vm:") + c.vmid();
+      c.cluster().call(other, Verb.PUT, path, options("max-replica-age", "0"));
+      ha.await("start the guest on another node", runs);
+      c.cluster().call(other, Verb.PUT, path, options("delete", "max-replica-age"));
+    } else if (mustWait) {
+      throw new AssertionError("HA has failed the guest over without a final sync");
+    }
   }
 
   private static Optional<String> runsOn(ManagerStatus status, int vmid) {

@@ -21,6 +21,13 @@ class IdleDisksTest {
   private Storages storages;
   private IdleDisks idle;
 
+  private void track() throws IOException {
+    String config = "dir: store\n\tpath " + dir.resolve("store") + "\n\tcontent images\n";
+    storages =
+        new Storages(Files.writeString(dir.resolve("storage.cfg"), config), new NodeName("node1"));
+    idle = new IdleDisks(storages, dir.resolve("state"));
+  }
+
   /** Whether a sync would skip the disk. */
   private boolean isUnchanged(int point) throws IOException {
     String generation = storages.changeTracking().read(VM).generation("guest", "scsi0");
@@ -33,10 +40,7 @@ class IdleDisksTest {
   void anUntouchedDiskIsComparedOnceAfterAResetOfItsTracking() throws IOException {
     Path images = Files.createDirectories(dir.resolve("store/images/100"));
     Files.write(images.resolve("vm-100-disk-0.raw"), new byte[512]);
-    String config = "dir: store\n\tpath " + dir.resolve("store") + "\n\tcontent images\n";
-    storages =
-        new Storages(Files.writeString(dir.resolve("storage.cfg"), config), new NodeName("node1"));
-    idle = new IdleDisks(storages, _ -> 0, dir.resolve("state"));
+    track();
     assertThat(isUnchanged(1)).isFalse();
     assertThat(isUnchanged(2)).isTrue();
 
@@ -44,5 +48,14 @@ class IdleDisksTest {
 
     assertThat(isUnchanged(3)).isFalse();
     assertThat(isUnchanged(4)).isTrue();
+  }
+
+  @Test
+  void aDeviceIsNeverTakenForUnchanged() throws IOException {
+    Path images = Files.createDirectories(dir.resolve("store/images/100"));
+    Files.createSymbolicLink(images.resolve("vm-100-disk-0.raw"), Path.of("/dev/null"));
+    track();
+    assertThat(isUnchanged(1)).isFalse();
+    assertThat(isUnchanged(2)).isFalse();
   }
 }

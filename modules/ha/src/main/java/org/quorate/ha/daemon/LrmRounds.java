@@ -1,5 +1,6 @@
 package org.quorate.ha.daemon;
 
+import org.quorate.tree.replication.ReplicationJob;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -392,9 +393,13 @@ final class LrmRounds implements Rounds.Round {
     if (promised.isEmpty() || !node.quorate()) {
       return;
     }
+    boolean replicates = hasReplicationJobs();
+    ShutdownRequest request = shutdown;
     LrmStatus status =
         promised
             .get()
+            .withClockIf(replicates)
+            .goingDownIf(replicates && request != null && request.nodeGoesDown())
             .telling(orders.ready())
             .withoutWatchdogIf(hasNoWatchdog())
             .byQuorate()
@@ -417,6 +422,14 @@ final class LrmRounds implements Rounds.Round {
       written();
     } catch (IOException failed) {
       once.warn("lrm_status", "cannot write lrm_status: " + ErrorText.describe(failed));
+    }
+  }
+
+  private boolean hasReplicationJobs() {
+    try {
+      return !node.files().tree().read(ReplicationJob.FILE).orElse("").isBlank();
+    } catch (IOException unknown) {
+      return true; // that only costs writes
     }
   }
 

@@ -1,5 +1,9 @@
 package org.quorate.ha.files;
 
+import org.quorate.tree.replication.SuspectReplicas;
+import org.quorate.ha.status.LrmStatus;
+import org.quorate.ha.placement.ReplicaAgeRule;
+import java.util.OptionalInt;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -47,7 +51,8 @@ public final class ReplicaFiles {
 
   /** The files that an answer about one guest comes from. */
   private static final Pattern SOURCES =
-      Pattern.compile("replicas/[0-9]+|nodes/[^/]+/(replicas|.*\\.conf)");
+      Pattern.compile(
+          "(replicas|" + SuspectReplicas.DIRECTORY + ")/[0-9]+|nodes/[^/]+/(replicas|.*\\.conf)");
 
   private static final Pattern LOCAL_DATA = Pattern.compile("nodes/[^/]+/local-data");
 
@@ -63,7 +68,7 @@ public final class ReplicaFiles {
       Texts texts,
       ReplicaLookup lookup,
       Map<String, Situation.Storage> storages,
-      Map<ServiceId, Integer> maxMinutes) {}
+      Map<ServiceId, OptionalInt> maxMinutes) {}
 
   private final HaFiles files;
   private final StoredGuests alreadyRead;
@@ -137,21 +142,40 @@ public final class ReplicaFiles {
     Settings now =
         settings(new Texts(jobs, text(STORAGES).orElse(""), text(HaFiles.RESOURCES).orElse("")));
     Map<ServiceId, ReplicatedGuest> guests = new HashMap<>();
-    Map<NodeName, Boolean> foreign = new HashMap<>();
+    Map<NodeName, Optional<LrmStatus>> statuses = new HashMap<>();
     Map<ServiceId, NodeName> homes = now.maxMinutes().isEmpty() ? Map.of() : files.homes();
-    for (Map.Entry<ServiceId, Integer> service : now.maxMinutes().entrySet()) {
+    for (Map.Entry<ServiceId, OptionalInt> service : now.maxMinutes().entrySet()) {
       ServiceId sid = service.getKey();
       NodeName owner = homes.get(sid);
-      Optional<ReplicatedGuest> guest =
-          owner == null ? Optional.empty() : guest(now, sid, owner, service.getValue());
+      Optional<ReplicatedGuest> guest = owner == null ? Optional.empty() : guest(now, sid, owner);
       if (guest.isEmpty()) {
         guests.put(sid, staying(now, sid, owner));
-      } else if (guest.get().replicas().needsReplica()
-          && !isReplicatedByProxmoxVe(guest.get(), foreign)) {
-        guests.put(sid, guest.get());
+      } else if (guest.get().replicas().needsReplica()) {
+        Optional<LrmStatus> lrm = lrmStatus(guest.get().owner(), statuses);
+        if (!isReplicatedByProxmoxVe(guest.get(), lrm)) {
+          guests.put(sid, guest.get().with(ageRule(service.getValue(), lrm)));
+        }
       }
     }
     return new ReplicaPlacement(guests, Instant.now().getEpochSecond(), NodeMemory.UNKNOWN);
+  }
+
+  private Optional<LrmStatus> lrmStatus(NodeName node, Map<NodeName, Optional<LrmStatus>> known)
+      throws IOException {
+    try {
+      if (!known.containsKey(node)) {
+        known.put(node, files.lrmStatus(node));
+      }
+    } catch (InvalidInput broken) {
+      known.put(node, Optional.empty());
+    }
+    return known.getOrDefault(node, Optional.empty());
+  }
+
+  private static ReplicaAgeRule ageRule(OptionalInt maxMinutes, Optional<LrmStatus> owner) {
+    return owner
+        .map(lrm -> new ReplicaAgeRule(maxMinutes, lrm.lastSeenSeconds(), lrm.isGoingDown()))
+        .orElseGet(() -> ReplicaAgeRule.of(maxMinutes));
   }
 
   private void forgetChanged() {
@@ -164,6 +188,7 @@ public final class ReplicaFiles {
               paths.contains("")
                   || paths.contains(HaFiles.guestPath(guest.sid(), guest.owner()))
                   || paths.contains(ReplicaCatalog.path(VmId.parse(guest.sid().name())))
+                  || paths.contains(SuspectReplicas.path(VmId.parse(guest.sid().name())))
                   || paths.contains(ReplicaTimes.path(guest.owner())));
     }
   }
@@ -181,14 +206,17 @@ public final class ReplicaFiles {
       return last;
     }
     ReplicaLookup lookup = new ReplicaLookup(this::text, alreadyRead);
-    Map<ServiceId, Integer> maxMinutes = new HashMap<>();
+    Map<ServiceId, OptionalInt> maxMinutes = new HashMap<>();
     for (Section section : SectionConfig.parse(read.resources()).sections()) {
       if (Arrays.stream(GuestType.values())
               .anyMatch(type -> type.serviceType().equals(section.type()))
           && VmId.isValid(section.id())
           && !lookup.jobs(VmId.parse(section.id())).isEmpty()) {
-        String age = section.get(MAX_AGE).filter(text -> text.matches("[0-9]{1,7}")).orElse("0");
-        maxMinutes.put(new ServiceId(section.type(), section.id()), Integer.parseInt(age));
+        OptionalInt age =
+            section.get(MAX_AGE).filter(text -> text.matches("[0-9]{1,7}")).stream()
+                .mapToInt(Integer::parseInt)
+                .findAny();
+        maxMinutes.put(new ServiceId(section.type(), section.id()), age);
       }
     }
     Settings now = new Settings(read, lookup, StorageText.parse(read.storages()), maxMinutes);
@@ -198,8 +226,8 @@ public final class ReplicaFiles {
   }
 
   /** Empty if its configuration has just left that node. */
-  private Optional<ReplicatedGuest> guest(
-      Settings now, ServiceId sid, NodeName owner, int maxMinutes) throws IOException {
+  private Optional<ReplicatedGuest> guest(Settings now, ServiceId sid, NodeName owner)
+      throws IOException {
     ReplicatedGuest known = answers.get(sid);
     if (known != null && known.owner().equals(owner)) {
       return Optional.of(known);
@@ -215,7 +243,7 @@ public final class ReplicaFiles {
         new ReplicatedGuest(
             sid,
             replicas,
-            maxMinutes,
+            ReplicaAgeRule.DEFAULT,
             jobs(now.lookup().jobs(vmid), owner),
             missingStorages(
                 disks(HaFiles.guestPath(sid, owner)),
@@ -230,7 +258,7 @@ public final class ReplicaFiles {
     NodeName owner =
         listed != null ? listed : now.lookup().jobs(VmId.parse(sid.name())).getFirst().target();
     GuestReplicas none = new GuestReplicas(owner, now.lookup().disks(""), new TreeMap<>());
-    return new ReplicatedGuest(sid, none, 0, Map.of(), Map.of());
+    return new ReplicatedGuest(sid, none, ReplicaAgeRule.DEFAULT, Map.of(), Map.of());
   }
 
   /** A job whose target is the guest's node is about to be reversed. */
@@ -269,20 +297,12 @@ public final class ReplicaFiles {
    * Proxmox VE runs the same jobs and publishes nothing about their replicas, so their absence
    * proves nothing: such a guest is placed by its rules alone.
    */
-  private boolean isReplicatedByProxmoxVe(ReplicatedGuest guest, Map<NodeName, Boolean> foreign)
+  private boolean isReplicatedByProxmoxVe(ReplicatedGuest guest, Optional<LrmStatus> owner)
       throws IOException {
     if (!guest.replicas().replicas().isEmpty()) {
       return false;
     }
-    Boolean known = foreign.get(guest.owner());
-    if (known == null) {
-      try {
-        known = files.lrmStatus(guest.owner()).filter(lrm -> !lrm.isByQuorate()).isPresent();
-      } catch (InvalidInput broken) {
-        known = false;
-      }
-      foreign.put(guest.owner(), known);
-    }
-    return known && text(ReplicaCatalog.path(VmId.parse(guest.sid().name()))).isEmpty();
+    return owner.filter(lrm -> !lrm.isByQuorate()).isPresent()
+        && text(ReplicaCatalog.path(VmId.parse(guest.sid().name()))).isEmpty();
   }
 }

@@ -26,7 +26,6 @@ import org.quorate.ha.explain.NodeText;
 import org.quorate.ha.lrm.LrmCommand;
 import org.quorate.ha.order.OrderRule;
 import org.quorate.ha.order.StartWait;
-import org.quorate.ha.placement.ReplicaPlacement;
 import org.quorate.ha.rules.GroupsFile;
 import org.quorate.ha.rules.RulesFile;
 import org.quorate.ha.situation.Situation;
@@ -310,7 +309,6 @@ final class ForecastCluster {
         return true;
       }
       nowMs = Math.max(nowMs, next);
-      ageReplicas();
       endActions();
       proveOff();
       for (ForecastDaemons there : List.copyOf(daemons.values())) {
@@ -321,15 +319,6 @@ final class ForecastCluster {
       }
     }
     return false;
-  }
-
-  /** The time that fencing takes counts against {@code max-replica-age}. */
-  private void ageReplicas() {
-    if (lossMs.isPresent() && !placement.replicas().guests().isEmpty()) {
-      long seconds =
-          situation.placement().replicas().nowSeconds() + (nowMs - lossMs.getAsLong()) / 1000;
-      placement = placement.with(placement.replicas().at(seconds));
-    }
   }
 
   /** Changes the configuration of a service, if it has one. */
@@ -371,9 +360,7 @@ final class ForecastCluster {
    * lost.
    */
   private Forecast.Replica replica(ServiceId sid, NodeName node) {
-    ReplicaPlacement atLoss =
-        placement.replicas().at(situation.placement().replicas().nowSeconds());
-    return new Forecast.Replica(node, atLoss.minutes(sid, node));
+    return new Forecast.Replica(node, placement.replicas().minutes(sid, node));
   }
 
   private long nextMs() {

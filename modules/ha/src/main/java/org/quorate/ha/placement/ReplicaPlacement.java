@@ -23,7 +23,7 @@ import org.quorate.tree.replication.ReplicaState;
  * a node that has a replica.
  *
  * @param guests those that have a replication job and need a replica, whether or not they have one
- * @param nowSeconds wall time, for the age of replicas
+ * @param nowSeconds wall time, for the age of replicas whose guest's node does not publish its own
  */
 public record ReplicaPlacement(
     Map<ServiceId, ReplicatedGuest> guests, long nowSeconds, NodeMemory memory) {
@@ -130,12 +130,12 @@ public record ReplicaPlacement(
 
   /** The age of the replica on that node; empty if there is none or its age is unknown. */
   public Optional<Long> minutes(ServiceId sid, NodeName node) {
-    return replica(sid, node).flatMap(replica -> ReplicatedGuest.minutes(replica, nowSeconds));
-  }
-
-  /** The same replicas at another time. */
-  public ReplicaPlacement at(long seconds) {
-    return new ReplicaPlacement(guests, seconds, memory);
+    return guest(sid)
+        .flatMap(guest ->
+            guest
+                .replicas()
+                .on(node)
+                .flatMap(replica -> guest.ageRule().minutes(replica.seconds(), nowSeconds)));
   }
 
   public ReplicaPlacement with(NodeMemory known) {

@@ -19,7 +19,6 @@ import org.quorate.tree.replication.ReplicaState;
 /**
  * An HA guest with replicated local disks: where it can fail over or migrate, and why not.
  *
- * @param maxMinutes its {@code max-replica-age}; 0 = any age
  * @param jobs the id of the job that syncs each node's replica
  * @param missingStorages by node, a storage of its disks that {@code storage.cfg} does not enable
  *     there
@@ -27,18 +26,15 @@ import org.quorate.tree.replication.ReplicaState;
 public record ReplicatedGuest(
     ServiceId sid,
     GuestReplicas replicas,
-    int maxMinutes,
+    ReplicaAgeRule ageRule,
     Map<NodeName, String> jobs,
     Map<NodeName, String> missingStorages) {
-  private static final int MINUTE = 60;
+
   private static final TextFormats AGES = new TextFormats();
   private static final TextFormats.Format KNOWN_AGE =
       AGES.add(values -> Message.of("placement.replica-age", "{minutes} min old", values[0]));
   private static final TextFormats.Format UNKNOWN_AGE =
       AGES.add(_ -> Message.of("placement.replica-age-unknown", "of unknown age"));
-
-  /** Synchronized clocks differ by less; a later recovery point was stamped by a wrong clock. */
-  private static final int CLOCK_SKEW_SECONDS = 60;
 
   private static final Message NO_REPLICA =
       Message.of("placement.no-replica", "has no replica of its disks");
@@ -53,10 +49,8 @@ public record ReplicatedGuest(
     return replicas.owner();
   }
 
-  /** The age of a replica; empty if its recovery point lies in the future. */
-  public static Optional<Long> minutes(ReplicaState replica, long nowSeconds) {
-    long age = nowSeconds - replica.seconds();
-    return age < -CLOCK_SKEW_SECONDS ? Optional.empty() : Optional.of(Math.max(0, age) / MINUTE);
+  public ReplicatedGuest with(ReplicaAgeRule other) {
+    return new ReplicatedGuest(sid, replicas, other, jobs, missingStorages);
   }
 
   /** {@code 4 min old} or {@code of unknown age}. */
@@ -79,6 +73,14 @@ public record ReplicatedGuest(
     if (replica == null) {
       return Optional.of(NO_REPLICA);
     }
+    if (!replica.canStart() && replica.hasAllDisks()) {
+      return Optional.of(
+          Wording.remark(
+              Message.of(
+                  "placement.suspect-replica",
+                  "has a suspect replica, because the change tracking has missed a write"),
+              byHand(node)));
+    }
     if (!replica.canStart()) {
       return Optional.of(
           Message.of(
@@ -90,23 +92,21 @@ public record ReplicatedGuest(
   }
 
   private Optional<Message> tooOld(ReplicaState replica, long nowSeconds) {
-    Optional<Long> minutes = minutes(replica, nowSeconds);
-    boolean recent =
-        minutes.isPresent() && nowSeconds - replica.seconds() <= (long) maxMinutes * MINUTE;
-    if (maxMinutes == 0 || recent || replica.current()) {
+    if (replica.current()) {
       return Optional.empty();
     }
-    return Optional.of(
-        Message.of(
-            "placement.replica-too-old",
-            "has a replica that is {age}, and the maximum replica age is {max} min: run 'ha-manager set {sid} --max-replica-age 0' to accept it",
-            minutes.isPresent()
-                ? age(minutes)
-                : Wording.remark(
-                    age(minutes),
-                    Message.of("placement.replica-from-future", "its timestamp is in the future")),
-            maxMinutes,
-            sid));
+    return ageRule
+        .refusal(replica.seconds(), replicas.overdueSeconds(replica.node()), nowSeconds)
+        .map(why -> Wording.remark(why, byHand(replica.node())));
+  }
+
+  private Message byHand(NodeName node) {
+    return Message.of(
+        "placement.recover-by-hand",
+        "once {owner} is off, 'pvesr recover {vmid} --target {node} --node-is-off' accepts the loss",
+        owner(),
+        sid.name(),
+        node);
   }
 
   private Optional<Message> missingStorage(NodeName node) {
@@ -258,7 +258,10 @@ public record ReplicatedGuest(
   ReplicatedGuest migratedTo(NodeName node, long nowSeconds) {
     SortedMap<NodeName, ReplicaState> all = new TreeMap<>(replicas.replicas());
     long sequence = all.values().stream().mapToLong(ReplicaState::sequence).max().orElse(0) + 1;
-    all.put(owner(), new ReplicaState(owner(), nowSeconds, sequence, List.of()));
+    all.put(
+        owner(),
+        new ReplicaState(
+            owner(), ageRule.lastSeenSeconds().orElse(nowSeconds), sequence, List.of()));
     return on(node, replicas.disks(), all);
   }
 
@@ -267,7 +270,13 @@ public record ReplicatedGuest(
     all.remove(node);
     Map<NodeName, String> reversed = new TreeMap<>(jobs);
     Optional.ofNullable(reversed.remove(node)).ifPresent(job -> reversed.put(owner(), job));
+    Map<NodeName, Long> overdue = new TreeMap<>(replicas.overdueSeconds());
+    overdue.remove(node);
     return new ReplicatedGuest(
-        sid, new GuestReplicas(node, disks, all), maxMinutes, reversed, missingStorages);
+        sid,
+        new GuestReplicas(node, disks, all, overdue),
+        new ReplicaAgeRule(ageRule.maxMinutes(), ageRule.lastSeenSeconds(), false),
+        reversed,
+        missingStorages);
   }
 }

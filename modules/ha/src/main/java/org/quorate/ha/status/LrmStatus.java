@@ -14,7 +14,7 @@ import org.quorate.model.ServiceId;
 /**
  * {@code nodes/NODE/lrm_status}, written by the LRM of that node only.
  *
- * @param timestampSeconds wall clock of the last write, for display only
+ * @param timestampSeconds wall clock of the last write, for display and {@link #lastSeenSeconds}
  * @param results by the uid of the service record the job was for
  * @param extra fields of a newer or foreign manager, kept as they are
  */
@@ -35,6 +35,12 @@ public record LrmStatus(
   private static final String NO_WATCHDOG = "no_watchdog";
   private static final String CONTAINERS = "containers";
   private static final String FIREWALL = "firewall";
+  private static final String CLOCK = "clock";
+  private static final String GOING_DOWN = "going_down";
+
+  /** By so much, a replica can be older than it seems. */
+  private static final long CLOCK_STEP_SECONDS = 30;
+
   private static final Pattern SERVICE = Pattern.compile("[a-z]{2}:[1-9][0-9]{2,8}");
 
   /** The lowest value of {@link #QUORATE} at which an LRM {@link #reportsBack}. */
@@ -199,6 +205,29 @@ public record LrmStatus(
     return rechecks()
         && extra.get(QUORATE) instanceof Number level
         && level.intValue() >= REPORTS_BACK;
+  }
+
+  /**
+   * Returns a copy with a field that changes with the time. Heartbeats end with their node, and an
+   * unchanged status is rarely rewritten, so only then the file shows when the node failed.
+   */
+  public LrmStatus withClockIf(boolean needed) {
+    return with(CLOCK, needed ? timestampSeconds / CLOCK_STEP_SECONDS : null);
+  }
+
+  /** When the node last worked, on its own clock; empty if the status does not show that. */
+  public OptionalLong lastSeenSeconds() {
+    return extra.containsKey(CLOCK) ? OptionalLong.of(timestampSeconds) : OptionalLong.empty();
+  }
+
+  /** Returns a copy that says whether the node powers off or reboots, which few modes show. */
+  public LrmStatus goingDownIf(boolean down) {
+    return with(GOING_DOWN, down ? 1 : null);
+  }
+
+  /** Whether the node has begun an orderly shutdown, and has not started again. */
+  public boolean isGoingDown() {
+    return mode == LrmMode.SHUTDOWN || extra.containsKey(GOING_DOWN);
   }
 
   /** Returns a copy that says whether the node is configured to run without a watchdog. */

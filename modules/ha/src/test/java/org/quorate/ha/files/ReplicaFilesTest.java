@@ -61,7 +61,7 @@ class ReplicaFilesTest {
   void onlyGuestsWithAJobAreRestricted() throws IOException {
     write("nodes/node1/lxc/102.conf", "rootfs: local:102/vm-102-disk-0.raw\n");
     assertThat(replicas.read().guests()).containsOnlyKeys(SID, ServiceId.parse("ct:102"));
-    assertThat(replicas.read().guest(SID).orElseThrow().maxMinutes()).isEqualTo(5);
+    assertThat(replicas.read().guest(SID).orElseThrow().ageRule().maxMinutes()).hasValue(5);
   }
 
   @Test

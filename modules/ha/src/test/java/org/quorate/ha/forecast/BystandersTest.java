@@ -2,6 +2,8 @@ package org.quorate.ha.forecast;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.quorate.ha.placement.ReplicaAgeRule;
+import java.util.OptionalInt;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -183,7 +185,7 @@ class BystandersTest {
                 new ReplicatedGuest(
                     sid,
                     new GuestReplicas(config.home(), disks, replicas),
-                    random.nextInt(5),
+                    ReplicaAgeRule.of(OptionalInt.of(random.nextInt(5))),
                     Map.of(),
                     Map.of()));
           }

@@ -33,7 +33,7 @@ final class LostDiskFindings {
               lookup.of(guest, node).stream()
                   .flatMap(all -> all.replicas().values().stream())
                   .filter(replica -> cluster.nodes().contains(replica.node()))
-                  .anyMatch(ReplicaState::canStart);
+                  .anyMatch(ReplicaState::hasAllDisks);
           findings.add(
               Finding.warning(
                       id(guest),

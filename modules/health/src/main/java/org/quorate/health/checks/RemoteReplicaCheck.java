@@ -125,7 +125,9 @@ public record RemoteReplicaCheck(Tree tree, Supplier<Set<NodeName>> online, Inst
   }
 
   private static Optional<Finding> failover(ReplicaIndex index) {
-    if (index.warnings().isEmpty()) {
+    List<Message> warnings = new ArrayList<>(index.warnings());
+    index.suspicion().ifPresent(warnings::addFirst);
+    if (warnings.isEmpty()) {
       return Optional.empty();
     }
     return Optional.of(
@@ -134,7 +136,7 @@ public record RemoteReplicaCheck(Tree tree, Supplier<Set<NodeName>> online, Inst
             Message.of(
                 "finding.remote-replicas.failover",
                 "after a failover, {reason}",
-                Message.joined("; ", index.warnings())),
+                Message.joined("; ", warnings)),
             Message.of(
                 "remedy.remote-replicas.failover",
                 "Provide what the guest needs, or change it in the cluster that runs it. It is checked again within five minutes.")));

@@ -1,5 +1,8 @@
 package org.quorate.offsite.job;
 
+import org.quorate.tree.remote.ReplicaIndex;
+import org.quorate.storage.tracking.ChangeTracking;
+import java.util.stream.Stream;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -43,11 +46,17 @@ public record RemoteCoverage(
   }
 
   /** A guest that this cluster owns, with its job. */
-  record Covered(RemoteJob job, VmId guest, GuestType type, NodeName node, SyncRecord record) {
+  record Covered(
+      RemoteJob job,
+      VmId guest,
+      GuestType type,
+      NodeName node,
+      SyncRecord record,
+      boolean suspect) {
     /** In seconds since 1970; empty if the job is disabled. */
     Optional<Long> next(long now) {
       JobState state = record.running() ? record.state().passed() : record.state();
-      return job.enabled() ? state.next(job.schedule(), now, true, false) : Optional.empty();
+      return job.enabled() ? state.next(job.schedule(), now, true, suspect) : Optional.empty();
     }
   }
 
@@ -98,9 +107,9 @@ public record RemoteCoverage(
           && !(config.isTemplate() && job.pool().isPresent())
           && claim.stream().allMatch(one -> one.role() == GuestOwnership.Role.OWNER)) {
         String subject = SyncRecord.subject(claim, job.remote());
-        covered.add(
-            new Covered(
-                job, guest, config.type(), node, SyncRecord.read(file.tree(), guest, subject)));
+        SyncRecord record = SyncRecord.read(file.tree(), guest, subject);
+        boolean suspect = record.isSuspect(new ChangeTracking(file.tree().root()).read(guest));
+        covered.add(new Covered(job, guest, config.type(), node, record, suspect));
       }
     }
     return covered;
@@ -139,7 +148,10 @@ public record RemoteCoverage(
         Optional.of(state.error()).filter(error -> !error.isEmpty()),
         record.running(),
         job.enabled() && !firstSyncRuns && dueSince > 0 && now - dueSince > GRACE.toSeconds(),
-        record.warnings());
+        covered.suspect()
+            ? Stream.concat(Stream.of(ReplicaIndex.SUSPECT.text()), record.warnings().stream())
+                .toList()
+            : record.warnings());
   }
 
   /** As {@link RemoteSyncs#statuses}. */

@@ -175,7 +175,7 @@ public final class RemoteJobs {
   /** Returns whether the cluster has no job, and this node no staging volume. */
   private boolean startDue() throws IOException {
     if (!quorum.isPresent()) {
-      source.distrust(_ -> true); // its guests may fail over meanwhile
+
       return false;
     }
     List<RemoteCoverage.Covered> here = new ArrayList<>(coverage.covered(node::equals));
@@ -184,7 +184,7 @@ public final class RemoteJobs {
         .filter(one -> one.job().enabled())
         .forEach(one -> jobs.put(one.guest(), one.job()));
     enabled = jobs;
-    source.distrust(guest -> !jobs.containsKey(guest));
+
     long now = clock.instant().getEpochSecond();
     here.sort(Comparator.comparing(one -> one.record().state().lastTry()));
     for (RemoteCoverage.Covered one : here) {
@@ -309,7 +309,7 @@ public final class RemoteJobs {
     }
     running.acquire(guest, guest.toString());
     try {
-      source.distrust(guest::equals);
+
       source.allowRetry(guest);
       Optional<RemoteJob> job = coverage.jobOf(guest);
       if (job.isPresent() && !job.get().remote().equals(remote)) {

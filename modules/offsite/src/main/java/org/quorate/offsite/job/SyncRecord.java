@@ -1,5 +1,6 @@
 package org.quorate.offsite.job;
 
+import org.quorate.storage.tracking.TrackingRecord;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -25,6 +26,7 @@ import tools.jackson.core.JacksonException;
  * @param bytes what its sync sent
  * @param warnings what the remote said about that point
  * @param disks the options of those that the point has; null if that is unknown
+ * @param missedWrite the last one that was known when that point was taken; 0 or null for none
  * @param running whether a sync has begun and not ended
  * @param waitingSince when the first attempt after that point began; 0 if there was none
  */
@@ -35,9 +37,11 @@ record SyncRecord(
     boolean running,
     long waitingSince,
     List<String> warnings,
-    @Nullable List<String> disks) {
+    @Nullable List<String> disks,
+    @Nullable Long missedWrite) {
   static final String DIRECTORY = Visit.DIRECTORY;
-  static final SyncRecord NEW = new SyncRecord(JobState.NEW, "", 0, false, 0, List.of(), null);
+  static final SyncRecord NEW =
+      new SyncRecord(JobState.NEW, "", 0, false, 0, List.of(), null, null);
 
   SyncRecord {
     Objects.requireNonNull(state.error());
@@ -74,7 +78,20 @@ record SyncRecord(
         path(guest),
         StoredJson.text(
             new SyncRecord(
-                state.about(subject), point, bytes, running, waitingSince, warnings, disks)));
+                state.about(subject),
+                point,
+                bytes,
+                running,
+                waitingSince,
+                warnings,
+                disks,
+                missedWrite)));
+  }
+
+  /** Whether a backup has found a missed write since the point was taken. */
+  boolean isSuspect(TrackingRecord tracking) {
+    long last = tracking.lastMissedWrite();
+    return !point.isEmpty() && last != 0 && !Objects.equals(missedWrite, last);
   }
 
   SyncRecord begun(long now) {
@@ -85,7 +102,8 @@ record SyncRecord(
         true,
         waitingSince == 0 ? now : waitingSince,
         warnings,
-        disks);
+        disks,
+        missedWrite);
   }
 
   /** The point is dated at the start of its sync, which is never too late. */
@@ -97,11 +115,13 @@ record SyncRecord(
         false,
         0,
         sent.warnings(),
-        sent.disks());
+        sent.disks(),
+        sent.missedWrite());
   }
 
   SyncRecord ended(UnaryOperator<JobState> outcome) {
-    return new SyncRecord(outcome.apply(state), point, bytes, false, waitingSince, warnings, disks);
+    return new SyncRecord(
+        outcome.apply(state), point, bytes, false, waitingSince, warnings, disks, missedWrite);
   }
 
   /** The remote has no point any more, so the job begins again. */
@@ -109,10 +129,11 @@ record SyncRecord(
     Message why =
         Message.of("remote.sync.replica-gone", "the remote no longer has a replica of the guest");
     return new SyncRecord(
-        JobState.NEW.begun(state.lastTry()).failed(why), "", 0, false, 0, List.of(), null);
+        JobState.NEW.begun(state.lastTry()).failed(why), "", 0, false, 0, List.of(), null, null);
   }
 
   SyncRecord with(List<String> newWarnings) {
-    return new SyncRecord(state, point, bytes, running, waitingSince, newWarnings, disks);
+    return new SyncRecord(
+        state, point, bytes, running, waitingSince, newWarnings, disks, missedWrite);
   }
 }

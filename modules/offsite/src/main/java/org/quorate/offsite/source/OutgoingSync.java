@@ -212,7 +212,7 @@ final class OutgoingSync implements SyncStages, Closeable {
     yielding = node.waiters().yieldAfter(vmid, request.turn());
     Set<String> earlier = new HashSet<>();
     known.values().forEach(all -> all.forEach(one -> earlier.add(one.point())));
-    TrackingRecord tracking = node.storages().changeTracking().read(vmid);
+    TrackingRecord tracking = node.storages().changeTracking().beginCopy(vmid);
     UnaryOperator<String> generations = key -> tracking.generation(guest.generation(), key);
     List<SentGuest.Disk> needed = new ArrayList<>();
     for (SentGuest.Disk disk : guest.disks()) {

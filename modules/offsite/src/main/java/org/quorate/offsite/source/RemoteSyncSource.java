@@ -1,5 +1,6 @@
 package org.quorate.offsite.source;
 
+import java.util.Objects;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -8,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.quorate.blocks.changes.IdleDisks;
 import org.quorate.container.volume.ContainerVolumes;
@@ -118,8 +118,10 @@ public final class RemoteSyncSource {
    * @param bytes the data that crossed the link
    * @param warnings what the remote has said about a failover from the point
    * @param disks the options of those that the point has
+   * @param missedWrite as in {@link SenderState}
    */
-  public record Sent(String point, long bytes, List<String> warnings, List<String> disks) {}
+  public record Sent(
+      String point, long bytes, List<String> warnings, List<String> disks, long missedWrite) {}
 
   /**
    * What the remote has of a guest now.
@@ -148,7 +150,7 @@ public final class RemoteSyncSource {
     this.remotes = remotes;
     this.ownership = ownership;
     this.ha = ha;
-    this.idleDisks = new IdleDisks(node.storages(), node.waiters()::turns, state);
+    this.idleDisks = new IdleDisks(node.storages(), state);
     this.staging = new StagingVolumes(node, ownership, state.resolve("staging"));
   }
 
@@ -164,11 +166,6 @@ public final class RemoteSyncSource {
   public void requireSupported(VmId vmid, GuestConfig config) throws IOException {
     SentGuest.requireSupported(vmid, config);
     SentGuest.requireUnshared(node.storages(), vmid, config);
-  }
-
-  /** Has the next sync of these guests compare the devices that it would take for unchanged. */
-  public void distrust(Predicate<VmId> guests) {
-    idleDisks.forget(guests);
   }
 
   /** Asks the remote. */
@@ -249,7 +246,8 @@ public final class RemoteSyncSource {
                             guest.type(),
                             FileText.of(guest.config().getBytes(StandardCharsets.UTF_8)))
                         .values(),
-                    Belonging.NOT_REPLICATED)));
+                    Belonging.NOT_REPLICATED),
+                Objects.requireNonNullElse(state.missedWrite(), 0L)));
       } else if (sync.hasPassed()) {
         progress.line(
             sync.hasGrown()
@@ -272,6 +270,7 @@ public final class RemoteSyncSource {
     GuestConfig config = guests().require(request.guest());
     Map<String, String> placement = MappedParts.of(config.type(), config.values());
     Mappings mappings = remotes.mappings(request.remote());
+    long missedWrite = node.storages().changeTracking().read(request.guest()).lastMissedWrite();
     return new SenderState(
         node.filter().guards(request.guest(), config),
         placement,
@@ -281,7 +280,8 @@ public final class RemoteSyncSource {
         request.job().schedule(),
         request.job().rate(),
         request.job().interval().toSeconds(),
-        Optional.of(new GuestIdentities(tree.root()).require(request.guest())));
+        Optional.of(new GuestIdentities(tree.root()).require(request.guest())),
+missedWrite == 0 ? null : missedWrite);
   }
 
   private GuestIdentity identity(VmId vmid) throws IOException {

@@ -1,5 +1,6 @@
 package org.quorate.offsite.store;
 
+import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -212,6 +213,7 @@ final class Intake implements ReplicaIntake {
       }
       replica.endSync();
       ReplicaHistory history = replica.open();
+      markSuspects(replica, history, point.guest().sender().missedWrite());
       requireWithinLimits(replica, history, point, disks);
       GuestDefinition definition =
           point
@@ -247,6 +249,21 @@ final class Intake implements ReplicaIntake {
         replica.record(history, damage);
         throw damage;
       }
+    }
+  }
+
+  /** Before any data arrives, because this sync may never end. */
+  private static void markSuspects(
+      KeptReplica replica, ReplicaHistory history, @Nullable Long missedWrite) throws IOException {
+    if (missedWrite != null) {
+      ReplicaManifest before = history.manifest();
+      ReplicaManifest marked =
+          before.withPoints(
+              before.points().stream().map(one -> one.afterMissedWrite(missedWrite)).toList());
+      if (!marked.equals(before)) {
+        history.update(marked);
+      }
+      replica.publish(marked);
     }
   }
 

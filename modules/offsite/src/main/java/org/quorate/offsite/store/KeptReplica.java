@@ -246,7 +246,11 @@ final class KeptReplica {
                 manifest.points().reversed().stream()
                     .map(point ->
                         new ReplicaIndex.Point(
-                            point.id(), point.takenMillis(), point.last(), manifest.bytes(point)))
+                            point.id(),
+                            point.takenMillis(),
+                            point.last(),
+                            manifest.bytes(point),
+                            point.suspect()))
                     .toList(),
                 problem(manifest),
                 next.warnings(),

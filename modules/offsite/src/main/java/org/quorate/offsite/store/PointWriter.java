@@ -207,7 +207,9 @@ final class PointWriter implements ReplicaIntake.IncomingPoint, KeptReplica.Writ
               point.sourceId().value(),
               ReplicaConfig.of(guest).name(),
               history.store(guest),
-              appender.disks()));
+              appender.disks(),
+              point.guest().sender().missedWrite(),
+              null));
       history.commit(sealed.withPoints(points).withoutIncoming().withActivation(null));
       replica.full = null;
       replica.outlook = outlook;

@@ -1,5 +1,6 @@
 package org.quorate.offsite.store;
 
+import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Proxy;
@@ -190,6 +191,9 @@ final class ReceivingNode implements GuestOwnership {
                 method.getName().equals("isRunning") ? running : method.invoke(vms, arguments));
   }
 
+  /** What the sender states with its next points. */
+  @Nullable Long missedWrite;
+
   ReplicaIntake.NewPoint nextPoint(Duration age) {
     StringBuilder text = new StringBuilder(config);
     List<Disk> announced = new ArrayList<>();
@@ -208,7 +212,7 @@ final class ReceivingNode implements GuestOwnership {
             text.toString(),
             Optional.of("[OPTIONS]\n"),
             false,
-            SenderState.UNKNOWN.withReturning(returning())),
+            new SenderState(false, Map.of(), returning(), "", "", 0, Optional.empty(), missedWrite)),
         announced);
   }
 

@@ -8,6 +8,7 @@ import static org.quorate.offsite.store.ReceivingNode.GUEST;
 import static org.quorate.offsite.store.ReceivingNode.ID;
 import static org.quorate.offsite.store.ReceivingNode.SOURCE;
 
+import org.quorate.tree.remote.RemoteReplicas;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -125,6 +126,24 @@ class RemoteReplicaStoreTest {
 
       assertHas(ID, point);
     }
+  }
+
+  @Test
+  void aMissedWriteMakesTheEarlierPointsSuspectWhenTheNextSyncBegins() throws Exception {
+    var first = node.sync();
+    node.missedWrite = 7L;
+    disk.fill(1, 42);
+    disk.fill(2, 42);
+    var broken = catchThrowable(() -> node.sync(node.nextPoint(Duration.ZERO), 1, true));
+    assertThat(node.store.indexes().require(ID).suspicion()).isPresent();
+
+    var second = syncChange(1, 43);
+    node.restart();
+    var third = syncChange(1, 44);
+
+    assertThat(node.store.indexes().require(ID).replica().points())
+        .extracting(RemoteReplicas.Point::suspect)
+        .containsExactly(false, false, true);
   }
 
   @Test

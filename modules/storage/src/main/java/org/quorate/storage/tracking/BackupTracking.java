@@ -64,7 +64,7 @@ public final class BackupTracking {
 
   /** Call with the guest locked, before anything of it is read. */
   public synchronized void begin() throws IOException {
-    record = tracking.read(guest);
+    record = tracking.beginCopy(guest);
   }
 
   /** Names the backup that this one builds on, and records a mismatch that is only noted there. */

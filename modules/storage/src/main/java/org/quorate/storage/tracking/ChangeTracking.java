@@ -1,5 +1,7 @@
 package org.quorate.storage.tracking;
 
+import org.quorate.tree.replication.SuspectReplicas;
+import org.quorate.storage.usage.Reference;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -24,11 +26,10 @@ import tools.jackson.core.JacksonException;
 /**
  * The guests' {@link TrackingRecord} files. They are in {@code /etc/pve}, so a reset is one durable
  * write that needs neither QEMU nor a datastore, and holds on every node. Only a guest's node
- * changes its record, while the guest is locked.
+ * changes its record, while the guest is locked; other nodes leave it {@link SharingNotes}.
  */
 public record ChangeTracking(Path etcPve) {
-  /** A restore of the cluster's configuration leaves {@code priv/quorate-*} as it is. */
-  private static final String DIRECTORY = "priv/quorate-change-tracking";
+  private static final String DIRECTORY = SuspectReplicas.DIRECTORY;
 
   /** A backup changes a record without the guest's lock file, and from several threads. */
   private static final ReentrantLock CHANGING = new ReentrantLock();
@@ -52,6 +53,34 @@ public record ChangeTracking(Path etcPve) {
         ? intact.get()
         : TrackingRecord.NONE.withReset(
             1 + Integer.toUnsignedLong(text.get().hashCode()), replicas(guest));
+  }
+
+  /**
+   * The record for a new copy of the guest's disks: each disk that another guest has had since the
+   * last one begins a new epoch. Call with the guest locked.
+   */
+  public TrackingRecord beginCopy(VmId guest) throws IOException {
+    SharingNotes notes = new SharingNotes(etcPve);
+    List<SharingNotes.Note> shared = notes.of(guest);
+    for (SharingNotes.Note note : shared) {
+      endEpoch(guest, note.disk(), note.volume(), -1);
+    }
+    notes.remove(shared);
+    return read(guest);
+  }
+
+  /**
+   * Ends the tracking of disks that a second guest is about to get, start with or give up. Unlike
+   * all other changes, it can be made on any node. While both guests have a disk, each copy finds
+   * that out itself.
+   */
+  public void noteSecondGuest(List<Reference> disks) throws IOException {
+    for (Reference disk : disks) {
+      Optional<VolumeId> volume = disk.volume();
+      if (volume.isPresent() && disk.key().matches("[a-z]+[0-9]*")) {
+        new SharingNotes(etcPve).add(disk.guest(), disk.key(), volume.get());
+      }
+    }
   }
 
   private static Optional<TrackingRecord> parse(String text) {
@@ -87,7 +116,8 @@ public record ChangeTracking(Path etcPve) {
   TrackingRecord missed(VmId guest, LongFunction<MissedWrite> write) throws IOException {
     return change(
         guest,
-        (record, epoch, replicas) -> record.withReset(epoch, replicas).with(write.apply(epoch)));
+        (record, epoch, replicas) ->
+            record.withReset(epoch, replicas).with(write.apply(epoch), replicas));
   }
 
   /** As {@link #reset}, for a disk that another program has resized, and may have truncated. */
@@ -107,15 +137,22 @@ public record ChangeTracking(Path etcPve) {
    * @param bytes the disk's present size
    */
   public void growing(VmId guest, String disk, VolumeId volume, long bytes) throws IOException {
+    endEpoch(guest, disk, volume.own().toString(), bytes);
+  }
+
+  private void endEpoch(VmId guest, String disk, String volume, long soundBytes)
+      throws IOException {
     var unused =
         change(
             guest,
             (record, epoch, replicas) ->
-                record.withResize(disk, epoch).withStale(volume.own().toString(), replicas, bytes));
+                record.withResize(disk, epoch).withStale(volume, replicas, soundBytes));
   }
 
   /** Removes the record of a destroyed guest, unless its backups may need it. */
   public void retire(VmId guest) throws IOException {
+    SharingNotes notes = new SharingNotes(etcPve);
+    notes.remove(notes.of(guest));
     if (Files.exists(file(guest)) && read(guest).missed().isEmpty()) {
       Files.deleteIfExists(file(guest));
     }

@@ -1,5 +1,8 @@
 package org.quorate.storage.tracking;
 
+import org.quorate.tree.replication.SuspectReplicas;
+import java.util.stream.Collectors;
+import java.util.Objects;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -17,14 +20,20 @@ import org.quorate.tree.replication.RecoveryPoint;
  * docs/internals/design/0028-changed-chunks.md.
  *
  * @param reset the epoch of the last reset of all disks; 0 for none
- * @param resized by key, the epoch of each disk's last resize, or of the last copy that found it
+ * @param resized by key, the epoch of each disk's last resize, or of the last time that it was
  *     shared
  * @param staleReplicas {@code POINT VOLUME} for each local replica from an earlier epoch
  * @param missed the oldest first
+ * @param suspectReplicas as in {@link SuspectReplicas}
  */
 public record TrackingRecord(
-    long reset, Map<String, Long> resized, Set<String> staleReplicas, List<MissedWrite> missed) {
-  public static final TrackingRecord NONE = new TrackingRecord(0, Map.of(), Set.of(), List.of());
+    long reset,
+    Map<String, Long> resized,
+    Set<String> staleReplicas,
+    List<MissedWrite> missed,
+    Set<String> suspectReplicas) {
+  public static final TrackingRecord NONE =
+      new TrackingRecord(0, Map.of(), Set.of(), List.of(), Set.of());
 
   /** For each disk, since {@code /etc/pve} is small. Beyond it, the two oldest are merged. */
   private static final int MAX_MISSED = 8;
@@ -33,6 +42,14 @@ public record TrackingRecord(
     resized = Collections.unmodifiableMap(new TreeMap<>(resized));
     staleReplicas = Collections.unmodifiableSet(new TreeSet<>(staleReplicas));
     missed = List.copyOf(missed);
+    suspectReplicas =
+        Collections.unmodifiableSet(
+            new TreeSet<>(Objects.requireNonNullElse(suspectReplicas, Set.of())));
+  }
+
+  /** The epoch that the newest missed write has begun; 0 if there was none. */
+  public long lastMissedWrite() {
+    return missed.isEmpty() ? 0 : missed.getLast().epoch();
   }
 
   /** Grows with each reset of the disk; 0 before the first. */
@@ -69,13 +86,13 @@ public record TrackingRecord(
    * @param replicas all that the guest has
    */
   TrackingRecord withReset(long epoch, List<RecoveryPoint> replicas) {
-    return new TrackingRecord(epoch, resized, volumesOf(replicas), missed);
+    return new TrackingRecord(epoch, resized, volumesOf(replicas), missed, suspectReplicas);
   }
 
   TrackingRecord withResize(String disk, long epoch) {
     Map<String, Long> all = new TreeMap<>(resized);
     all.put(disk, epoch);
-    return new TrackingRecord(reset, all, staleReplicas, missed);
+    return new TrackingRecord(reset, all, staleReplicas, missed, suspectReplicas);
   }
 
   /**
@@ -88,10 +105,15 @@ public record TrackingRecord(
     replicas.stream()
         .filter(point -> point.disk(volume).filter(copy -> copy.bytes() > soundBytes).isPresent())
         .forEach(point -> stale.add(point.id() + " " + volume));
-    return new TrackingRecord(reset, resized, stale, missed);
+    return new TrackingRecord(reset, resized, stale, missed, suspectReplicas);
   }
 
-  TrackingRecord with(MissedWrite write) {
+  /** A container's replicas are compared with its volumes, and rely on no tracking. */
+  TrackingRecord with(MissedWrite write, List<RecoveryPoint> replicas) {
+    Set<String> suspects =
+        write.disk().equals(DiskLineage.FILES)
+            ? Set.of()
+            : replicas.stream().map(RecoveryPoint::id).collect(Collectors.toSet());
     List<MissedWrite> all = new ArrayList<>(missed);
     List<MissedWrite> own = all.stream().filter(one -> one.disk().equals(write.disk())).toList();
     if (own.size() >= MAX_MISSED) {
@@ -99,7 +121,7 @@ public record TrackingRecord(
       all.remove(own.getFirst());
     }
     all.add(write);
-    return new TrackingRecord(reset, resized, staleReplicas, all);
+    return new TrackingRecord(reset, resized, staleReplicas, all, suspects);
   }
 
   private static Set<String> volumesOf(List<RecoveryPoint> replicas) {

@@ -22,8 +22,13 @@ public interface RemoteReplicas {
    * @param id unique, regardless of clocks
    * @param taken on this cluster's clock, and never later than the moment that it shows
    * @param last whether the guest was stopped when it was taken
+   * @param suspect whether it may lack a write, so that it is used only if it is named
    */
-  record Point(String id, Instant taken, boolean last) {}
+  record Point(String id, Instant taken, boolean last, boolean suspect) {
+    public Point(String id, Instant taken, boolean last) {
+      this(id, taken, last, false);
+    }
+  }
 
   /**
    * @param sourceId the guest's ID in the other cluster

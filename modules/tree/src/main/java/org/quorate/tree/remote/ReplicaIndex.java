@@ -4,6 +4,7 @@ import org.quorate.tree.reference.RequiredObject;
 import org.quorate.tree.reference.NamedObject;
 import org.quorate.tree.Tree;
 import java.util.ArrayList;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -56,11 +57,30 @@ public record ReplicaIndex(
   public static final String DIRECTORY = "remote-replicas";
   public static final int FORMAT = 1;
 
+  public static final Message SUSPECT =
+      Message.of(
+          "remote-replica.suspect",
+          "the guest starts only from a recovery point that you name: all are suspect until the next sync, because its change tracking has missed a write");
+
   /**
    * @param taken in milliseconds since 1970
    * @param bytes what it stores in addition to the point before it
+   * @param suspect true if it may lack a write that the change tracking has missed
    */
-  public record Point(String id, long taken, boolean last, long bytes) {}
+  public record Point(
+      String id,
+      long taken,
+      boolean last,
+      long bytes,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean suspect) {
+    public Point(String id, long taken, boolean last, long bytes) {
+      this(id, taken, last, bytes, null);
+    }
+
+    public boolean mayLackWrites() {
+      return Boolean.TRUE.equals(suspect);
+    }
+  }
 
   /** What its node has found. */
   public record Problem(Kind kind, Message message) {}
@@ -162,6 +182,11 @@ public record ReplicaIndex(
     return StoredJson.text(this) + "\n";
   }
 
+  /** Present if the newest point is suspect, and so all are. */
+  public Optional<Message> suspicion() {
+    return points.stream().findFirst().filter(Point::mayLackWrites).map(_ -> SUSPECT);
+  }
+
   public GuestIdentity guest() {
     return new GuestIdentity(identity);
   }
@@ -192,7 +217,9 @@ public record ReplicaIndex(
         name,
         keeper(),
         points.stream()
-            .map(one -> new RemoteReplicas.Point(one.id, Instant.ofEpochMilli(one.taken), one.last))
+            .map(one ->
+                new RemoteReplicas.Point(
+                    one.id, Instant.ofEpochMilli(one.taken), one.last, one.mayLackWrites()))
             .toList(),
         Optional.ofNullable(problem).filter(one -> one.kind() == Kind.BEHIND).map(Problem::message),
         warnings);

@@ -1,5 +1,7 @@
 package org.quorate.tree.remote;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import org.jspecify.annotations.Nullable;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
@@ -19,6 +21,8 @@ import java.util.Objects;
  * @param schedule of its replication job; empty text without one, like {@code rate} without a limit
  * @param guest empty if the sender keeps no identities
  * @param intervalSeconds the longest time between two scheduled syncs; 0 without an enabled job
+ * @param missedWrite identifies the last write that the guest's change tracking is known to have
+ *     missed, which the points from before it may lack; null if there was none
  */
 public record SenderState(
     boolean filtered,
@@ -27,7 +31,8 @@ public record SenderState(
     String schedule,
     String rate,
     long intervalSeconds,
-    Optional<GuestUid> guest) {
+    Optional<GuestUid> guest,
+@JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long missedWrite) {
 
   /** Of a guest that the preview of 0.4.0 has sent. */
   public static final SenderState UNKNOWN = ofMigration(false);
@@ -61,14 +66,14 @@ public record SenderState(
 
   /** A migrated guest has no job, and leaves nothing to which it could return. */
   public static SenderState ofMigration(boolean filtered) {
-    return new SenderState(filtered, Map.of(), Map.of(), "", "", 0, Optional.empty());
+    return new SenderState(filtered, Map.of(), Map.of(), "", "", 0, Optional.empty(), null);
   }
 
   public SenderState withReturning(Map<String, String> options) {
-    return new SenderState(filtered, placement, options, schedule, rate, intervalSeconds, guest);
+    return new SenderState(filtered, placement, options, schedule, rate, intervalSeconds, guest, missedWrite);
   }
 
   public SenderState of(Optional<GuestUid> uid) {
-    return new SenderState(filtered, placement, returning, schedule, rate, intervalSeconds, uid);
+    return new SenderState(filtered, placement, returning, schedule, rate, intervalSeconds, uid, missedWrite);
   }
 }

@@ -1,5 +1,6 @@
 package org.quorate.tree.replication;
 
+import java.util.Map;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -19,11 +20,28 @@ import org.quorate.tree.replication.ReplicaState.Reason;
  *
  * @param owner the guest's node, which never has a replica
  * @param replicas by node; a node without an entry has none
+ * @param overdueSeconds by node, when its job should have replaced its replica, on the clock that
+ *     has dated the replica
  */
 public record GuestReplicas(
-    NodeName owner, LocalDisks disks, SortedMap<NodeName, ReplicaState> replicas) {
+    NodeName owner,
+    LocalDisks disks,
+    SortedMap<NodeName, ReplicaState> replicas,
+    Map<NodeName, Long> overdueSeconds) {
   public GuestReplicas {
+    overdueSeconds = Map.copyOf(overdueSeconds);
     replicas = Collections.unmodifiableSortedMap(new TreeMap<>(replicas));
+  }
+
+  /** With replicas that are never overdue. */
+  public GuestReplicas(
+      NodeName owner, LocalDisks disks, SortedMap<NodeName, ReplicaState> replicas) {
+    this(owner, disks, replicas, Map.of());
+  }
+
+  /** As {@link #overdueSeconds()}. */
+  public long overdueSeconds(NodeName node) {
+    return overdueSeconds.getOrDefault(node, Long.MAX_VALUE);
   }
 
   /** Compares a recovery point with the disks that the guest has now. */

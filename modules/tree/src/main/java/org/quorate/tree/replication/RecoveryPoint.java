@@ -17,6 +17,7 @@ import org.quorate.model.NodeName;
  * @param diverged whether it holds writes that the guest lost, with a disk or by failing over to an
  *     older point
  * @param disks by volume
+ * @param timing empty if it was not recorded
  */
 public record RecoveryPoint(
     NodeName node,
@@ -26,7 +27,8 @@ public record RecoveryPoint(
     long sequence,
     boolean complete,
     boolean diverged,
-    SortedMap<String, Disk> disks) {
+    SortedMap<String, Disk> disks,
+    Optional<SyncTiming> timing) {
   /** The highest number that a job can have, which none has in practice. */
   private static final int NO_JOB = 999_999_999;
 
@@ -35,6 +37,18 @@ public record RecoveryPoint(
 
   public RecoveryPoint {
     disks = Collections.unmodifiableSortedMap(new TreeMap<>(disks));
+  }
+
+  public RecoveryPoint(
+      NodeName node,
+      int job,
+      String id,
+      long seconds,
+      long sequence,
+      boolean complete,
+      boolean diverged,
+      SortedMap<String, Disk> disks) {
+    this(node, job, id, seconds, sequence, complete, diverged, disks, Optional.empty());
   }
 
   public Optional<Disk> disk(String volume) {
@@ -50,18 +64,24 @@ public record RecoveryPoint(
   RecoveryPoint confirmed(Set<String> present) {
     SortedMap<String, Disk> kept = new TreeMap<>(disks);
     kept.keySet().retainAll(present);
-    return new RecoveryPoint(node, job, id, seconds, sequence, true, diverged, kept);
+    return new RecoveryPoint(node, job, id, seconds, sequence, true, diverged, kept, timing);
   }
 
   RecoveryPoint withoutJob() {
-    return new RecoveryPoint(node, NO_JOB, id, seconds, sequence, complete, diverged, disks);
+    return new RecoveryPoint(
+        node, NO_JOB, id, seconds, sequence, complete, diverged, disks, timing);
   }
 
   RecoveryPoint asDiverged() {
-    return new RecoveryPoint(node, job, id, seconds, sequence, complete, true, disks);
+    return new RecoveryPoint(node, job, id, seconds, sequence, complete, true, disks, timing);
   }
 
   RecoveryPoint on(NodeName other) {
-    return new RecoveryPoint(other, job, id, seconds, sequence, complete, diverged, disks);
+    return new RecoveryPoint(other, job, id, seconds, sequence, complete, diverged, disks, timing);
+  }
+
+  RecoveryPoint with(SyncTiming known) {
+    return new RecoveryPoint(
+        node, job, id, seconds, sequence, complete, diverged, disks, Optional.of(known));
   }
 }

@@ -148,6 +148,12 @@ public record ReplicaCatalog(
     return with(all);
   }
 
+  /** Records how the sync of the point with this ID went. */
+  public ReplicaCatalog timed(String id, SyncTiming timing) {
+    return with(
+        points.stream().map(point -> point.id().equals(id) ? point.with(timing) : point).toList());
+  }
+
   /** The id under which a node's recovery point is listed: its own, unless it was adopted. */
   public String listedId(NodeName node, String id, long seconds) {
     return point(node, ADOPTED).filter(point -> point.seconds() == seconds).isPresent()

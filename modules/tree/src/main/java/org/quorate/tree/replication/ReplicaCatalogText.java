@@ -1,5 +1,7 @@
 package org.quorate.tree.replication;
 
+import java.time.ZoneId;
+import java.time.DateTimeException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -17,7 +19,7 @@ import org.quorate.model.NodeName;
  * guest IDENTITY GENERATION SEQUENCE OWNER
  * at-rest SEQUENCE
  * disk VOLUME IDENTITY
- * point NODE JOB ID SECONDS SEQUENCE complete|sending current|diverged VOLUME=IDENTITY=BYTES ...
+ * point NODE JOB ID SECONDS SEQUENCE complete|sending current|diverged VOLUME=IDENTITY=BYTES ... [took=SECONDS,ZONE]
  * </pre>
  *
  * <p>Release 0.3.0 ignores the line {@code at-rest}, and drops it when it writes the file.
@@ -39,6 +41,8 @@ public final class ReplicaCatalogText {
           "(complete|sending)",
           "(current|diverged)( .*|)");
   private static final Pattern COPY = Pattern.compile("([^=]+)=" + ID + "=" + NUMBER);
+
+  private static final Pattern TIMING = Pattern.compile(" took=([0-9]{1,9}),(\\S+)");
 
   /** Stands in for an identity that cannot be read. */
   private static final String UNKNOWN = "0".repeat(16);
@@ -115,7 +119,19 @@ public final class ReplicaCatalogText {
                 Long.parseLong(point.group(5)),
                 point.group(6).equals("complete"),
                 point.group(7).equals("diverged"),
-                disks));
+                disks,
+                timing(point.group(8))));
+  }
+
+  private static Optional<SyncTiming> timing(String words) {
+    Matcher timing = TIMING.matcher(words);
+    try {
+      return timing.find()
+          ? Optional.of(new SyncTiming(Long.parseLong(timing.group(1)), ZoneId.of(timing.group(2))))
+          : Optional.empty();
+    } catch (DateTimeException unknownZone) {
+      return Optional.empty();
+    }
   }
 
   public static String text(ReplicaCatalog catalog) {
@@ -148,6 +164,9 @@ public final class ReplicaCatalogText {
           .disks()
           .forEach(
               (volume, disk) -> words.add(volume + "=" + disk.identity() + "=" + disk.bytes()));
+      point
+          .timing()
+          .ifPresent(timing -> words.add("took=" + timing.seconds() + "," + timing.zone()));
       line(text, words);
     }
     return text.toString();

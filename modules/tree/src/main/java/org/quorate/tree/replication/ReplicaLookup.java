@@ -1,5 +1,6 @@
 package org.quorate.tree.replication;
 
+import org.quorate.model.CalendarEvent;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
@@ -45,6 +46,9 @@ public final class ReplicaLookup {
   private final Map<VmId, List<ReplicationJob>> jobs = new HashMap<>();
   private final Set<String> shared = new HashSet<>();
 
+  /** By job ID; the default for one that cannot be read. */
+  private final Map<String, CalendarEvent> schedules = new HashMap<>();
+
   public ReplicaLookup(Files files) throws IOException {
     this(files, StoredGuests.NONE);
   }
@@ -60,6 +64,7 @@ public final class ReplicaLookup {
             ReplicationJob.of(section.without("schedule").without("rate").without("disable"));
         if (job.removal() == ReplicationJob.Removal.NONE) {
           jobs.computeIfAbsent(job.guest(), _ -> new ArrayList<>()).add(job);
+          schedules.put(job.id(), schedule(section).orElse(job.schedule()));
         }
       } catch (InvalidInput notAJob) {
         continue;
@@ -72,6 +77,14 @@ public final class ReplicaLookup {
           .orElse(StorageTrait.SHARED.appliesTo(storage.type()))) {
         shared.add(storage.id());
       }
+    }
+  }
+
+  private static Optional<CalendarEvent> schedule(Section job) {
+    try {
+      return job.get("schedule").map(CalendarEvent::parse);
+    } catch (InvalidInput unreadable) {
+      return Optional.empty();
     }
   }
 
@@ -125,7 +138,20 @@ public final class ReplicaLookup {
             ? listed(vmid, owner, catalog.get(), own, disks)
             : uncatalogued(owner, own, disks);
     replicas.remove(owner);
-    return Optional.of(new GuestReplicas(owner, disks, replicas));
+    Map<NodeName, Long> overdue = new HashMap<>();
+    for (ReplicaState replica : replicas.values()) {
+      Optional<RecoveryPoint> point = catalog.flatMap(all -> all.replica(replica.node()));
+      SyncTiming timing = point.flatMap(RecoveryPoint::timing).orElseGet(SyncTiming::assumed);
+      for (ReplicationJob job : own) {
+        if (job.target().equals(replica.node())
+            || point.filter(one -> one.job() == job.number()).isPresent()) {
+          CalendarEvent schedule = schedules.getOrDefault(job.id(), job.schedule());
+          overdue.merge(
+              replica.node(), timing.overdueSeconds(schedule, replica.seconds()), Math::min);
+        }
+      }
+    }
+    return Optional.of(new GuestReplicas(owner, disks, replicas, overdue));
   }
 
   /** The configuration of a guest of any type; empty if it is not on that node. */
@@ -154,7 +180,12 @@ public final class ReplicaLookup {
   public ReplicaState state(
       VmId vmid, ReplicaCatalog catalog, RecoveryPoint point, LocalDisks disks) throws IOException {
     LocalData there = localData(point.node());
-    return GuestReplicas.state(catalog, point, disks, volume -> there.lack(vmid, point, volume));
+    Optional<ReplicaState.Reason> suspect =
+        SuspectReplicas.read(files, vmid).contains(point.id())
+            ? Optional.of(ReplicaState.Reason.SUSPECT)
+            : Optional.empty();
+    return GuestReplicas.state(
+        catalog, point, disks, volume -> there.lack(vmid, point, volume).or(() -> suspect));
   }
 
   /** The disks that a guest needs, and that its node has reported as lost or unavailable. */

@@ -37,6 +37,10 @@ public record ReplicaState(
     UNAVAILABLE(
         Message.of("replica.gap.unavailable", "is on a storage that is unavailable on the target"),
         true),
+    SUSPECT(
+        Message.of(
+            "replica.gap.suspect", "is suspect, because the change tracking has missed a write"),
+        true),
     EXCLUDED(Message.of("replica.gap.excluded", "has replicate=0"), false),
     HOST_DEVICE(Message.of("replica.gap.host-device", "is a host device"), false),
     MEMORY(
@@ -84,6 +88,11 @@ public record ReplicaState(
 
   public boolean canStart() {
     return gaps.isEmpty();
+  }
+
+  /** Whether an administrator can start the guest from it, if need be with suspect data. */
+  public boolean hasAllDisks() {
+    return gaps.stream().allMatch(gap -> gap.reason() == Reason.SUSPECT);
   }
 
   /** Whether the guest's disks changed in a way that calls for a sync now. */

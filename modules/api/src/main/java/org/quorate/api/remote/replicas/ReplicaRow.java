@@ -42,6 +42,8 @@ public record ReplicaRow(
         index.bytes(),
         index.points().stream().findFirst().map(point -> ReplicaPointRow.of(point, now).age()),
         index.activated(),
-        Optional.ofNullable(index.problem()).map(ReplicaIndex.Problem::message));
+        Optional.ofNullable(index.problem())
+            .map(ReplicaIndex.Problem::message)
+            .or(index::suspicion));
   }
 }

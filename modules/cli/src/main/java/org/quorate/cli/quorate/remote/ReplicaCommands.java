@@ -115,7 +115,7 @@ final class ReplicaCommands {
           Words.time(row.taken() * 1000, ZoneId.systemDefault()),
           age(row.age()),
           ByteSize.text(row.bytes()),
-          row.stopped() ? "stopped" : "running");
+          (row.stopped() ? "stopped" : "running") + (row.suspect() ? " (suspect)" : ""));
     }
     return 0;
   }

@@ -85,6 +85,23 @@ public record JobStatus(
         .or(() -> gaps(true));
   }
 
+  /** As {@link #warning()}, or else that the job has not kept its schedule. */
+  Optional<Message> warning(long now) {
+    return warning()
+        .or(() ->
+            replicas
+                .flatMap(all ->
+                    replica()
+                        .filter(one ->
+                            all.needsReplica()
+                                && !one.current()
+                                && now > all.overdueSeconds(one.node())))
+                .map(_ ->
+                    Message.of(
+                        "replica.overdue",
+                        "the replica is older than its schedule allows: HA fails over to it only if max-replica-age accepts that")));
+  }
+
   Optional<Message> warning() {
     return gaps(false).or(() -> absentDisk).or(() -> replicas.flatMap(GuestReplicas::imageWarning));
   }

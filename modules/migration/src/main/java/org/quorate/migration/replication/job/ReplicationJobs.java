@@ -244,7 +244,7 @@ public final class ReplicationJobs {
         state.failures(),
         status.error(node),
         status.next(clock.instant().getEpochSecond()),
-        status.warning(),
+        status.warning(clock.instant().getEpochSecond()),
         running.isRunning(job.id()) ? Optional.of(ProcessHandle.current().pid()) : Optional.empty(),
         freezeWarning);
   }

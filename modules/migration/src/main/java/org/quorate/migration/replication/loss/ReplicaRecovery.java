@@ -134,13 +134,19 @@ public record ReplicaRecovery(
             && !cluster.isRemoved(node)
             && request.target().map(node::equals).orElse(true)) {
           ReplicaState state = lookup.state(guest, catalog, point, disks);
-          if (!state.canStart()) {
+          if (!state.hasAllDisks()) {
             reasons.add(
                 Message.of(
                     "replica.recover.incomplete",
                     "its replica on node '{node}' is incomplete: {gaps}",
                     node,
                     state.gapsMessage()));
+          } else if (!state.canStart() && request.target().isEmpty()) {
+            reasons.add(
+                Message.of(
+                    "replica.recover.suspect",
+                    "its replica on node '{node}' is suspect, and may lack writes from before its last sync: restore a backup, or accept that with '--target {node}'",
+                    node));
           } else if (!cluster.online().contains(node)) {
             reasons.add(
                 Message.of(

@@ -44,7 +44,7 @@ public final class IncompleteFailover {
             .lookup()
             .of(vmid, node)
             .flatMap(replicas -> replicas.on(target))
-            .filter(ReplicaState::canStart)
+            .filter(ReplicaState::hasAllDisks)
             .isPresent();
     if (!former && !complete) {
       throw new Refused(advice(store.type(), vmid));

@@ -131,7 +131,7 @@ final class DiskSync {
     changes =
         new DiskChanges(storages, key(), disk.volume(), new ReplicaSeries(job, named), progress);
     boolean base = disk.volume().id().isBase();
-    TrackingRecord tracking = storages.changeTracking().read(vmid);
+    TrackingRecord tracking = storages.changeTracking().beginCopy(vmid);
     Predicate<SyncPoint> stale = point -> tracking.isStale(point.id(), copy().volume().toString());
     boolean held = there.holds(copy(), catalog, target) && replica.whole().filter(stale).isEmpty();
     boolean resumable =

@@ -1,5 +1,7 @@
 package org.quorate.migration.replication.source;
 
+import org.quorate.tree.replication.SyncTiming;
+import java.time.ZoneId;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -72,6 +74,8 @@ public final class ReplicaSource {
 
   /** The copies of absent disks, which the new point takes over unchanged; set by {@link #open}. */
   private List<ReplicaDisk> kept = List.of();
+
+  private final long beganNanos = System.nanoTime();
 
   /** Whether the other node waits for this round. */
   private boolean announced;
@@ -314,7 +318,11 @@ public final class ReplicaSource {
     if (catalog.point(target, point.id()).isEmpty()) {
       return catalog;
     }
-    ReplicaCatalog complete = catalog.reported(target, Optional.of(point.id()), volumes(listed()));
+    long seconds = Duration.ofNanos(System.nanoTime() - beganNanos).toSeconds();
+    ReplicaCatalog complete =
+        catalog
+            .reported(target, Optional.of(point.id()), volumes(listed()))
+            .timed(point.id(), new SyncTiming(seconds, ZoneId.systemDefault()));
     return leaving ? complete.leaving(settings.node(), target) : complete;
   }
 

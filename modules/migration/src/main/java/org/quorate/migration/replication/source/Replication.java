@@ -1,5 +1,9 @@
 package org.quorate.migration.replication.source;
 
+import org.quorate.tree.replication.LocalDisks;
+import org.quorate.storage.usage.Reference;
+import org.quorate.storage.usage.DiskSharing;
+import java.util.List;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
@@ -161,8 +165,13 @@ public final class Replication {
       return Optional.empty();
     }
     try {
+      boolean running = isInUse(vmid);
       var unused =
-          catalogs().change(vmid, isInUse(vmid) ? ReplicaCatalog::inUse : ReplicaCatalog::atRest);
+          catalogs().change(vmid, running ? ReplicaCatalog::inUse : ReplicaCatalog::atRest);
+      // Afterwards, because a guest that starts from now on ends the rest itself.
+      if (!running && isUsedByAnotherGuest(vmid)) {
+        catalogs().markInUse(vmid);
+      }
     } catch (IOException | InterruptedException | RuntimeException failed) {
       held.close();
       throw failed;
@@ -262,6 +271,18 @@ public final class Replication {
   /** Whether this node may be writing to the guest's disks. */
   public boolean isInUse(VmId vmid) throws IOException, InterruptedException {
     return replicaSourceFactory.disks(store.type(vmid)).isInUse(vmid);
+  }
+
+  private boolean isUsedByAnotherGuest(VmId vmid) throws IOException, InterruptedException {
+    LocalDisks local = catalogs().lookup().disks(store.require(vmid).text());
+    List<String> volumes = local.disks().stream().map(LocalDisks.Disk::volume).toList();
+    for (Reference other :
+        new DiskSharing(settings.nodes(), vmid).among(volumes, store.local()::contains)) {
+      if (locks.isBusy(other.guest()) || isInUse(other.guest())) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Makes the guest's syncs yield, as they do to another operation, until the result is closed. */

@@ -2,6 +2,9 @@ package org.quorate.migration.replication.source;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.StandardCopyOption;
+import org.quorate.tree.replication.ReplicaState;
+import org.quorate.model.VmId;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -66,8 +69,10 @@ class MissedWriteReplicationTest extends ReplicaScenario {
     Files.setLastModifiedTime(disk, modified);
 
     assertThat(backUp().warnings).hasSize(1);
-    assertThat(replicaOn(NODE2)).as("until the next sync, it is the best there is").isEqualTo("OK");
+    assertThat(replicaOn(NODE2)).contains("scsi1 is suspect");
+    assertThat(replica().isOutdated()).as("it is synced at once").isTrue();
     copy(source, NODE2);
+    assertThat(replicaOn(NODE2)).isEqualTo("OK");
 
     holds(file(NODE2, nameOf("scsi1")), "-P 9 0 1");
   }
@@ -125,6 +130,65 @@ class MissedWriteReplicationTest extends ReplicaScenario {
     assertThat(log.lines)
         .anyMatch(line -> line.startsWith("scsi1") && line.contains("resized or shared"));
     assertThat(log.warnings).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aGuestThatHadTheDiskOnlyBetweenTwoCopiesEndsItsTracking(boolean byPath) throws Exception {
+    addDatastore();
+    set(source, "scsi1", "own:0.00390625,format=raw");
+    source.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
+    copy(source, NODE2);
+    backUp();
+    Path disk = file(NODE1, nameOf("scsi1"));
+    VmId rescue = new VmId(101);
+    String volume = byPath ? disk.toString() : "own:100/" + nameOf("scsi1");
+    source.configs().create(rescue, source.configs().parse("scsi0: " + volume + ",shared=1\n"));
+    Files.write(disk, new byte[] {9}, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+    source.configs().delete(rescue);
+
+    BackupLog log = backUp();
+    copy(source, NODE2);
+
+    assertThat(log.lines)
+        .anyMatch(line -> line.startsWith("scsi1") && line.contains("resized or shared"));
+    assertThat(log.warnings).isEmpty();
+    holds(file(NODE2, nameOf("scsi1")), "-P 9 0 1");
+    assertThat(sync()).noneMatch(line -> line.contains("whole disk"));
+  }
+
+  @Test
+  void theStartOfAGuestThatWasGivenTheDiskByHandEndsItsTracking() throws Exception {
+    set(source, "scsi1", "own:0.00390625,format=raw");
+    copy(source, NODE2);
+    assertThat(replica().current()).isTrue();
+    Path other = dir.resolve("pve/nodes/node1/qemu-server/101.conf");
+    Files.writeString(
+        other, "memory: 32\nkvm: 0\nvga: none\nscsi0: own:100/" + nameOf("scsi1") + ",shared=1\n");
+
+    source.driver().start(new VmId(101), StartOptions.DEFAULT, Progress.SILENT);
+    try {
+      assertThat(replica().current()).isFalse();
+      // A new file stands for a device, which has no image locks.
+      Path disk = file(NODE1, nameOf("scsi1"));
+      Files.move(
+          Files.copy(disk, dir.resolve("unlocked")), disk, StandardCopyOption.REPLACE_EXISTING);
+      copy(source, NODE2);
+      assertThat(replica().current()).as("while the other guest runs").isFalse();
+    } finally {
+      source.driver().stop(new VmId(101), false, Progress.SILENT);
+    }
+  }
+
+  private ReplicaState replica() throws Exception {
+    return source
+        .replication()
+        .catalogs()
+        .lookup()
+        .of(VM, NODE1)
+        .orElseThrow()
+        .on(NODE2)
+        .orElseThrow();
   }
 
   /** Returns the configuration of the other guest. */

@@ -1,5 +1,7 @@
 package org.quorate.offsite.store.history;
 
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
 import java.util.List;
 import java.util.Optional;
 import org.quorate.storage.DiskFormat;
@@ -11,6 +13,8 @@ import org.quorate.storage.DiskFormat;
  * @param takenMillis when the source says that it was taken, on this cluster's clock
  * @param receivedMillis when it was complete here; retention uses only this time
  * @param definition the digest of the file with the guest's configuration
+ * @param missedWrite as the sender has stated it with this point; null for none
+ * @param suspect true once the sender has stated another one
  */
 public record StoredPoint(
     String id,
@@ -21,7 +25,9 @@ public record StoredPoint(
     int sourceId,
     String name,
     String definition,
-    List<Disk> disks) {
+    List<Disk> disks,
+    @Nullable Long missedWrite,
+    @Nullable Boolean suspect) {
   public StoredPoint {
     disks = List.copyOf(disks);
   }
@@ -33,6 +39,24 @@ public record StoredPoint(
    */
   public record Disk(
       String key, String identity, long bytes, String log, String storage, DiskFormat format) {}
+
+  /** A point that was taken before the sender knew of a missed write may lack it. */
+  public StoredPoint afterMissedWrite(long write) {
+    return Objects.equals(missedWrite, write)
+        ? this
+        : new StoredPoint(
+            id,
+            sequence,
+            takenMillis,
+            receivedMillis,
+            last,
+            sourceId,
+            name,
+            definition,
+            disks,
+            missedWrite,
+            true);
+  }
 
   public Optional<Disk> disk(DiskLog log) {
     return disks.stream().filter(disk -> disk.log().equals(log.id())).findAny();

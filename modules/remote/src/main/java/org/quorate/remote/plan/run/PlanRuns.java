@@ -160,6 +160,7 @@ public final class PlanRuns {
     Map<GuestIdentity, RemoteReplicas.Replica> replicas = context.replicasFrom(plan.remote());
     List<RecoveryPoints.ChosenPoint> chosen = new ArrayList<>();
     Map<GuestIdentity, String> used = new LinkedHashMap<>();
+    List<Message> suspects = new ArrayList<>();
     for (PlanContext.Member member : members) {
       boolean here = !inactive.contains(member);
       Optional<RemoteReplicas.Point> point =
@@ -167,6 +168,18 @@ public final class PlanRuns {
               ? Optional.empty()
               : choice.of(member.vmid(), usable(RunKind.FAILOVER, replicas, member));
       point.ifPresent(one -> used.put(member.identity(), one.id()));
+      if (!here) {
+        point
+            .or(() -> points(replicas, member).stream().findFirst())
+            .filter(RemoteReplicas.Point::suspect)
+            .ifPresent(one ->
+                suspects.add(
+                    Message.of(
+                        "recovery.point-suspect",
+                        "recovery point {point} of guest {vmid} is suspect: it may lack writes that the change tracking has missed, and is used only with '--point {vmid}={point}'",
+                        one.id(),
+                        member.vmid())));
+      }
       chosen.add(
           new RecoveryPoints.ChosenPoint(
               member.vmid(),
@@ -193,7 +206,7 @@ public final class PlanRuns {
           chosen,
           answers(plan.remote()),
           confirmation.isEmpty() ? PointChoice.NONE : confirmation,
-          checks.warnings());
+          Stream.concat(suspects.stream(), checks.warnings().stream()).toList());
     }
   }
 
@@ -304,7 +317,7 @@ public final class PlanRuns {
                     guest.fail(
                         Message.of(
                             "recovery.no-point",
-                            "it has no recovery point, or none that was chosen")));
+                            "it has no recovery point, only suspect ones, or none that was chosen")));
       }
       guests.add(guest);
     }

@@ -16,7 +16,8 @@ import org.quorate.tree.remote.RemoteReplicas;
  * Which recovery points a test or failover uses.
  *
  * @param named points by the IDs of their guests in this cluster
- * @param before for the other guests, the newest point that is not later; else their newest
+ * @param before for the other guests, the newest point that is not later; else their newest. A
+ *     suspect point is used only if it is named
  */
 public record PointChoice(Map<VmId, String> named, Optional<Instant> before) {
   public static final PointChoice NEWEST = new PointChoice(Map.of(), Optional.empty());
@@ -51,6 +52,7 @@ public record PointChoice(Map<VmId, String> named, Optional<Instant> before) {
     String id = named.get(guest);
     if (id == null) {
       return points.stream()
+          .filter(point -> !point.suspect())
           .filter(point -> before.filter(point.taken()::isAfter).isEmpty())
           .findFirst();
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.quorate.remote.plan.run.Sites.SHOP;
 import static org.quorate.remote.plan.run.Sites.status;
 
+import org.quorate.tree.remote.RemoteReplicas;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -328,6 +329,26 @@ class PlanRunsTest {
     assertThat(activations).hasValue(4);
     assertThat(west.events).containsExactlyInAnyOrder("start 5100", "start 5101", "start 5102");
     assertThat(west.log).anyMatch(line -> line.contains("--network-checks 1"));
+  }
+
+  @Test
+  void aSuspectPointIsUsedOnlyIfItIsNamed() throws Exception {
+    west.points
+        .values()
+        .forEach(copies ->
+            copies.replaceAll(copy ->
+                new FakeSite.Copy(
+                    new RemoteReplicas.Point("p0", copy.point().taken(), false, true),
+                    copy.writes(),
+                    copy.options(),
+                    copy.ha())));
+
+    RecoveryPoints offered = west.runs.points(SHOP, PointChoice.NEWEST);
+    assertThat(offered.points()).isEqualTo(PointChoice.NONE);
+    assertThat(offered.warnings()).asString().contains("is suspect", "--point 5100=p0");
+
+    sites.failover(PointChoice.parse(List.of("5100=p0"), Optional.empty()));
+    assertThat(west.machines).containsOnlyKeys(new VmId(5100));
   }
 
   @Test
