@@ -2246,6 +2246,7 @@ export type ReplicaPointRow = {
   age: number;
   bytes: number;
   stopped: 0 | 1;
+  suspect: 0 | 1;
 };
 
 export type ReplicaResult = {
