@@ -253,7 +253,7 @@ public final class PlanExchange {
     List<String> running = context.running().all().stream().map(RunningPlans.Running::id).toList();
     for (RunResult result : translated(plan, theirs)) {
       if (!running.contains(result.id())) { // it stores its own result
-        context.results().add(plan.name(), result);
+        context.results().add(plan.name(), result, context.clock().instant());
       }
     }
   }

@@ -1,5 +1,6 @@
 package org.quorate.remote.plan;
 
+import java.util.stream.LongStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -149,7 +150,7 @@ public final class PlanStatuses {
             .interrupted(plan)
             .map(run ->
                 new PlanStatus.InterruptedRun(run.kind(), run.node().value(), run.completedBy())),
-        nextTest(plan, results, 0)
+        nextTest(plan, results, 0, now)
             .filter(due -> due.plus(grace).isBefore(now))
             .map(Instant::getEpochSecond),
         tests.stream()
@@ -170,12 +171,16 @@ public final class PlanStatuses {
    * @param attempted epoch seconds of a test that may have left no result
    */
   public static Optional<Instant> nextTest(
-      StoredPlan plan, List<RunResult> results, long attempted) {
+      StoredPlan plan, List<RunResult> results, long attempted, Instant now) {
     long last =
-        results.stream()
-            .filter(result -> result.kind() == RunKind.TEST)
-            .mapToLong(RunResult::started)
-            .reduce(Math.max(plan.since(), attempted), Math::max);
+        LongStream.concat(
+                LongStream.of(plan.since(), attempted),
+                results.stream()
+                    .filter(result -> result.kind() == RunKind.TEST)
+                    .mapToLong(RunResult::started))
+            .filter(seconds -> !RunResults.isInTheFuture(seconds, now))
+            .max()
+            .orElse(0);
     return plan.plan()
         .testSchedule()
         .flatMap(schedule ->

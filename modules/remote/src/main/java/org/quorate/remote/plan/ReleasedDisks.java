@@ -1,5 +1,6 @@
 package org.quorate.remote.plan;
 
+import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -19,8 +20,42 @@ public record ReleasedDisks(PlanContext context) {
   /**
    * @param point of the last sync
    * @param node on another one, the guest may have the disks of an older local replica
+   * @param earlier the newest points that this cluster had received before; null if that was not
+   *     recorded
    */
-  public record Release(GuestIdentity guest, String point, long takenMs, NodeName node) {}
+  public record Release(
+      GuestIdentity guest,
+      String point,
+      long takenMs,
+      NodeName node,
+      @Nullable List<String> earlier) {
+    /** An administrator may remove the newest of them. */
+    private static final int EARLIER_MAX = 8;
+
+    /**
+     * @param received the points of the guest's replica here, the newest first
+     */
+    public static Release of(
+        GuestIdentity guest,
+        String point,
+        long takenMs,
+        NodeName node,
+        List<RemoteReplicas.Point> received) {
+      return new Release(
+          guest,
+          point,
+          takenMs,
+          node,
+          received.stream().limit(EARLIER_MAX).map(RemoteReplicas.Point::id).toList());
+    }
+
+    /** By the order of events, because the clock may have been changed. */
+    boolean isNewerThan(List<RemoteReplicas.Point> received) {
+      return earlier == null
+          ? received.stream().noneMatch(other -> other.taken().toEpochMilli() > takenMs)
+          : received.isEmpty() || earlier.contains(received.getFirst().id());
+    }
+  }
 
   record Stored(List<Release> releases) {
     Stored {
@@ -64,9 +99,9 @@ public record ReleasedDisks(PlanContext context) {
     return file().read().releases().stream()
         .filter(one -> one.guest().equals(member.identity()))
         .filter(one -> shared || one.node().equals(guest.node()))
+        .filter(one -> one.isNewerThan(received))
         .map(
             one -> new RemoteReplicas.Point(one.point(), Instant.ofEpochMilli(one.takenMs()), true))
-        .filter(point -> received.stream().noneMatch(other -> other.taken().isAfter(point.taken())))
         .findAny();
   }
 

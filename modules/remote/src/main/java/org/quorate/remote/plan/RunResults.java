@@ -1,5 +1,7 @@
 package org.quorate.remote.plan;
 
+import java.util.function.Predicate;
+import java.time.Duration;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -16,6 +18,9 @@ import org.quorate.tree.remote.GuestIdentity;
 /** Each plan's last result of each kind, and its last successful test. */
 public final class RunResults {
   private static final String SUFFIX = ".results";
+
+  /** Clocks that NTP keeps in step differ by less. */
+  private static final Duration CLOCK_SKEW = Duration.ofMinutes(1);
 
   private final RecoveryFiles files;
 
@@ -66,21 +71,37 @@ public final class RunResults {
     return runs;
   }
 
-  /** A run that is already stored is replaced only if its outcome was unknown. */
-  public void add(PlanName plan, RunResult result) throws IOException {
-    file(plan).edit(files.lock(), before -> new Stored(with(before.results(), result)));
+  /** Whether a wrong clock has given this time. */
+  static boolean isInTheFuture(long seconds, Instant now) {
+    return seconds > now.plus(CLOCK_SKEW).getEpochSecond();
   }
 
-  private static List<RunResult> with(List<RunResult> before, RunResult result) {
+  /**
+   * Adds a run that has just ended in this cluster, and so is the newest whatever the clock says.
+   */
+  public void addNewest(PlanName plan, RunResult result) throws IOException {
+    file(plan).edit(files.lock(), before -> new Stored(with(before.results(), result, _ -> false)));
+  }
+
+  /** Adds a run that the other cluster reports, in the order of their times. */
+  public void add(PlanName plan, RunResult result, Instant now) throws IOException {
+    Predicate<RunResult> newer =
+        other -> other.started() > result.started() && !isInTheFuture(other.started(), now);
+    file(plan).edit(files.lock(), before -> new Stored(with(before.results(), result, newer)));
+  }
+
+  /** A run that is already stored is replaced only if its outcome was unknown. */
+  private static List<RunResult> with(
+      List<RunResult> before, RunResult result, Predicate<RunResult> newer) {
     List<RunResult> all = new ArrayList<>(before);
     if (result.outcome() != RunResult.Outcome.UNKNOWN) {
       all.removeIf(
           old -> old.id().equals(result.id()) && old.outcome() == RunResult.Outcome.UNKNOWN);
     }
     if (all.stream().noneMatch(old -> old.id().equals(result.id()))) {
-      all.addFirst(result);
+      all.add((int) all.stream().takeWhile(newer).count(), result);
     }
-    all.sort(Comparator.comparingLong(RunResult::started).reversed());
+
     Set<RunKind> kinds = EnumSet.noneOf(RunKind.class);
     Optional<RunResult> passed =
         all.stream().filter(run -> run.kind() == RunKind.TEST && run.passed()).findFirst();

@@ -2,6 +2,7 @@ package org.quorate.remote.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Instant;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -51,7 +52,7 @@ class RunResultsTest {
             failover,
             failed,
             run("d", RunKind.TEST, RunResult.Outcome.FAILED, 40))) {
-      results.add(PLAN, run);
+      results.add(PLAN, run, Instant.ofEpochSecond(60));
     }
 
     assertThat(results.of(PLAN)).containsExactly(failed, failover, passed);
@@ -63,9 +64,9 @@ class RunResultsTest {
   @Test
   void onlyAnUnknownOutcomeIsReplaced() throws IOException {
     RunResult known = run("a", RunKind.SWITCHOVER, RunResult.Outcome.FAILED, 11);
-    results.add(PLAN, run("a", RunKind.SWITCHOVER, RunResult.Outcome.UNKNOWN, 10));
-    results.add(PLAN, known);
-    results.add(PLAN, run("a", RunKind.SWITCHOVER, RunResult.Outcome.OK, 12));
+    results.addNewest(PLAN, run("a", RunKind.SWITCHOVER, RunResult.Outcome.UNKNOWN, 10));
+    results.addNewest(PLAN, known);
+    results.addNewest(PLAN, run("a", RunKind.SWITCHOVER, RunResult.Outcome.OK, 12));
 
     assertThat(results.of(PLAN)).containsExactly(known);
   }

@@ -290,7 +290,7 @@ final class RunDriver {
 
     private void report() throws IOException, InterruptedException {
       RunResult result = run.state().result(run.nowMs());
-      context.results().add(run.state().plan, result);
+      context.results().addNewest(run.state().plan, result);
       for (RunGuest guest : run.state().guests) {
         run.log().line(guest + ": " + guest.result().summary());
         if (result.kind() != RunKind.TEST && !result.passed()) {

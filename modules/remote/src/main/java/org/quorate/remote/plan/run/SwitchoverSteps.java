@@ -1,5 +1,6 @@
 package org.quorate.remote.plan.run;
 
+import org.quorate.tree.remote.RemoteReplicas;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -209,12 +210,17 @@ final class SwitchoverSteps {
 
   void release() throws IOException, InterruptedException {
     List<ReleasedDisks.Release> releases = new ArrayList<>();
+    Map<GuestIdentity, RemoteReplicas.Replica> replicas = context.replicasFrom(remote);
     for (RunGuest guest : state.guests) {
+      List<RemoteReplicas.Point> received =
+          Optional.ofNullable(replicas.get(guest.identity))
+              .map(RemoteReplicas.Replica::points)
+              .orElse(List.of());
       configured(guest)
           .ifPresent(found ->
               releases.add(
-                  new ReleasedDisks.Release(
-                      guest.identity, guest.point, run.nowMs(), found.node())));
+                  ReleasedDisks.Release.of(
+                      guest.identity, guest.point, run.nowMs(), found.node(), received)));
     }
     context.released().add(releases);
     run.requireAll(

@@ -43,7 +43,7 @@ public record TestSchedule(PlanContext context, PlanRuns runs, Tasks tasks) {
       String name = plan.name().value();
       boolean due =
           PlanStatuses.nextTest(
-                  plan, context.results().of(plan.name()), seen.getOrDefault(name, 0L))
+                  plan, context.results().of(plan.name()), seen.getOrDefault(name, 0L), now)
               .filter(time -> !time.isAfter(now))
               .isPresent();
       if (due && hasPoints(plan) && !runs.isKept(plan.name())) {

@@ -294,6 +294,23 @@ class PlanRunsTest {
   }
 
   @Test
+  void aTestUnderAWrongClockNeitherEndsTheScheduleNorHidesLaterResults() throws Exception {
+    new PlanEditor(east.context).change(SHOP, Map.of("test-schedule", "daily"), List.of());
+    sites.exchange();
+    TestSchedule schedule = new TestSchedule(west.context, west.runs, west.requester().tasks());
+    sites.pass(Duration.ofDays(1000));
+    schedule.startDue();
+    String future = last(west, RunKind.TEST).id();
+    sites.pass(Duration.ofDays(-997));
+
+    schedule.startDue();
+    schedule.startDue();
+
+    assertThat(west.events).filteredOn("start 9100"::equals).hasSize(2);
+    assertThat(last(west, RunKind.TEST).id()).isNotEqualTo(future);
+  }
+
+  @Test
   void aScheduledTestWaitsForTheFirstRecoveryPoint() throws Exception {
     new PlanEditor(east.context).change(SHOP, Map.of("test-schedule", "daily"), List.of());
     sites.exchange();
@@ -504,6 +521,20 @@ class PlanRunsTest {
     assertThat(west.machine(100).writes).isEqualTo(released + 1);
     assertThat(last(west, RunKind.FAILOVER).guests())
         .allMatch(guest -> guest.pointAge().equals(Optional.of(30L)));
+  }
+
+  @Test
+  void releasedDisksAreNewerThanAnEarlierPointThatIsDatedLater() throws Exception {
+    sites.pass(Duration.ofDays(7));
+    Sites.handOver(east, RunKind.SWITCHOVER);
+    sites.pass(Duration.ofDays(-7));
+    Sites.handOver(west, RunKind.FAILBACK);
+    int released = west.machine(100).writes;
+    east.crashed = true;
+
+    sites.failover(PointChoice.NEWEST);
+
+    assertThat(west.machine(100).writes).isEqualTo(released + 1);
   }
 
   @Test
