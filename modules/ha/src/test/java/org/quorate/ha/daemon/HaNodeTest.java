@@ -144,7 +144,9 @@ class HaNodeTest {
   void aFailoverSeesTheLatestSyncEvenIfItsChangeEventWasMissed() throws Exception {
     write("nodes/node1/qemu-server/100.conf", "scsi0: local:100/vm-100-disk-0.raw\n");
     write("replication.cfg", "local: 100-0\n\ttarget node2\n\nlocal: 100-1\n\ttarget node3\n");
-    write("nodes/node1/replicas", "100-0 node2 200\n100-1 node3 100\n");
+    String times = "100-0 node2 %d\n100-1 node3 %d\n";
+    long now = System.currentTimeMillis() / 1000;
+    write("nodes/node1/replicas", times.formatted(now - 20, now - 30));
     cluster.start(2);
     until("node2 is master", () -> files.managerStatus().masterNode() != null);
     cluster.start(1);
@@ -154,7 +156,8 @@ class HaNodeTest {
     until(
         "node3 is online",
         () -> files.managerStatus().node(FakeCluster.name(3)) == NodeState.ONLINE);
-    write("nodes/node1/replicas", "100-0 node2 200\n100-1 node3 300\n");
+    write("nodes/node1/replicas", times.formatted(now - 20, now - 10));
+    assertThat(files.lrmStatus(NODE1).orElseThrow().lastSeenSeconds()).isPresent();
     until("bmc1 is verified", () -> FenceStates.read(files).canFence(NODE1));
     cluster.cutPower(1);
     until("vm:100 runs again", () -> cluster.running.containsKey(VM));
