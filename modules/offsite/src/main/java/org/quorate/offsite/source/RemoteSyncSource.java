@@ -281,7 +281,7 @@ public final class RemoteSyncSource {
         request.job().rate(),
         request.job().interval().toSeconds(),
         Optional.of(new GuestIdentities(tree.root()).require(request.guest())),
-missedWrite == 0 ? null : missedWrite);
+        missedWrite == 0 ? null : missedWrite);
   }
 
   private GuestIdentity identity(VmId vmid) throws IOException {

@@ -212,7 +212,8 @@ final class ReceivingNode implements GuestOwnership {
             text.toString(),
             Optional.of("[OPTIONS]\n"),
             false,
-            new SenderState(false, Map.of(), returning(), "", "", 0, Optional.empty(), missedWrite)),
+            new SenderState(
+                false, Map.of(), returning(), "", "", 0, Optional.empty(), missedWrite)),
         announced);
   }
 

@@ -32,7 +32,7 @@ public record SenderState(
     String rate,
     long intervalSeconds,
     Optional<GuestUid> guest,
-@JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long missedWrite) {
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long missedWrite) {
 
   /** Of a guest that the preview of 0.4.0 has sent. */
   public static final SenderState UNKNOWN = ofMigration(false);
@@ -70,10 +70,12 @@ public record SenderState(
   }
 
   public SenderState withReturning(Map<String, String> options) {
-    return new SenderState(filtered, placement, options, schedule, rate, intervalSeconds, guest, missedWrite);
+    return new SenderState(
+        filtered, placement, options, schedule, rate, intervalSeconds, guest, missedWrite);
   }
 
   public SenderState of(Optional<GuestUid> uid) {
-    return new SenderState(filtered, placement, returning, schedule, rate, intervalSeconds, uid, missedWrite);
+    return new SenderState(
+        filtered, placement, returning, schedule, rate, intervalSeconds, uid, missedWrite);
   }
 }
