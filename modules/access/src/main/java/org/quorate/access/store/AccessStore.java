@@ -1,5 +1,7 @@
 package org.quorate.access.store;
 
+import java.util.function.Function;
+import java.util.Set;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -153,9 +155,11 @@ public final class AccessStore implements Privileges {
   public void edit(UnaryOperator<UserFile> edit) {
     locked(() -> {
       UserFile before = UserFile.parse(tree.read(UserFile.PATH).orElse(""));
-      String after = edit.apply(before).text();
+      UserFile changed = edit.apply(before);
+      String after = changed.text();
       if (!after.equals(before.text())) {
         FileReserve.write(tree, UserFile.PATH, before.text(), after);
+        Revocations.record(tree, Revocations.of(before), Revocations.of(changed));
       }
     });
   }
@@ -253,19 +257,13 @@ public final class AccessStore implements Privileges {
    * @param secret null removes it
    */
   public void keep(SecretFile file, String name, @Nullable String secret) {
-    locked(() -> {
-      String before = tree.read(file.path()).orElse("");
-      String after = file.with(before, name, secret);
-      if (!after.equals(before)) {
-        tree.directories("priv");
-        FileReserve.write(tree, file.path(), before, after);
-      }
-    });
+    editText(
+        file.path(), text -> file.with(text, name, secret), text -> Revocations.of(file, text));
   }
 
   /** Removes the secrets that {@code which} selects by name and value, in one write. */
   public void forget(SecretFile file, BiPredicate<String, String> which) {
-    editText(file.path(), text -> file.without(text, which));
+    editText(file.path(), text -> file.without(text, which), text -> Revocations.of(file, text));
   }
 
   /** The content of a secret file; the same text as long as nothing in /etc/pve changes. */
@@ -289,6 +287,16 @@ public final class AccessStore implements Privileges {
 
   /** Changes a file beside user.cfg, under the same lock. */
   public void editText(String path, UnaryOperator<String> edit) {
+    editText(path, edit, _ -> Set.of());
+  }
+
+  /**
+   * As above, and records the credentials that the change removes as {@link Revocations}.
+   *
+   * @param credentials names those in a text of the file
+   */
+  public void editText(
+      String path, UnaryOperator<String> edit, Function<String, Set<String>> credentials) {
     locked(() -> {
       String before = tree.read(path).orElse("");
       String after = edit.apply(before);
@@ -298,6 +306,7 @@ public final class AccessStore implements Privileges {
           tree.directories(path.substring(0, name));
         }
         FileReserve.write(tree, path, before, after);
+        Revocations.record(tree, credentials.apply(before), credentials.apply(after));
       }
     });
   }

@@ -46,6 +46,13 @@ public enum SecretFile {
         .findFirst();
   }
 
+  /** The name in a line of the file; empty if it has none. */
+  public Optional<String> name(String line) {
+    return Optional.of(line.split(separator, 2))
+        .filter(parts -> parts.length == 2)
+        .map(parts -> parts[0]);
+  }
+
   /** The names in this text of the file that have the given value. */
   public List<String> namesWith(String text, Secret value) {
     return text.lines()
@@ -105,6 +112,13 @@ public enum SecretFile {
       }
     }
     return notices;
+  }
+
+  /** Whether a line has a name and a value of this file's format. */
+  public boolean isValid(String line) {
+    return name(line)
+        .filter(name -> isValue(line.substring(name.length() + separator.length())))
+        .isPresent();
   }
 
   private boolean isValue(String value) {

@@ -19,7 +19,7 @@ import org.quorate.model.UserId;
  */
 final class FactorOverrides {
   /** {@code USER ENTRY KEYS}, each of the two a SHA-256 or {@link #ABSENT}. */
-  private static final String PATH = "priv/quorate-tfa-overrides.cfg";
+  static final String PATH = "priv/quorate-tfa-overrides.cfg";
 
   private static final String ABSENT = "-";
 

@@ -187,7 +187,8 @@ public final class SecondFactors {
           }
           written.putAll(all);
           return FactorText.write(all);
-        });
+        },
+        RestoredFactors::credentials);
     overrides.record(users, written, withKeys);
   }
 

@@ -1,5 +1,6 @@
 package org.quorate.api.daemon;
 
+import org.quorate.api.history.AccountRestore;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -126,7 +127,11 @@ final class ClusterWiring {
       GuestModulesWiring guests, Storages storages, Function<Request, @Nullable Object> api) {
     ConfigRestore restore =
         new ConfigRestore(
-            node.tree(), node.lock(), node.clusterFs()::info, new RemoteGuestNodes(api));
+            node.tree(),
+            node.lock(),
+            node.clusterFs()::info,
+            new RemoteGuestNodes(api),
+            new AccountRestore());
     ConfigBackups backups = configBackups(node, storages);
     return List.of(
         new HistoryMethods(node.clusterFs(), node.name(), restore),

@@ -193,7 +193,6 @@ class HistoryMethodsTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "priv/authorized_keys",
         "nodes/node1/pve-ssl.pem",
         "corosync.conf.new",
         "priv/qdevice/resting",

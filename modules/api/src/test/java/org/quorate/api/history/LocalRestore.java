@@ -22,6 +22,7 @@ public final class LocalRestore {
                 new NodeName("node1"), 0, false, true, true, false, "", 0, 1, List.of()),
         new RemoteGuestNodes(request -> {
           throw new ApiException(501, Message.verbatim("not implemented"));
-        }));
+        }),
+        new AccountRestore());
   }
 }

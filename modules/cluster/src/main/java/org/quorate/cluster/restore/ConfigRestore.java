@@ -23,7 +23,8 @@ import org.quorate.tree.replication.ReplicationJob;
  * Restores files from a copy or from the history. No file is deleted. See
  * docs/guide/restore-configuration.md for the rules.
  */
-public record ConfigRestore(Tree tree, FileLock lock, ClusterState.Source state, GuestNodes nodes) {
+public record ConfigRestore(
+    Tree tree, FileLock lock, ClusterState.Source state, GuestNodes nodes, AccountMerge accounts) {
 
   /** Refuses a restore that cannot begin. */
   public void check(SavedFiles copy, RestoreSelection selection) throws IOException {

@@ -21,6 +21,7 @@ enum FileKind {
       "ceph\\.conf|ceph/.*|priv/ceph[./].*|priv/storage/.*|priv/vmid-claims/.*",
       "priv/(former-guests|guest-grants|guest-identities)/.*",
       "priv/remotes/.*",
+      "nodes/[^/]+/pveproxy-ssl\\.(key|pem)",
       "remote-guests/([0-9]+|ended)"),
   /** Users, their permissions and their credentials. */
   ACCESS(
@@ -30,7 +31,7 @@ enum FileKind {
   SETTINGS(
       "ha/(resources|rules|groups|fence)\\.cfg",
       "ha/quorate-(default|order|priorities|probes|rules|sites)\\.cfg",
-      "nodes/[^/]+/(config|host\\.fw|pveproxy-ssl\\.(key|pem))"),
+      "nodes/[^/]+/(config|host\\.fw)"),
   /** Never restored. Whole directories are listed, so that a new record is safe by default. */
   STATE(
       "(ha|nodes|replicas|remote-guests|remote-replication)/.*",
@@ -67,7 +68,9 @@ enum FileKind {
 
   /** Why this file is not restored; empty if it is. */
   static Optional<Message> refusal(String path, RestoreMode mode) {
-    return mode.undo() && !NEVER_UNDONE.matcher(path).matches()
+    // A certificate alone admits nobody.
+    boolean admits = of(path) == KEY && !path.endsWith("/pve-ssl.pem");
+    return mode.undo() && !admits && !NEVER_UNDONE.matcher(path).matches()
         ? Optional.empty()
         : of(path).refusal(mode.force());
   }

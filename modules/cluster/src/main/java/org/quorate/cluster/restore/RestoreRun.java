@@ -32,6 +32,9 @@ import org.quorate.tree.restore.SavedGuest;
  * One restore or preview. Each file is decided from the present state, so a run can be repeated.
  */
 final class RestoreRun {
+  /** A cluster that was built again from nothing has another one. */
+  private static final String AUTHORITY = "pve-root-ca.pem";
+
   private final ConfigRestore cluster;
   private final SavedFiles copy;
   private final RestoreSelection selection;
@@ -265,11 +268,17 @@ final class RestoreRun {
       return new RestoredFile(
           path,
           RestoredFile.KEEP,
-          List.of("the saved version may no longer match the storage: name the file to restore it"),
+          List.of(
+              path.startsWith("nodes/")
+                  ? "its key may have been replaced for a reason: name the file to restore it"
+                  : "the saved version may no longer match the storage: name the file to restore it"),
           "");
     }
     List<String> notes = new ArrayList<>();
     byte[] after = new SharedFileMerge(copy, present, members, mode, notes).of(path);
+    if (kind == FileKind.ACCESS) {
+      after = withoutRevoked(path, after, notes);
+    }
     if (RuleMoves.dependOn(path)) {
       String moved =
           String.join(
@@ -300,8 +309,8 @@ final class RestoreRun {
       notes.add(
           "a removed node may know an old key; if the members reject each other now, run 'pvecm updatecerts'");
     }
-    if (kind == FileKind.ACCESS && before.isPresent()) {
-      notes.add("users, permissions and credentials that were revoked since are valid again");
+    if (path.equals("user.cfg") && before.isPresent() && !Arrays.equals(before.get(), after)) {
+      notes.add("permissions and groups are as they were saved");
     }
     if (!mode.dryRun() && !Arrays.equals(before.orElse(null), after)) {
       Batch batch = new Batch();
@@ -313,6 +322,24 @@ final class RestoreRun {
                   .replace(path, after));
     }
     return result(path, before, after, notes);
+  }
+
+  private byte[] withoutRevoked(String path, byte[] saved, List<String> notes) throws IOException {
+    boolean sameCluster =
+        mode.undo()
+            || (copy.has(AUTHORITY)
+                && Arrays.equals(copy.content(AUTHORITY), present.content(AUTHORITY).orElse(null)));
+    FileText file = FileText.of(saved);
+    String text =
+        cluster
+            .accounts()
+            .text(
+                path,
+                file.text(),
+                other -> present.content(other).map(bytes -> FileText.of(bytes).text()),
+                sameCluster,
+                notes);
+    return text.equals(file.text()) ? saved : text.getBytes(StandardCharsets.UTF_8);
   }
 
   private RestoredFile result(

@@ -104,7 +104,8 @@ class ConfigRestoreTest {
               },
               () ->
                   new ClusterInfo(NODE1, 1, true, quorateFor-- > 0, true, false, "c", 1, 1, nodes),
-              new Nodes())
+              new Nodes(),
+              (_, saved, _, _, _) -> saved)
               .run(
                   stored.orElseGet(() -> SavedFiles.read(copy)),
                   new RestoreSelection(
