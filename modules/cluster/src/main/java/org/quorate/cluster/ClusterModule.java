@@ -1,5 +1,9 @@
 package org.quorate.cluster;
 
+import org.quorate.cluster.rekey.LocalCorosyncKey;
+import org.quorate.cluster.rekey.ExposedKeyRenewal;
+import org.quorate.cluster.rekey.CorosyncKeyRenewal;
+import org.quorate.cluster.rekey.InstalledCorosync;
 import org.quorate.cluster.clock.ClusterClock;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -60,7 +64,8 @@ public final class ClusterModule {
       NodeQuery trust,
       NodeQuery links,
       NodeQuery clock,
-      AddressedQuery configuration) {}
+      AddressedQuery configuration,
+      CorosyncKeyRenewal.Transport corosyncKey) {}
 
   private final NodeName self;
   private final Path etcPve;
@@ -74,6 +79,8 @@ public final class ClusterModule {
   private final ClusterLinks links;
   private final QDeviceSetup qdevice;
   private final CertificateAuthorityRenewer caRenewer;
+  private final CorosyncKeyRenewal corosyncKey;
+  private final ExposedKeyRenewal exposedKeys;
   private final ClockMonitor clocks;
   private final ConfigurationResync resync;
 
@@ -126,6 +133,9 @@ public final class ClusterModule {
             journal,
             clusterClock,
             CertificateAuthorityRenewer.LIMIT);
+    corosyncKey =
+        new CorosyncKeyRenewal(FILES, state, new InstalledCorosync(), transport.corosyncKey());
+    exposedKeys = new ExposedKeyRenewal(etcPve, state, corosyncKey, caRenewer);
     clocks =
         new ClockMonitor(
             self,
@@ -141,6 +151,7 @@ public final class ClusterModule {
     formation.registerRecovery();
     caRenewer.registerRecovery();
     caRenewer.schedule(scheduler);
+    exposedKeys.schedule(scheduler, view);
     resync.schedule(scheduler, view);
     new QDeviceReconciler(FILES.etcPve(), FILES.etcCorosync(), services, state::now)
         .schedule(scheduler, view);
@@ -192,6 +203,14 @@ public final class ClusterModule {
 
   public CertificateAuthorityRenewer caRenewer() {
     return caRenewer;
+  }
+
+  public ExposedKeyRenewal exposedKeys() {
+    return exposedKeys;
+  }
+
+  public LocalCorosyncKey corosyncKey() {
+    return corosyncKey.local();
   }
 
   public ClockMonitor clocks() {

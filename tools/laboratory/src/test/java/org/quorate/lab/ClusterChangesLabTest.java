@@ -139,7 +139,14 @@ class ClusterChangesLabTest {
     String traces = "ls /etc/pve/nodes; cat /etc/pve/ha/fence.cfg";
     assertThat(LAB.run(member, "sh", "-c", traces)).contains(gone.name());
     powerOff(gone, member);
-    LAB.run(member, "pvecm", "delnode", gone.name());
+    String keys = "sha256sum /etc/corosync/authkey /etc/pve/priv/pve-root-ca.key";
+    List<String> exposed = LAB.run(member, "sh", "-c", keys).lines().toList();
+    var removed =
+        SHELL
+            .command(member, "pvecm", "delnode", gone.name())
+            .within(LIMIT.multipliedBy(3))
+            .check();
+    assertThat(LAB.run(member, "sh", "-c", keys).lines()).doesNotContainAnyElementsOf(exposed);
     assertThat(LAB.run(member, "sh", "-c", traces)).doesNotContain(gone.name());
     FAULTS.powerOn(gone);
     LAB.waitFor(

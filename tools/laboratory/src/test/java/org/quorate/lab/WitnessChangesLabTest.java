@@ -65,7 +65,8 @@ class WitnessChangesLabTest {
     assertThat(LAB.run(NODE1, "sh", "-c", "! pvecm expected 9 2>&1"))
         .contains("cannot set the expected votes to 9");
 
-    LAB.run(NODE1, "pvecm", "delnode", "node2");
+    var removed =
+        LAB.shell.command(NODE1, "pvecm", "delnode", "node2").within(Duration.ofMinutes(3)).check();
     LAB.run(NODE1, "pvecm", "qdevice", "remove");
     LAB.waitFor(
         "the quorum device to stop",

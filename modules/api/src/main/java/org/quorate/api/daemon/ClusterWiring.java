@@ -1,5 +1,6 @@
 package org.quorate.api.daemon;
 
+import org.quorate.api.cluster.ExposedKeyMethods;
 import org.quorate.api.history.AccountRestore;
 import java.util.List;
 import java.util.function.Function;
@@ -72,7 +73,8 @@ final class ClusterWiring {
                 NodeReports.trust(https),
                 NodeReports.links(https),
                 NodeReports.clock(https),
-                NodeReports.configuration(https::askAt)),
+                NodeReports.configuration(https::askAt),
+                ExposedKeyMethods.transport(https::askAt)),
             node.clusterLog()::error);
     resources =
         new ClusterResources(
@@ -117,6 +119,7 @@ final class ClusterWiring {
         new LinkMethods(cluster.links()),
         new CertificateMethods(node.https()::replaceCertificate, cluster.certificates()),
         new CertificateAuthorityMethods(cluster.caRenewer()),
+        new ExposedKeyMethods(cluster.exposedKeys(), cluster.corosyncKey()),
         new QDeviceMethods(cluster.qdevice()),
         new ClockMethods(cluster.clocks()),
         new MemberConfigurationMethods(cluster.memberConfiguration()));

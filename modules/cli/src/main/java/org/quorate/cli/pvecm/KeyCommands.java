@@ -113,7 +113,7 @@ final class KeyCommands {
               return 0;
             },
             "pvecm updatecerts --force",
-            "pvecm delnode node3 && pvecm updatecerts --renew-authority");
+            "pvecm updatecerts --renew-authority");
     spec.addOption(Options.option("force", Type.BOOLEAN, "Renew this node's certificate now."));
     spec.addOption(
         Options.option(

@@ -1,5 +1,6 @@
 package org.quorate.cli.pvecm;
 
+import java.util.Map;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.Verb;
@@ -55,14 +56,10 @@ public final class Pvecm implements ToolDefinition {
   private static int removed(CommandSession session, @Nullable Object notes)
       throws InterruptedException {
     int code = TaskFollower.show(session, notes);
-    if (session.tty()) {
-      session
-          .err()
-          .println(
-              "The removed host still has a copy of the cluster's keys: run 'pvecm updatecerts"
-                  + " --renew-authority' to invalidate them.");
-    }
-    return code;
+    return code != 0
+        ? code
+        : TaskFollower.show(
+            session, session.calls().call(Verb.POST, "/cluster/quorate/exposed-keys", Map.of()));
   }
 
   /** The token goes to standard output for use in a pipe; the explanation does not. */

@@ -78,6 +78,11 @@ public record ClusterFiles(Path etcPve, Path etcCorosync, Path database, ConfVal
     return etcCorosync.resolve("authkey");
   }
 
+  /** Exists while this node has a new {@link #authKey} that not all nodes may have. */
+  public Path keySwitch() {
+    return etcCorosync.resolve("authkey.replaced");
+  }
+
   /** The cluster's configuration as this node knows it: the shared one, else Corosync's own. */
   public Optional<CorosyncConf> conf() throws IOException {
     for (Path file : new Path[] {sharedConf(), localConf()}) {
@@ -154,6 +159,7 @@ public record ClusterFiles(Path etcPve, Path etcCorosync, Path database, ConfVal
   public void removeLocal() throws IOException {
     Files.deleteIfExists(localConf());
     Files.deleteIfExists(authKey());
+    Files.deleteIfExists(keySwitch());
   }
 
   /** A key for Corosync, as corosync-keygen(8) makes it. */

@@ -1,5 +1,6 @@
 package org.quorate.cluster.config;
 
+import java.nio.file.Files;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -51,6 +52,14 @@ public final class QuorumGuard {
    * @throws Refused if the change is refused; nothing was written then
    */
   public Optional<String> write(CorosyncConf changed) throws IOException {
+    // With a node offline, the members have reloaded, and its removal must remain possible.
+    if (Files.exists(files.keySwitch())
+        && state.now().nodes().stream().allMatch(ClusterNode::member)) {
+      throw new Refused(
+          Message.of(
+              "cluster.key-switch",
+              "cannot change corosync.conf while Corosync's key is being replaced: check that quorate-api runs on all nodes, then repeat the command"));
+    }
     Optional<String> warning = check(files.conf().orElse(changed), changed);
     files.writeShared(changed);
     return warning;

@@ -1,5 +1,6 @@
 package org.quorate.cluster.membership;
 
+import org.quorate.cluster.config.ExposedKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -231,24 +232,31 @@ public final class JoinAdmission {
     requireQuorum();
     requireGone(name);
     List<String> notes = new ArrayList<>();
+    boolean listed;
     try (ClusterLock lock = ClusterLock.take(files.etcPve(), QuorumGuard.LOCK)) {
       CorosyncConf conf = requireCluster();
-      if (conf.node(name).isPresent() || !cleanup.hasRemainingFiles(name)) {
+      listed = conf.node(name).isPresent();
+      if (listed || !cleanup.hasRemainingFiles(name)) {
         guard.write(qdevice.fit(conf.withoutNode(name), notes)).ifPresent(notes::add);
       }
     }
     AppliedVotes.OF_THIS_NODE.await(requireCluster()).ifPresent(notes::add);
-    notes.addAll(cleanUp(name));
+    notes.addAll(cleanUp(name, listed));
     return notes;
   }
 
-  private List<String> cleanUp(NodeName name) throws IOException, InterruptedException {
+  private List<String> cleanUp(NodeName name, boolean listed)
+      throws IOException, InterruptedException {
     return ReloadRetry.run(
         state,
         ("node %s was removed from the cluster, but its files in /etc/pve cannot be removed"
                 + " without quorum: restore quorum, then run 'pvecm delnode %s' again")
             .formatted(name, name),
         () -> {
+          // An interrupted removal has left the node's key.
+          if (listed || Files.exists(keys.key(name))) {
+            ExposedKey.markAll(files.etcPve(), name);
+          }
           pendingJoins.forget(name);
           return cleanup.clean(name);
         });

@@ -1,5 +1,9 @@
 package org.quorate.cluster.pki;
 
+import javax.security.auth.x500.X500Principal;
+import java.util.regex.Matcher;
+import java.util.UUID;
+import java.util.regex.Pattern;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
@@ -43,7 +47,7 @@ public record CertificateAuthority(X509Certificate certificate, PrivateKey key) 
   private static final Duration NODE_LIFE = Duration.ofDays(730);
 
   /** A peer's clock may be behind ours. */
-  private static final Duration BACKDATED = Duration.ofDays(1);
+  static final Duration BACKDATED = Duration.ofDays(1);
 
   private static final String ORGANIZATION = "PVE Cluster Manager CA";
 
@@ -108,6 +112,39 @@ public record CertificateAuthority(X509Certificate certificate, PrivateKey key) 
       return sign(builder, key(this));
     } catch (GeneralSecurityException | CertIOException e) {
       throw failed(e);
+    }
+  }
+
+  /**
+   * The ID for the CA that replaces this one: the first CA's ID, and the number of renewals. A
+   * removed node can thus tell its cluster from another one.
+   */
+  static String nextId(X509Certificate authority) {
+    Lineage present = Lineage.of(authority.getSubjectX500Principal());
+    return (present.first().isEmpty() ? UUID.randomUUID().toString() : present.first())
+        + "."
+        + (present.renewals() + 1);
+  }
+
+  /** Whether a certificate claims to be from a CA that has replaced this one. */
+  static boolean isFromSuccessor(X509Certificate certificate, X509Certificate authority) {
+    Lineage own = Lineage.of(authority.getSubjectX500Principal());
+    Lineage other = Lineage.of(certificate.getIssuerX500Principal());
+    return own.first().equals(other.first()) && other.renewals() > own.renewals();
+  }
+
+  /**
+   * @param first empty for a CA that no cluster generated
+   */
+  private record Lineage(String first, int renewals) {
+    private static final Pattern ID =
+        Pattern.compile("OU=([0-9a-f-]{36})(?:\\.([0-9]{1,6}))?(?:,|$)");
+
+    static Lineage of(X500Principal name) {
+      Matcher id = ID.matcher(name.getName());
+      return id.find()
+          ? new Lineage(id.group(1), id.group(2) == null ? 0 : Integer.parseInt(id.group(2)))
+          : new Lineage("", 0);
     }
   }
 

@@ -44,6 +44,35 @@ final class CertificateAuthorityFiles {
     return etcPve.resolve("priv/quorate-former-ca.pem");
   }
 
+  /** The key and certificate of the CA that paired clusters have pinned, if that was replaced. */
+  Path pairing() {
+    return etcPve.resolve("priv/quorate-pairing-ca.key");
+  }
+
+  Optional<CertificateAuthority> pairingAuthority() throws IOException {
+    if (!Files.exists(pairing())) {
+      return Optional.empty();
+    }
+    String[] texts = ReadLimit.DEFAULT.readString(pairing()).split("\n\n", 2);
+    return Optional.of(
+        new CertificateAuthority(
+            Pem.certificate(texts[texts.length - 1], pairing().toString()),
+            Pem.privateKey(texts[0], pairing().toString())));
+  }
+
+  /** Keeps the CA that paired clusters know, or drops it. The nodes reload with the next CA. */
+  void keepForPairings(boolean keep) throws IOException {
+    if (!keep) {
+      Files.deleteIfExists(pairing());
+    } else if (!Files.exists(pairing())) {
+      CertificateAuthority present = authority();
+      SharedFile.secret(
+          pairing(),
+          Pem.write(present.key()).strip() + "\n\n" + Pem.write(present.certificate()),
+          new ArrayList<>());
+    }
+  }
+
   boolean exist() {
     return Files.exists(certificate()) && Files.exists(key());
   }

@@ -1,5 +1,8 @@
 package org.quorate.cluster.pki;
 
+import java.nio.file.Files;
+import org.quorate.cluster.config.ExposedKey;
+import org.quorate.model.io.ReadLimit;
 import org.quorate.cluster.clock.ClusterClock;
 import java.time.Instant;
 import java.io.IOException;
@@ -115,6 +118,10 @@ public final class CertificateAuthorityRenewer {
 
   /** A single node cannot tell a CA from the future from its own clock being behind. */
   private boolean isDue() throws IOException {
+    if (ExposedKey.AUTHORITY.removal(etcPve).isPresent()
+        && ExposedKey.COROSYNC.removal(etcPve).isEmpty()) {
+      return true;
+    }
     Instant now = clock.agreed().orElse(null);
     return now != null
         && (keys.isCaRenewalDue(now)
@@ -147,8 +154,19 @@ public final class CertificateAuthorityRenewer {
    * @throws IOException if a node does not take part
    */
   public void renew(Progress log) throws IOException, InterruptedException {
+    renew(true, log);
+  }
+
+  /** As {@link #renew}, if a removed node has the CA's key, or a renewal has begun. */
+  public void renewIfDue(Progress log) throws IOException, InterruptedException {
+    if (isNeeded()) {
+      renew(false, log);
+    }
+  }
+
+  private void renew(boolean wanted, Progress log) throws IOException, InterruptedException {
     try (TrackedOperation _ = journal.track(KIND.of(SUBJECT))) {
-      drive(true, log);
+      drive(wanted, log);
     }
     for (ClusterNode node : state.now().nodes()) {
       if (keys.hasCustomKey(node.name())) {
@@ -214,13 +232,26 @@ public final class CertificateAuthorityRenewer {
       Decision decision =
           CertificateAuthorityRenewal.decide(asked || isDue(), keys.authorities(), reports);
       switch (decision.step()) {
-        case ANNOUNCE -> keys.announceCa(agreedTime());
+        case ANNOUNCE -> announce(asked);
         case SWITCH -> keys.switchCa();
         case RETIRE -> keys.retireCa();
         case WAIT, DONE -> {}
       }
       return decision;
     }
+  }
+
+  /** Only a renewal on request, or for the CA's dates, ends the pairings with other clusters. */
+  private void announce(boolean asked) throws IOException {
+    // A key that Corosync's exposed one has encrypted stays exposed.
+    Optional<String> removal =
+        ExposedKey.COROSYNC.removal(etcPve).isPresent()
+            ? Optional.empty()
+            : ExposedKey.AUTHORITY.removal(etcPve);
+    Path remotes = etcPve.resolve("remotes.cfg");
+    boolean paired = Files.exists(remotes) && !ReadLimit.DEFAULT.readString(remotes).isBlank();
+    keys.announceCa(agreedTime(), !asked && removal.isPresent() && paired);
+    ExposedKey.AUTHORITY.replacedAfter(etcPve, removal);
   }
 
   private Map<NodeName, Optional<TrustReport>> reports() throws IOException {

@@ -192,7 +192,46 @@ public final class ClusterKeys {
 
   /** Creates a new CA for all nodes to trust besides the current one. */
   public void announceCa(Instant now) throws IOException {
-    authority.announce(newAuthority(newKeys.apply(KeyPairs.AUTHORITY_BITS), now));
+    announceCa(now, false);
+  }
+
+  /**
+   * @param keepPairings whether other clusters can still verify this one by the CA that they know
+   */
+  void announceCa(Instant now, boolean keepPairings) throws IOException {
+    CertificateAuthority next =
+        CertificateAuthority.create(
+            CertificateAuthority.nextId(authority.signing()),
+            newKeys.apply(KeyPairs.AUTHORITY_BITS),
+            nextSerial(),
+            now);
+    authority.keepForPairings(keepPairings);
+    authority.announce(next);
+  }
+
+  /** The CA by which other clusters verify this one. */
+  public X509Certificate readPairingCertificate() throws IOException {
+    Optional<CertificateAuthority> kept = authority.pairingAuthority();
+    return kept.isPresent() ? kept.get().certificate() : readCaCertificate();
+  }
+
+  /** Whether other clusters verify this one by a CA whose key a removed node has. */
+  public boolean hasExposedPairingCa() {
+    return Files.exists(authority.pairing());
+  }
+
+  /**
+   * A certificate for the same key and period from the CA that is kept for pairings, and that CA.
+   */
+  List<X509Certificate> pairingChain(NodeName node, X509Certificate own) throws IOException {
+    Instant issued = own.getNotBefore().toInstant().plus(CertificateAuthority.BACKDATED);
+    return authority
+        .pairingAuthority()
+        .map(kept ->
+            List.of(
+                kept.issue(node, own.getPublicKey(), List.of(), nextSerial(), issued),
+                kept.certificate()))
+        .orElse(List.of());
   }
 
   /** Makes the announced CA the signing one. */

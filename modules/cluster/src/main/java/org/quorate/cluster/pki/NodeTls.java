@@ -53,10 +53,23 @@ public final class NodeTls {
    */
   public static final SNIHostName CLUSTER_IDENTITY = new SNIHostName("cluster.quorate.invalid");
 
+  /** The peer's certificate is from a CA that has replaced this node's, or claims to be. */
+  public static final class LaterAuthority extends CertificateException {
+    private static final long serialVersionUID = 1L;
+
+    LaterAuthority() {
+      super("the certificate was not issued by this cluster's CA, but by a later one");
+    }
+  }
+
+  /**
+   * @param pairing see {@link ClusterKeys#pairingChain}
+   */
   private record Identity(
       PrivateKey key,
       X509Certificate certificate,
       List<X509Certificate> authorities,
+      List<X509Certificate> pairing,
       Optional<CustomCertificate> own,
       List<String> stamp) {
 
@@ -173,10 +186,12 @@ public final class NodeTls {
 
   private static Identity read(ClusterKeys keys, NodeName node) throws IOException {
     List<String> stamp = stamp(keys, node);
+    X509Certificate certificate = keys.readCertificate(node);
     return new Identity(
         Pem.privateKey(ReadLimit.DEFAULT.readString(keys.key(node)), keys.key(node).toString()),
-        keys.readCertificate(node),
+        certificate,
         keys.trustedCas(),
+        keys.pairingChain(node, certificate),
         keys.customCertificate(node),
         stamp);
   }
@@ -237,6 +252,12 @@ public final class NodeTls {
     @Override
     public X509Certificate[] getCertificateChain(String alias) {
       Identity now = identity;
+      if (alias.equals(CHAIN) && !now.pairing().isEmpty()) {
+        // Another cluster verifies the first by the last, and a node looks for its own in between.
+        return new X509Certificate[] {
+          now.pairing().getFirst(), now.certificate(), now.pairing().getLast()
+        };
+      }
       if (alias.equals(CHAIN)) {
         return Stream.concat(Stream.of(now.certificate()), issuer(now.certificate()).stream())
             .toArray(X509Certificate[]::new);
@@ -341,6 +362,16 @@ public final class NodeTls {
       X509Certificate leaf = chain[0];
       if (wanted != null && isOwnOf(wanted, leaf)) {
         return;
+      }
+      if (wanted != null
+          && chain.length > 2
+          && chain[1].getPublicKey().equals(leaf.getPublicKey())) {
+        leaf = chain[1]; // the first is for paired clusters
+      }
+      X509Certificate shown = leaf;
+      if (identity.authorities().stream()
+          .allMatch(own -> CertificateAuthority.isFromSuccessor(shown, own))) {
+        throw new LaterAuthority();
       }
       leaf.checkValidity();
       if (issuer(leaf).isEmpty()) {

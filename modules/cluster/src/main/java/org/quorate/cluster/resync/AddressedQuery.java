@@ -1,5 +1,10 @@
 package org.quorate.cluster.resync;
 
+import java.util.Set;
+import org.quorate.corosync.conf.ConfNode;
+import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.clusterfs.client.ClusterNode;
+import java.util.LinkedHashSet;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.NodeName;
@@ -14,4 +19,13 @@ public interface AddressedQuery {
    * @throws IOException if the node is unreachable there or answers with an error
    */
   @Nullable Object ask(String host, NodeName node) throws IOException;
+
+  /** All known addresses of a node, in the order in which they are tried. */
+  static Set<String> hosts(ConfNode node, ClusterInfo info) {
+    Set<String> hosts = new LinkedHashSet<>();
+    info.node(node.name()).map(ClusterNode::ip).filter(ip -> !ip.isEmpty()).ifPresent(hosts::add);
+    node.links().values().forEach(address -> hosts.add(address.value()));
+    hosts.add(node.name().value());
+    return hosts;
+  }
 }

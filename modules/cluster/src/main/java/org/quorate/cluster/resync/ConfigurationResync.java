@@ -115,7 +115,7 @@ public final class ConfigurationResync {
     List<RenewalReport> reports = others.ask(own, info);
     String versions = "corosync.conf of this node is version " + version(own.configVersion());
     switch (Renewal.judge(own, info.node(), info.nodeid(), reports)) {
-      case RenewalVerdict.Current() -> reportUntrusted();
+      case RenewalVerdict.Current() -> reportUntrusted(own);
       case RenewalVerdict.Take(CorosyncConf newer, NodeName from) ->
           take(own.configVersion(), newer, from);
       case RenewalVerdict.Undecided(long newest, String why) ->
@@ -152,7 +152,18 @@ public final class ConfigurationResync {
     return QUERY_INTERVAL;
   }
 
-  private void reportUntrusted() throws IOException {
+  private void reportUntrusted(CorosyncConf own) throws IOException {
+    Optional<NodeName> renewed = others.withLaterAuthority();
+    if (renewed.isPresent()) {
+      // No member misses a renewal. The certificate cannot be verified, so Corosync keeps running.
+      String sentence =
+          "this node was removed from the cluster '%s': %s has a later CA than this node. Power off the host permanently, or rejoin with 'pvecm add %s'"
+              .formatted(own.clusterName(), renewed.get(), renewed.get());
+      if (isolation.becauseRemoved(sentence)) {
+        LOG.warn("{}", sentence);
+      }
+      return;
+    }
     Map<NodeName, String> untrusted = others.untrusted();
     if (untrusted.isEmpty()) {
       isolation.over();

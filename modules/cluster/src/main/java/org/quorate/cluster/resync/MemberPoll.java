@@ -1,5 +1,6 @@
 package org.quorate.cluster.resync;
 
+import org.quorate.cluster.pki.NodeTls;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -16,7 +17,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import javax.net.ssl.SSLHandshakeException;
 import org.quorate.clusterfs.client.ClusterInfo;
-import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.corosync.conf.ConfNode;
 import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.corosync.renewal.RenewalReport;
@@ -37,6 +37,9 @@ final class MemberPoll {
   /** Reset by each poll. */
   private final Map<NodeName, String> untrusted = new ConcurrentHashMap<>();
 
+  /** Reset by each poll. */
+  private final Set<NodeName> renewed = ConcurrentHashMap.newKeySet();
+
   MemberPoll(AddressedQuery query) {
     this.query = query;
   }
@@ -44,6 +47,7 @@ final class MemberPoll {
   /** The reports of the nodes that responded. */
   List<RenewalReport> ask(CorosyncConf own, ClusterInfo info) throws InterruptedException {
     untrusted.clear();
+    renewed.clear();
     Set<NodeName> asked = new HashSet<>(Set.of(info.node()));
     List<RenewalReport> reports = new ArrayList<>(askNew(own.nodes(), asked, info));
     List<ConfNode> added =
@@ -57,7 +61,9 @@ final class MemberPoll {
     Map<NodeName, Set<String>> hosts = new TreeMap<>();
     for (ConfNode node : nodes) {
       if (!asked.contains(node.name())) {
-        hosts.computeIfAbsent(node.name(), name -> new LinkedHashSet<>()).addAll(hosts(node, info));
+        hosts
+            .computeIfAbsent(node.name(), name -> new LinkedHashSet<>())
+            .addAll(AddressedQuery.hosts(node, info));
       }
     }
     asked.addAll(hosts.keySet());
@@ -73,17 +79,14 @@ final class MemberPoll {
     }
   }
 
-  private static Set<String> hosts(ConfNode node, ClusterInfo info) {
-    Set<String> hosts = new LinkedHashSet<>();
-    info.node(node.name()).map(ClusterNode::ip).filter(ip -> !ip.isEmpty()).ifPresent(hosts::add);
-    node.links().values().forEach(address -> hosts.add(address.value()));
-    hosts.add(node.name().value());
-    return hosts;
-  }
-
   /** The nodes that the last poll has reached without a trusted connection, and why. */
   Map<NodeName, String> untrusted() {
     return new TreeMap<>(untrusted);
+  }
+
+  /** A node that has shown the last poll a certificate from a successor of this node's CA. */
+  Optional<NodeName> withLaterAuthority() {
+    return renewed.stream().sorted().findFirst();
   }
 
   private Optional<RenewalReport> first(NodeName node, Set<String> hosts) {
@@ -97,6 +100,9 @@ final class MemberPoll {
       } catch (IOException | IllegalArgumentException away) {
         LOG.debug("{} at {}: {}", node, host, ErrorText.describe(away));
         for (Throwable cause = away; cause != null; cause = cause.getCause()) {
+          if (cause instanceof NodeTls.LaterAuthority) {
+            renewed.add(node);
+          }
           if (cause instanceof SSLHandshakeException refused) {
             untrusted.put(node, ErrorText.describe(ErrorText.innermost(refused)));
           }

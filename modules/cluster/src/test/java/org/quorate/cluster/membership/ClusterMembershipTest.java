@@ -1,5 +1,6 @@
 package org.quorate.cluster.membership;
 
+import org.quorate.cluster.config.ExposedKey;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -376,6 +377,9 @@ class ClusterMembershipTest {
         new JoinAdmission(files, state(), new ClusterKeys(files.etcPve()), cleanup);
     assertThat(admission.remove(NODE2)).isEmpty();
     assertThat(storages).content().doesNotContain("node2");
+    for (ExposedKey key : ExposedKey.values()) {
+      assertThat(key.removal(files.etcPve())).isPresent();
+    }
   }
 
   /** Cuts the power at each step: repeating the command removes the rest. */

@@ -1,5 +1,11 @@
 package org.quorate.cluster.pki;
 
+import java.security.cert.Certificate;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import javax.net.ssl.SSLContext;
+import java.net.Socket;
+import javax.net.ssl.SSLSocket;
 import java.util.Optional;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.quorate.cluster.clock.ClusterClock;
@@ -204,5 +210,53 @@ class ClusterKeysTest {
     assertThat(keys.ensure(NODE, ADDRESSES, clock).contains(keys.certificate(NODE)))
         .isEqualTo(renews);
     assertThat(clock.agrees()).isEqualTo(renews);
+  }
+
+  @Test
+  void pairedClustersVerifyByTheOldCaWhichTheNodesNoLongerTrust() throws Exception {
+    ClusterKeys keys = QuickKeys.in(directory);
+    keys.ensure(NODE, ADDRESSES, Instant.now());
+    X509Certificate pinned = keys.readCaCertificate();
+    NodeTls removed = NodeTls.load(keys, NODE);
+    for (int removals = 0; removals < 2; removals++) {
+      keys.announceCa(Instant.now(), true);
+      keys.switchCa();
+      keys.ensure(NODE, ADDRESSES, Instant.now());
+      keys.retireCa();
+    }
+    NodeTls member = NodeTls.load(keys, NODE);
+
+    Certificate[] chain = handshake(member.asking(NODE), member);
+    assertThat(chain[chain.length - 1]).isEqualTo(pinned).isEqualTo(keys.readPairingCertificate());
+    chain[0].verify(pinned.getPublicKey());
+    assertThat(member.isNode(chain)).isFalse();
+    assertThatThrownBy(() -> handshake(member.asking(NODE), removed))
+        .hasMessageContaining("not issued by this cluster's CA");
+    assertThatThrownBy(() -> handshake(removed.asking(NODE), member))
+        .hasRootCauseInstanceOf(NodeTls.LaterAuthority.class);
+
+    keys.announceCa(Instant.now());
+    assertThat(keys.hasExposedPairingCa()).isFalse();
+  }
+
+  private static Certificate[] handshake(SSLContext client, NodeTls server) throws IOException {
+    InetAddress loopback = InetAddress.getLoopbackAddress();
+    try (ServerSocket listening =
+            server.serving().getServerSocketFactory().createServerSocket(0, 1, loopback);
+        SSLSocket socket =
+            (SSLSocket)
+                client.getSocketFactory().createSocket(loopback, listening.getLocalPort())) {
+      Thread.ofVirtual()
+          .start(() -> {
+            try (Socket accepted = listening.accept()) {
+              var unused = accepted.getInputStream().read();
+            } catch (IOException refused) {
+              // The client reports it.
+            }
+          });
+      socket.setSSLParameters(NodeTls.askingParameters(client));
+      socket.startHandshake();
+      return socket.getSession().getPeerCertificates();
+    }
   }
 }

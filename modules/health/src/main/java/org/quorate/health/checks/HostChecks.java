@@ -1,5 +1,8 @@
 package org.quorate.health.checks;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.quorate.cluster.config.ExposedKey;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -185,6 +188,7 @@ public record HostChecks(ClusterFacts cluster, Supplier<SortedMap<NodeName, Cloc
     Set<Object> fingerprints = new HashSet<>();
     List<NodeName> checked = new ArrayList<>();
     List<Finding> findings = new ArrayList<>();
+    findings.addAll(exposed(keys));
     Duration shortest = Duration.ofDays(Integer.MAX_VALUE);
     for (NodeName node : cluster.nodes()) {
       NodeCertificates files = new NodeCertificates(keys, node);
@@ -222,6 +226,38 @@ public record HostChecks(ClusterFacts cluster, Supplier<SortedMap<NodeName, Cloc
                 Words.period(shortest)),
             findings)
         .without(cluster.except(checked));
+  }
+
+  /** The delay leaves time for the renewal that follows a node's removal. */
+  private List<Finding> exposed(ClusterKeys keys) throws IOException {
+    Path etcPve = cluster.ha().tree().root();
+    List<Finding> findings = new ArrayList<>();
+    if (ExposedKey.COROSYNC.removal(etcPve).isPresent()
+        || ExposedKey.AUTHORITY.removal(etcPve).isPresent()
+        || (Files.exists(keys.caCertificate()) && keys.authorities().isChanging())) {
+      findings.add(
+          Finding.warning(
+                  "certificates/renewal",
+                  Message.of(
+                      "finding.certificates.renewal",
+                      "the cluster's old keys are still valid, because their renewal is not complete"),
+                  Message.of(
+                      "remedy.certificates.renewal",
+                      "Bring all nodes online, and update them. 'pvesh create /cluster/quorate/exposed-keys' shows what the renewal waits for."))
+              .notifiedAfter(Duration.ofMinutes(10)));
+    }
+    if (keys.hasExposedPairingCa()) {
+      findings.add(
+          Finding.warning(
+              "certificates/pairings",
+              Message.of(
+                  "finding.certificates.pairings",
+                  "paired clusters verify this one by a former CA, whose key a removed node has"),
+              Message.of(
+                  "remedy.certificates.pairings",
+                  "Run 'pvecm updatecerts --renew-authority', then give each remote a new token with 'quorate remote token NAME --rotate'.")));
+    }
+    return findings;
   }
 
   private static Finding unusable(NodeName node, Message cause) {

@@ -1,5 +1,6 @@
 package org.quorate.health.checks;
 
+import org.quorate.cluster.config.ExposedKey;
 import java.nio.file.Files;
 import org.quorate.cluster.pki.Fingerprint;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -684,6 +685,22 @@ class ChecksTest {
     assertThat(outcome("certificates").findings())
         .extracting(found -> found.title().text())
         .contains("the certificate of node node2 lacks its ACME domains new.example.org");
+  }
+
+  @Test
+  void aRemovedNodeStillHasTheKeys() throws Throwable {
+    certificates(cluster.now, 1, 2, 3);
+    Path etcPve = cluster.tree.root();
+    comesAndGoes(
+        "certificates/renewal",
+        WARNING,
+        "old keys are still valid",
+        () -> ExposedKey.markAll(etcPve, name(4)),
+        () -> {
+          for (ExposedKey key : ExposedKey.values()) {
+            key.replacedAfter(etcPve, key.removal(etcPve));
+          }
+        });
   }
 
   private void fill(int node, int percent) {

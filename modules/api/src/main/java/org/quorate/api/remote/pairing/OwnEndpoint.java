@@ -35,7 +35,7 @@ public record OwnEndpoint(ClusterView cluster, ClusterKeys keys, Supplier<Option
               "remote.no-own-address",
               "cannot create a token: no node of this cluster has an address. See 'pvecm status'"));
     }
-    Pin pin = new Pin(Pin.Kind.AUTHORITY, Fingerprint.of(keys.readCaCertificate()).value());
+    Pin pin = new Pin(Pin.Kind.AUTHORITY, Fingerprint.of(keys.readPairingCertificate()).value());
     return token -> new Endpoint(addresses, pin, token);
   }
 }

@@ -1,0 +1,94 @@
+package org.quorate.api.cluster;
+
+import org.quorate.api.Type;
+import java.util.HashMap;
+import org.quorate.cluster.rekey.KeyReport;
+import java.util.Map;
+import org.quorate.api.MethodSet;
+import org.quorate.model.Secret;
+import org.quorate.cluster.rekey.LocalCorosyncKey;
+import org.quorate.api.Method;
+import org.quorate.cluster.rekey.ExposedKeyRenewal;
+import org.quorate.api.Request;
+import org.quorate.model.Refused;
+import java.util.Locale;
+import org.quorate.api.Caller;
+import org.quorate.model.config.Flag;
+import org.quorate.api.Verb;
+import org.quorate.model.io.ErrorText;
+import java.io.IOException;
+import org.quorate.api.Parameters;
+import org.quorate.cluster.rekey.KeyRequest;
+import org.quorate.cluster.rekey.CorosyncKeyRenewal;
+import org.quorate.api.Permission;
+import java.util.List;
+import org.quorate.api.ApiException;
+
+/** Replaces the keys that a removed node still has. */
+public record ExposedKeyMethods(ExposedKeyRenewal renewal, LocalCorosyncKey corosyncKey)
+    implements MethodSet {
+  @Override
+  public List<Method> methods() {
+    return List.of(
+        new Method(
+            Verb.POST,
+            "/cluster/quorate/exposed-keys",
+            "Replace Corosync's key and the cluster CA now, if a removed node still has them. All users must then log in again.",
+            Parameters.none(),
+            Permission.rootOnly(),
+            call ->
+                call.tasks().start("renewauthority", "", call.user(), renewal::renew).toString()),
+        new Method(
+            Verb.POST,
+            "/nodes/{node}/quorate/corosync-key",
+            "Check, install or confirm a new key for Corosync; used between nodes.",
+            Parameters.builder()
+                .required("action", Type.oneOf("check", "install", "confirm"), "The step.")
+                .optional(
+                    "replaces", Type.matching("[0-9a-f]{64}"), "The digest of the present key.")
+                .optional("key", Type.text(1, 8192), "The new key, in Base64.")
+                .build(),
+            Permission.nodesOnly(),
+            call ->
+                corosyncKey.answer(
+                    new KeyRequest(
+                        KeyRequest.Action.valueOf(
+                            call.optional("action").orElseThrow().toUpperCase(Locale.ROOT)),
+                        call.optional("replaces").orElse(""),
+                        Secret.of(call.optional("key").orElse(""))))));
+  }
+
+  /** Calls the other nodes' method. */
+  public static CorosyncKeyRenewal.Transport transport(NodeReports.DirectForwarder others) {
+    return (host, node, request) -> {
+      Map<String, String> parameters =
+          new HashMap<>(
+              Map.of(
+                  "action",
+                  request.action().name().toLowerCase(Locale.ROOT),
+                  "replaces",
+                  request.replaces(),
+                  "key",
+                  request.key().reveal()));
+      parameters.values().removeIf(String::isEmpty);
+      try {
+        Object answer =
+            others.ask(
+                host,
+                node,
+                new Request(
+                    Verb.POST,
+                    "/nodes/" + node + "/quorate/corosync-key",
+                    parameters,
+                    Caller.LOCAL_ROOT));
+        if (answer instanceof Map<?, ?> report && report.get("key") instanceof String key) {
+          return new KeyReport(
+              key, Flag.parse(String.valueOf(report.get("switching"))).orElse(true));
+        }
+        throw new IOException("its answer names no key");
+      } catch (ApiException | Refused failed) {
+        throw new IOException(ErrorText.describe(failed), failed);
+      }
+    };
+  }
+}
