@@ -1,5 +1,6 @@
 package org.quorate.cluster.config;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -36,6 +37,14 @@ public record AppliedVotes(Predicate<CorosyncConf> isApplied, Duration limit) {
       Thread.sleep(POLL);
     }
     return Optional.empty();
+  }
+
+  /** As {@link #await}, for a command that has nothing to roll back: it fails after the limit. */
+  public void require(CorosyncConf written) throws IOException, InterruptedException {
+    Optional<String> late = await(written);
+    if (late.isPresent()) {
+      throw new IOException("corosync.conf was changed, but " + late.get());
+    }
   }
 
   private static boolean isAppliedHere(CorosyncConf written) {

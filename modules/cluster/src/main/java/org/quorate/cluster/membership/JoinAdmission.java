@@ -240,7 +240,7 @@ public final class JoinAdmission {
         guard.write(qdevice.fit(conf.withoutNode(name), notes)).ifPresent(notes::add);
       }
     }
-    AppliedVotes.OF_THIS_NODE.await(requireCluster()).ifPresent(notes::add);
+    AppliedVotes.OF_THIS_NODE.require(requireCluster());
     notes.addAll(cleanUp(name, listed));
     return notes;
   }

@@ -179,7 +179,7 @@ public final class QDeviceSetup {
   public void remove() throws IOException, InterruptedException {
     if (configuration.read().witness().isPresent()) {
       configuration.change(CorosyncConf::withoutWitness);
-      var unused = AppliedVotes.OF_THIS_NODE.await(configuration.read()); // 'quorate doctor' tells
+      AppliedVotes.OF_THIS_NODE.require(configuration.read());
     } else if (resting.address().isEmpty()) {
       throw new Refused(Message.of("qdevice.none", "the cluster has no QDevice"));
     }

@@ -1,5 +1,6 @@
 package org.quorate.cluster.config;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -41,5 +42,11 @@ class AppliedVotesTest {
   void votesThatDoNotCountInTimeAreAWarning() throws InterruptedException {
     assertThat(new AppliedVotes(_ -> false, Duration.ZERO).await(CONF).orElseThrow())
         .contains("has not applied the new votes");
+  }
+
+  @Test
+  void aCommandThatRequiresThemFails() {
+    assertThatThrownBy(() -> new AppliedVotes(_ -> false, Duration.ZERO).require(CONF))
+        .hasMessageContaining("has not applied the new votes");
   }
 }
