@@ -528,6 +528,11 @@ class ReleasedRecordsTest {
 
   private record NoSenders() implements NotificationQueue.Membership {
     @Override
+    public boolean clockAgrees() {
+      return true;
+    }
+
+    @Override
     public List<NodeName> senders() {
       return List.of();
     }

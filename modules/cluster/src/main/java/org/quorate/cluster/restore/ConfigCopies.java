@@ -119,14 +119,19 @@ public record ConfigCopies(
         Files.createDirectories(
             database.resolveSibling("backup"),
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-    log.line(
-        "saved the present configuration to "
-            + save(directory.resolve(BEFORE_RESTORE + STAMP.format(clock.instant()))).file());
+    Path saved = directory.resolve(BEFORE_RESTORE + STAMP.format(clock.instant()));
+    log.line("saved the present configuration to " + save(saved).file());
+    prune(directory, saved);
+  }
+
+  /** The new copy stays whatever its name: this clock or an earlier one may be wrong. */
+  static void prune(Path directory, Path saved) throws IOException {
     try (Stream<Path> all = Files.list(directory)) {
       for (Path old :
           all.filter(file -> String.valueOf(file.getFileName()).startsWith(BEFORE_RESTORE))
+              .filter(file -> !file.equals(saved))
               .sorted(Comparator.reverseOrder())
-              .skip(BEFORE_RESTORE_MAX)
+              .skip(BEFORE_RESTORE_MAX - 1)
               .toList()) {
         Files.deleteIfExists(old);
       }

@@ -499,4 +499,15 @@ groups | group: first>nodes node1 | CT 101
         .contains("ann@pam:1:0:::::x:", "bob@pam:1:0:::::x:", "eve@pam:1:0::::::");
     assertThat(restore("priv/shadow.cfg")).startsWith("skip");
   }
+
+  @Test
+  void theCopyBeforeARestoreOutlastsThoseFromTheFuture() throws IOException {
+    for (int year = 2030; year < 2050; year++) {
+      put(copy, "config.db.before-restore-" + year, "");
+    }
+    Path saved = Files.createFile(copy.resolve("config.db.before-restore-2027"));
+    ConfigCopies.prune(copy, saved);
+    assertThat(saved).exists();
+    assertThat(copy.toFile().list()).hasSize(20);
+  }
 }

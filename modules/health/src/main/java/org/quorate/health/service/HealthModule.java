@@ -1,5 +1,6 @@
 package org.quorate.health.service;
 
+import org.quorate.cluster.clock.ClusterClock;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -228,6 +229,13 @@ public final class HealthModule {
       @Override
       public void log(Severity severity, String line) {
         node.log().accept(severity, line);
+      }
+
+      @Override
+      public boolean clockAgrees() {
+        return ClusterClock.of(
+                node.clock(), node.view(), other -> NodeReport.publishedTime(node.view(), other))
+            .agrees();
       }
     };
   }

@@ -51,6 +51,9 @@ public final class NotificationQueue implements Notifier {
 
     /** Adds a line to the cluster log, if possible. */
     void log(Severity severity, String line);
+
+    /** Whether this node's clock may decide that a notification is too old to keep. */
+    boolean clockAgrees();
   }
 
   private final NodeName node;
@@ -291,7 +294,7 @@ public final class NotificationQueue implements Notifier {
       throws IOException {
     if (errors.isEmpty()) {
       store.finish(delivery.notification());
-    } else if (delivery.hasExpired(clock.millis())) {
+    } else if (delivery.hasExpired(clock.millis()) && cluster.clockAgrees()) {
       store.finish(delivery.notification());
       cluster.log(
           Severity.ERROR,

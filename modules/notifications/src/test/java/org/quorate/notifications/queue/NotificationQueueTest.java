@@ -41,6 +41,7 @@ class NotificationQueueTest implements NotificationQueue.Membership {
   private final List<String> clusterLog = new ArrayList<>();
   private volatile List<NodeName> senders = NODES;
   private volatile boolean writable = true;
+  private volatile boolean clockAgrees = true;
   private Instant now = Fixture.NOW;
 
   @Override
@@ -51,6 +52,11 @@ class NotificationQueueTest implements NotificationQueue.Membership {
   @Override
   public void log(Severity severity, String line) {
     clusterLog.add(line);
+  }
+
+  @Override
+  public boolean clockAgrees() {
+    return clockAgrees;
   }
 
   @BeforeEach
@@ -210,9 +216,13 @@ class NotificationQueueTest implements NotificationQueue.Membership {
     assertThat(queues.getFirst().pending()).hasSize(1);
     after(86_400);
     assertThat(queues.getFirst().pending()).as("a step of the clock drops nothing").hasSize(1);
-    for (int pause = 0; pause < 288 && !queues.getFirst().pending().isEmpty(); pause++) {
+    clockAgrees = false;
+    for (int pause = 0; pause < 288; pause++) {
       after(300);
     }
+    assertThat(queues.getFirst().pending()).as("nor does a clock that disagrees").hasSize(1);
+    clockAgrees = true;
+    after(300);
     assertThat(queues.getFirst().pending()).isEmpty();
     assertThat(clusterLog.getLast()).contains("could not be sent to a within a day");
   }
