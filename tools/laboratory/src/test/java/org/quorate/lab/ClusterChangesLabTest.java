@@ -167,7 +167,7 @@ class ClusterChangesLabTest {
     String before = LAB.run(member, "cat", "/etc/pve/pve-root-ca.pem");
     LAB.run(member, "pvecm", "updatecerts", "--renew-authority");
     assertThat(LAB.run(member, "cat", "/etc/pve/pve-root-ca.pem"))
-        .hasSameSizeAs(before)
+        .containsOnlyOnce("BEGIN CERTIFICATE")
         .isNotEqualTo(before);
     for (LabNode node : PLAN.nodes()) {
       assertThat(LAB.run(member, "pvesh", "get", "/nodes/" + node.name() + "/status"))

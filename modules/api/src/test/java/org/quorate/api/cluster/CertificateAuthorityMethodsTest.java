@@ -167,7 +167,7 @@ class CertificateAuthorityMethodsTest {
     everyoneAsksTheOther();
     assertThat(said).containsExactly("created a new CA; adding it to each node's trusted CAs");
     assertThat(Files.readString(etcPve.resolve("pve-root-ca.pem")))
-        .hasSameSizeAs(before)
+        .containsOnlyOnce("BEGIN CERTIFICATE")
         .isNotEqualTo(before);
     assertThat(etcPve.resolve("authkey.pub"))
         .content()
