@@ -164,9 +164,11 @@ public final class MappingMethods implements MethodSet {
     return null;
   }
 
-  private @Nullable Object delete(MappingKind kind, String id) {
-    mappings.delete(kind, id);
+  /** The permissions go first, so that a failure leaves none to the next mapping of that name. */
+  private @Nullable Object delete(MappingKind kind, String id) throws IOException {
+    var exists = mappings.get(kind, id);
     permissions.revoke("/mapping/" + kind.word() + "/" + id);
+    mappings.delete(kind, id);
     return null;
   }
 }

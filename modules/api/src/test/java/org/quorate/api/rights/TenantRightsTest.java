@@ -577,6 +577,18 @@ class TenantRightsTest {
   }
 
   @Test
+  void anImportInheritsNothingThatWasGivenInAnEditor() throws Exception {
+    VmId vmid = new VmId(110);
+    Files.writeString(
+        pve.resolve("user.cfg"), "acl:1:/vms/110:bert@pve:PVEVMUser:\n", StandardOpenOption.APPEND);
+    registrations.pools().recordGrants(List.of(vmid));
+    Files.delete(pve.resolve("nodes/node1/qemu-server/110.conf"));
+    new RemovalWiring(guests, new NotManaged(), registrations).register();
+    guests.vms.configuration.guestCreation.create(vmid, Map.of(), Progress.SILENT);
+    assertThat(pve.resolve("user.cfg")).content().doesNotContain("110");
+  }
+
+  @Test
   void aRestoredUserFileGivesTheNextGuestToNobodyButANewGrantDoes() throws IOException {
     String grant = "PUT /access/acl path=/vms/110 users=bert@pve roles=PVEVMUser";
     call(ROOT, grant);
@@ -781,6 +793,17 @@ class TenantRightsTest {
     assertThat(pve.resolve("user.cfg")).content().contains("/storage/old", "/groups/old", ":old:");
     call(ROOT, "DELETE /storage/old");
     call(ROOT, "DELETE /access/groups/old");
+    assertThat(pve.resolve("user.cfg")).content().doesNotContain("old");
+  }
+
+  @Test
+  void aStorageStaysUntilItsPermissionsAreRevoked() {
+    call(ROOT, "POST /storage storage=old type=dir path=" + dir.resolve("old"));
+    call(ROOT, "PUT /access/acl path=/storage/old users=anna@pve roles=PVEDatastoreUser");
+    lockTimesOut("user.cfg");
+    assertThatThrownBy(() -> call(ROOT, "DELETE /storage/old")).hasMessageContaining("timeout");
+    beforeLock = _ -> {};
+    call(ROOT, "DELETE /storage/old");
     assertThat(pve.resolve("user.cfg")).content().doesNotContain("old");
   }
 

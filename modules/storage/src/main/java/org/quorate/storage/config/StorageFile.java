@@ -2,8 +2,6 @@ package org.quorate.storage.config;
 
 import java.io.IOException;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -50,9 +48,11 @@ public final class StorageFile {
     return tree.read("datacenter.cfg").orElse("");
   }
 
-  /** As {@link SectionFile#edit}; a storage that it deletes loses its permissions. */
+  /**
+   * As {@link SectionFile#edit}. A storage that it deletes loses its permissions first, so that a
+   * failure leaves none to the next storage of that name.
+   */
   public void edit(Optional<String> seen, UnaryOperator<SectionConfig> edit) {
-    List<String> deleted = new ArrayList<>();
     file.edit(
         seen,
         before -> {
@@ -60,10 +60,9 @@ public final class StorageFile {
           before.sections().stream()
               .map(Section::id)
               .filter(id -> after.section(id).isEmpty())
-              .forEach(deleted::add);
+              .forEach(removed);
           return after;
         });
-    deleted.forEach(removed);
   }
 
   /** Stores a storage's password in {@code priv/storage/ID.pw}. */
