@@ -210,6 +210,10 @@ class StoppedVmMigrationTest {
     assertThat(east.refusal("qm remote-migrate 102 502 west"))
         .contains("choose another target VMID");
     assertThat(east.refusal("qm remote-migrate 102 west --target-storage other")).contains("other");
+    west.run("pvesh set /cluster/options --registered-tags gold");
+    east.run("qm set 102 --tags gold");
+    assertThat(east.refusal("qm remote-migrate 102 west")).contains("the tag 'gold'");
+    west.run("pvesh set /cluster/options --delete registered-tags");
     east.run("qm set 102 --args=-S");
     assertThat(east.refusal("qm remote-migrate 102 west")).contains("args");
     east.run("qm set 102 --protection 1");
