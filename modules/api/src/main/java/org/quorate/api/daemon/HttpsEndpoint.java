@@ -299,7 +299,7 @@ final class HttpsEndpoint implements NodeForwarder, AutoCloseable {
     return nodes.console(node, request);
   }
 
-  private FramedTunnel tunnel(NodeName node, Request request, Secret ticket) throws IOException {
+  FramedTunnel tunnel(NodeName node, Request request, Secret ticket) throws IOException {
     loadIfMissing();
     HttpsNodes nodes = others;
     if (nodes == null) {

@@ -1,5 +1,9 @@
 package org.quorate.api.daemon;
 
+import org.quorate.api.remote.plans.TestLinkDialer;
+import org.quorate.api.remote.link.TunnelOffers;
+import org.quorate.guest.network.IsolatedBridges;
+import org.quorate.guest.network.IsolatedLinks;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -40,6 +44,8 @@ final class RemotePlansWiring {
   private final ClusterGuests guests;
   private final PlanExchange exchange;
   private final PlanRuns runs;
+  private final IsolatedLinks links;
+  private final TunnelOffers tunnels;
 
   /** Set once by {@link #schedule}. */
   private volatile Runnable wakeExchange = () -> {};
@@ -49,8 +55,14 @@ final class RemotePlansWiring {
       Pairings remotes,
       GuestOwnership ownership,
       RemoteSyncs syncs,
-      RemoteReplicas replicas) {
+      RemoteReplicas replicas,
+      TunnelOffers tunnels) {
     node = context.node();
+    this.tunnels = tunnels;
+    links =
+        new IsolatedLinks(
+            node.name(),
+            new TestLinkDialer(new RootRequests(context.dispatch()), node.https()::tunnel));
     AccessStore users = context.access().users();
     guests =
         new ClusterGuests(new RootRequests(context.dispatch()), context.ha().resources(), users);
@@ -77,7 +89,7 @@ final class RemotePlansWiring {
     return List.of(
         new PlanMethods(plans, runs, () -> wakeExchange.run()),
         new PlanPeerMethods(plans.remotes(), exchange, runs),
-        new RecoveryNodeMethods(guests, node.cluster()));
+        new RecoveryNodeMethods(guests, links, tunnels));
   }
 
   List<PlanStatus> statuses() throws IOException {
@@ -97,6 +109,15 @@ final class RemotePlansWiring {
                   }
                 })
             ::wake;
+    jobs.after(
+        "recovery-test-links",
+        Duration.ZERO,
+        INTERVAL,
+        () -> {
+          for (var test : plans.tests().all()) {
+            links.resume(new IsolatedBridges(test.id()), test.nodes());
+          }
+        });
     TestSchedule tests = new TestSchedule(plans, runs, node.tasks());
     jobs.after(
         "recovery-tests",

@@ -107,8 +107,7 @@ public final class NodeFirewall implements AutoCloseable {
             && (path.endsWith(".conf")
                 || path.endsWith("/config")
                 || path.endsWith(".cfg")
-                || path.equals(JOIN_TOKENS)
-                || path.equals(TestCopies.FILE)))) {
+                || path.equals(JOIN_TOKENS)))) {
       jobs.wake();
     }
   }

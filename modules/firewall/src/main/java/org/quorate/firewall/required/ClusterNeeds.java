@@ -127,15 +127,6 @@ public final class ClusterNeeds {
     return needs;
   }
 
-  /** VXLAN between the nodes, while a recovery plan is tested. */
-  public static List<Need> testNetworks() {
-    return both(
-        "recovery tests",
-        Need.NODES,
-        Need.ports(Service.UDP, List.of(), List.of(PortRange.of(TestCopies.VXLAN_PORT))),
-        false);
-  }
-
   /** The API between this node and a host that is not a member yet. */
   public static List<Need> joiningNode(Direction direction) {
     return List.of(

@@ -1,5 +1,7 @@
 package org.quorate.guest.network;
 
+import org.quorate.model.io.ExplainedIOException;
+import org.quorate.model.Message;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.NetworkInterface;
@@ -32,9 +34,23 @@ final class HostIsolation {
 
   private HostIsolation() {}
 
-  /** Isolates an interface that was created for guests; call before it comes up. */
+  /**
+   * Isolates a guest's port, if that is possible; call before it comes up. Its bridge takes the
+   * guest's frames in any case.
+   */
   static void apply(String name) {
-    settings(name).forEach(HostIsolation::set);
+    try {
+      require(name);
+    } catch (IOException readOnly) { // as in a container
+      log.warn("{}", ErrorText.describe(readOnly));
+    }
+  }
+
+  /** For an interface on which the host would answer the guests. */
+  static void require(String name) throws IOException {
+    for (Map.Entry<Path, String> setting : settings(name).entrySet()) {
+      set(setting.getKey(), setting.getValue());
+    }
   }
 
   /** The kernel settings that isolate an interface. */
@@ -98,16 +114,21 @@ final class HostIsolation {
     }
   }
 
-  private static void set(Path setting, String value) {
+  private static void set(Path setting, String value) throws IOException {
     try {
-      Files.writeString(setting, value, StandardOpenOption.WRITE);
+      if (!get(setting).equals(value)) {
+        Files.writeString(setting, value, StandardOpenOption.WRITE);
+      }
     } catch (NoSuchFileException noSuchProtocol) {
       log.debug("kernel setting {} does not exist: skipped", setting);
-    } catch (IOException readOnly) { // as in a container
-      log.warn(
-          "cannot set {}, so guests may be able to reach the host over the network: {}",
-          setting,
-          ErrorText.describe(readOnly));
+    } catch (IOException refused) {
+      throw new ExplainedIOException(
+          Message.of(
+              "network.host-isolation",
+              "cannot set {setting}, which keeps guests from reaching the host: {reason}. Make /proc/sys/net writable",
+              setting,
+              ErrorText.reason(refused)),
+          refused);
     }
   }
 }

@@ -1,5 +1,7 @@
 package org.quorate.guest.network;
 
+import org.quorate.linux.kernel.PacketChannel;
+import org.quorate.linux.kernel.NetworkDevice;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -15,7 +17,7 @@ import org.quorate.tree.remote.TestCopies;
 
 /**
  * Bridges without an uplink and without an address of the host, for guests that must reach only
- * each other. VXLAN joins those of several nodes. They are numbered within a group.
+ * each other. {@link IsolatedLinks} joins those of several nodes. They are numbered within a group.
  *
  * @param group hexadecimal digits, of which the first four name its interfaces
  */
@@ -23,6 +25,7 @@ public record IsolatedBridges(String group) {
   private static final Path INTERFACES = Path.of("/sys/class/net");
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final int NAME_DIGITS = 4;
+  private static final int MTU = 1500;
 
   public IsolatedBridges {
     if (!group.matches("[0-9a-f]{4,32}")) {
@@ -46,63 +49,48 @@ public record IsolatedBridges(String group) {
     return prefix + group.substring(0, NAME_DIGITS) + "n" + number;
   }
 
-  /**
-   * Creates those of the bridges 0 to {@code count - 1} that are missing.
-   *
-   * @param others the addresses of the other nodes that have them
-   */
-  public void create(int count, List<InetAddress> others) throws IOException, InterruptedException {
+  /** Creates those of the bridges 0 to {@code count - 1} that are missing. */
+  void create(int count) throws IOException, InterruptedException {
     Set<String> existing = Bridge.names(INTERFACES);
     for (int number = 0; number < count; number++) {
       String bridge = bridge(number);
-      if (existing.contains(bridge)) {
-        continue;
+      if (!existing.contains(bridge)) {
+        run("ip", "link", "add", "name", bridge, "type", "bridge", "mcast_snooping", "0");
       }
-      run("ip", "link", "add", "name", bridge, "type", "bridge", "mcast_snooping", "0");
-      HostIsolation.apply(bridge);
-      if (!others.isEmpty()) {
-        addTunnel(number, others);
-      }
+      HostIsolation.require(bridge);
       run("ip", "link", "set", "dev", bridge, "up");
     }
   }
 
-  private void addTunnel(int number, List<InetAddress> others)
-      throws IOException, InterruptedException {
-    String tunnel = name("qx", number);
-    int id = (HexFormat.fromHexDigits(group, 0, NAME_DIGITS) << Byte.SIZE) | number;
-    boolean four = others.getFirst() instanceof Inet4Address;
-    run(
-        "ip",
-        "link",
-        "add",
-        "name",
-        tunnel,
-        "type",
-        "vxlan",
-        "id",
-        Integer.toString(id),
-        "local",
-        four ? "0.0.0.0" : "::",
-        "dstport",
-        Integer.toString(TestCopies.VXLAN_PORT));
-    HostIsolation.apply(tunnel);
-    for (InetAddress other : others) { // broadcasts go to each of them
-      run(
-          "bridge",
-          "fdb",
-          "append",
-          "00:00:00:00:00:00",
-          "dev",
-          tunnel,
-          "dst",
-          other.getHostAddress());
+  /** How many of them exist. */
+  int count() throws IOException {
+    Set<String> existing = Bridge.names(INTERFACES);
+    int count = 0;
+    while (existing.contains(bridge(count))) {
+      count++;
     }
-    run("ip", "link", "set", "dev", tunnel, "mtu", "1500", "master", bridge(number), "up");
+    return count;
+  }
+
+  /** A port of the bridge, which vanishes with its channel. */
+  PacketChannel openTap(int number) throws IOException, InterruptedException {
+    String tap = name("qx", number);
+    if (Bridge.names(INTERFACES).contains(tap)) {
+      run("ip", "link", "delete", "dev", tap); // the VXLAN device of 0.4.0
+    }
+    PacketChannel channel = new NetworkDevice(tap).openTap(MTU);
+    try {
+      HostIsolation.require(tap);
+      run("ip", "link", "set", "dev", tap, "master", bridge(number), "up");
+      return channel;
+    } catch (IOException | InterruptedException failed) {
+      channel.close();
+      throw failed;
+    }
   }
 
   /** Removes what exists of the group. */
-  public void remove() throws IOException, InterruptedException {
+  void remove() throws IOException, InterruptedException {
     for (String name : Bridge.names(INTERFACES)) {
       if (name.matches(name("q[tx]", "[0-9]+"))) {
         run("ip", "link", "delete", "dev", name);

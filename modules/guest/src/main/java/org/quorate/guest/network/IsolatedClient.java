@@ -74,7 +74,7 @@ public final class IsolatedClient {
       IsolatedBridges.run(
           "ip", "link", "add", "name", port, "type", "veth", "peer", "name", DEVICE, "netns", id);
       try {
-        HostIsolation.apply(port);
+        HostIsolation.require(port);
         IsolatedBridges.run("ip", "link", "set", "dev", port, "master", bridge, "up");
         configure(id, server, taken);
         var unused =

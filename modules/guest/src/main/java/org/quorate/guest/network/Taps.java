@@ -257,7 +257,7 @@ public final class Taps {
       int tag = tap.tag().getAsInt();
       String bridge = TapCommands.vlanBridge(tap.bridge(), tag);
       if (Files.exists(INTERFACES.resolve(bridge)) && !HostIsolation.hasAddress(bridge)) {
-        HostIsolation.apply(bridge);
+        HostIsolation.require(bridge);
         for (String port : Bridge.names(INTERFACES.resolve(bridge).resolve("brif"))) {
           if (port.endsWith("." + tag) && !HostIsolation.hasAddress(port)) {
             HostIsolation.apply(port);

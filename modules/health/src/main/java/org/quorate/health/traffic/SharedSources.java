@@ -56,13 +56,6 @@ record SharedSources(Tree tree, Path root, InstantSource clock) {
     readings.read("migration network", () -> transfers("migration"));
     readings.read("replication network", () -> transfers("replication"));
     readings.read("join tokens", this::invitations);
-    readings.read(
-        TestCopies.FILE,
-        () ->
-            new Reading(
-                TestCopies.mayExist(tree) ? ClusterNeeds.testNetworks() : List.of(),
-                List.of(),
-                true));
   }
 
   Reading corosync() throws IOException {

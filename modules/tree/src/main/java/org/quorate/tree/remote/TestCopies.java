@@ -21,15 +21,7 @@ public final class TestCopies {
   /** Lists the tests whose copies may exist, each with its ID as a JSON string. */
   public static final String FILE = "recovery/tests.json";
 
-  /** Of the test networks between nodes (RFC 7348). */
-  public static final int VXLAN_PORT = 4789;
-
   private TestCopies() {}
-
-  /** Whether any test may have copies or networks. */
-  public static boolean mayExist(Tree tree) throws IOException {
-    return tree.read(FILE).isPresent();
-  }
 
   /** A tag alone, which a guest's user can set, makes no guest a copy. */
   public static Set<VmId> all(Tree tree) throws IOException {

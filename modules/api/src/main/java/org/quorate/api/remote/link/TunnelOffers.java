@@ -1,5 +1,6 @@
 package org.quorate.api.remote.link;
 
+import org.quorate.model.UserId;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -80,8 +81,17 @@ public final class TunnelOffers implements Tunnels, MethodSet {
   }
 
   @Override
-  public synchronized Offer offer(Peer to, Server server) {
-    Offered offered = new Offered(to.account(), server);
+  public Offer offer(Peer to, Server server) {
+    return offer(to.account(), server);
+  }
+
+  /** For the other nodes of this cluster. */
+  public Offer offerToNodes(Server server) {
+    return offer(UserId.ROOT.toString(), server);
+  }
+
+  private synchronized Offer offer(String account, Server server) {
+    Offered offered = new Offered(account, server);
     offers.add(offered);
     return offered;
   }

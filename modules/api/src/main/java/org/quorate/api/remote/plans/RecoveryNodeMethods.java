@@ -1,5 +1,9 @@
 package org.quorate.api.remote.plans;
 
+import org.quorate.model.NodeName;
+import org.quorate.api.remote.link.TunnelOffers;
+import org.quorate.tree.remote.Tunnels;
+import org.quorate.guest.network.IsolatedLinks;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -34,6 +38,7 @@ import org.quorate.remote.plan.PlanGuests;
 /** What a run of a recovery plan asks of each node: isolated networks and readiness checks. */
 public final class RecoveryNodeMethods implements MethodSet {
   static final String NETWORKS = "/quorate/recovery/networks";
+  static final String LINK = "/quorate/recovery/link";
   static final String PROBE = "/quorate/recovery/probe";
 
   private static final String NODE = "/nodes/{node}";
@@ -41,11 +46,13 @@ public final class RecoveryNodeMethods implements MethodSet {
   private static final Duration LIMIT = Duration.ofSeconds(3);
 
   private final ClusterGuests guests;
-  private final ClusterView cluster;
+  private final IsolatedLinks links;
+  private final Tunnels.Offer offer;
 
-  public RecoveryNodeMethods(ClusterGuests guests, ClusterView cluster) {
+  public RecoveryNodeMethods(ClusterGuests guests, IsolatedLinks links, TunnelOffers tunnels) {
     this.guests = guests;
-    this.cluster = cluster;
+    this.links = links;
+    offer = tunnels.offerToNodes(links::serve);
   }
 
   @Override
@@ -68,9 +75,16 @@ public final class RecoveryNodeMethods implements MethodSet {
             Parameters.none(),
             Permission.rootOnly(),
             call -> {
-              bridges(call).remove();
+              links.remove(bridges(call));
               return null;
             }),
+        new Method(
+            Verb.POST,
+            NODE + LINK,
+            "For another node: get the ticket of the tunnel that joins the networks of tests.",
+            Parameters.none(),
+            Permission.rootOnly(),
+            _ -> offer.ticket().reveal()),
         new Method(
             Verb.POST,
             NODE + PROBE + "/{vmid}",
@@ -96,20 +110,10 @@ public final class RecoveryNodeMethods implements MethodSet {
   }
 
   private @Nullable Object create(Call call) throws IOException, InterruptedException {
-    List<InetAddress> others = new ArrayList<>();
-    for (var node : cluster.info().nodes()) {
-      if (call.list("nodes").contains(node.name().value()) && !node.name().equals(call.node())) {
-        others.add(
-            literal(node.ip())
-                .orElseThrow(() ->
-                    new Refused(
-                        Message.of(
-                            "recovery.no-node-address",
-                            "cannot connect the test networks: the address of node '{node}' is unknown",
-                            node.name()))));
-      }
-    }
-    bridges(call).create(call.integer("count", 0), others);
+    links.create(
+        bridges(call),
+        call.integer("count", 0),
+        call.list("nodes").stream().map(NodeName::new).toList());
     return null;
   }
 

@@ -1,5 +1,17 @@
 package org.quorate.api.remote.plans;
 
+import java.io.ByteArrayOutputStream;
+import java.io.ByteArrayInputStream;
+import java.io.DataOutputStream;
+import java.io.DataInputStream;
+import java.io.OutputStream;
+import java.io.InputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.Pipe;
+import java.util.function.Supplier;
+import org.quorate.tree.remote.Tunnel;
+import org.quorate.guest.network.IsolatedLinks;
+import org.quorate.model.NodeName;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -42,14 +54,22 @@ class TestNetworksTest {
       server.serve_forever()
       """;
 
+  private static final NodeName HERE = new NodeName("node1");
+  private static final NodeName THERE = new NodeName("node2");
+
   private final List<Process> processes = new ArrayList<>();
+
+  /** Replaced by a restart of the daemon. */
+  private volatile IsolatedLinks links = new IsolatedLinks(HERE, _ -> {
+    throw new IOException("no such method");
+  });
 
   @AfterEach
   void remove() throws Exception {
     for (Process process : processes) {
       process.destroyForcibly().waitFor();
     }
-    BRIDGES.remove();
+    links.remove(BRIDGES);
     var unused =
         Program.run(List.of("ip", "link", "delete", "dev", "uplink"), Duration.ofMinutes(1));
   }
@@ -90,7 +110,7 @@ class TestNetworksTest {
         "ip address add 10.77.0.1/24 dev uplink; "
             + production
             + "ip address add 10.77.0.5/24 dev eth0");
-    BRIDGES.create(2, List.of());
+    links.create(BRIDGES, 2, List.of(HERE));
     new DirectProbe(Probe.parse("tcp:10.77.0.5:8080")).require(GUEST);
     assertThatThrownBy(() -> probe(0, GUEST, "tcp:10.77.0.5:8080")).isInstanceOf(IOException.class);
 
@@ -116,26 +136,75 @@ class TestNetworksTest {
                   .errors())
           .containsAnyOf("timed out", "No route");
     }
-    BRIDGES.remove();
+    links.remove(BRIDGES);
     assertThat(shell("ip -brief link").output()).doesNotContain("qt", "qp");
   }
 
+  /** Both nodes are in this namespace, so the other one's bridges have another group's names. */
   @Test
-  void aNetworkSpansNodes() throws Exception {
-    String other = host("uplink", "");
-    run(
-        """
-        ip address add 192.0.2.1/24 dev uplink
-        %1$sip address add 192.0.2.2/24 dev eth0
-        %1$sip link add name tunnel type vxlan id %2$d remote 192.0.2.1 dstport 4789
-        %1$sip address add 10.77.0.5/24 dev tunnel
-        %1$sip link set tunnel up
-        """
-            .formatted(other, 0xabcd01));
-    BRIDGES.create(1, List.of(InetAddress.ofLiteral("192.0.2.2")));
-    BRIDGES.create(2, List.of(InetAddress.ofLiteral("192.0.2.2")));
+  void aNetworkSpansNodesOnlyThroughTheirTunnelsAndOutlastsARestart() throws Exception {
+    IsolatedBridges remote = new IsolatedBridges("ef0101234567");
+    List<NodeName> nodes = List.of(HERE, THERE);
+    IsolatedLinks other = new IsolatedLinks(THERE, _ -> tunnel(() -> links, BRIDGES));
+    links = new IsolatedLinks(HERE, _ -> tunnel(() -> other, remote));
+    try {
+      links.create(BRIDGES, 1, nodes);
+      links.create(BRIDGES, 2, nodes);
+      other.create(remote, 2, nodes);
+      run(host("copy", "master " + remote.bridge(1)) + "ip address add 10.77.0.5/24 dev eth0");
 
-    probe(1, GUEST, "tcp:10.77.0.5:8080");
-    assertThatThrownBy(() -> probe(0, GUEST, "tcp:10.77.0.5:8080")).isInstanceOf(IOException.class);
+      probe(1, GUEST, "tcp:10.77.0.5:8080");
+      assertThatThrownBy(() -> probe(0, GUEST, "tcp:10.77.0.5:8080")).isInstanceOf(IOException.class);
+      assertThat(shell("ip link show type vxlan; ss -Hlun").output()).isEmpty();
+
+      links.create(BRIDGES, 2, List.of(HERE)); // leaves the bridges without a link
+      assertThatThrownBy(() -> probe(1, GUEST, "tcp:10.77.0.5:8080")).isInstanceOf(IOException.class);
+      links = new IsolatedLinks(HERE, _ -> tunnel(() -> other, remote));
+      links.resume(BRIDGES, nodes);
+      probe(1, GUEST, "tcp:10.77.0.5:8080");
+    } finally {
+      other.remove(remote);
+    }
+    assertThat(shell("ip -brief link").output()).doesNotContain("ef01");
+  }
+
+  @Test
+  void aNodeWithoutTheTunnelIsRefused() throws Exception {
+    assertThatThrownBy(() -> links.create(BRIDGES, 1, List.of(HERE, THERE)))
+        .hasMessageContaining("node 'node2'");
+    assertThat(shell("ip -brief link").output()).doesNotContain("qt", "qx");
+  }
+
+  /** A pipe to a node's current daemon, which changes the group in the tunnel's header. */
+  private static Tunnel tunnel(Supplier<IsolatedLinks> node, IsolatedBridges theirs)
+      throws IOException {
+    Pipe pipe = Pipe.open();
+    record End(InputStream input, OutputStream output) implements Tunnel {
+      @Override
+      public void close() throws IOException {
+        output.close();
+      }
+    }
+    Thread.ofPlatform().daemon().start(() -> {
+      try (DataInputStream in = new DataInputStream(Channels.newInputStream(pipe.source()))) {
+        var group = in.readUTF();
+        ByteArrayOutputStream header = new ByteArrayOutputStream();
+        new DataOutputStream(header).writeUTF(theirs.group());
+        new DataOutputStream(header).writeUTF(in.readUTF());
+        while (true) {
+          ByteArrayOutputStream one = new ByteArrayOutputStream();
+          DataOutputStream out = new DataOutputStream(one);
+          header.writeTo(out);
+          out.writeByte(in.readByte());
+          int length = in.readUnsignedShort();
+          out.writeShort(length);
+          out.write(in.readNBytes(length));
+          node.get().serve(new End(new ByteArrayInputStream(one.toByteArray()), out));
+        }
+      } catch (IOException closed) {
+        // The sender has ended.
+      }
+    });
+    return new End(InputStream.nullInputStream(), Channels.newOutputStream(pipe.sink()));
   }
 }

@@ -27,7 +27,7 @@ import org.quorate.tree.remote.TestCopies;
 
 /** The phases of a test. Each pair of a bridge and a VLAN tag becomes a network of its own. */
 final class TestSteps {
-  /** Each is a bridge and a VXLAN device on every node of the test. */
+  /** Each is a bridge, a tap and a thread on every node of the test. */
   private static final int NETWORKS_MAX = 64;
 
   private static final Pattern NIC = Pattern.compile("net[0-9]+");
