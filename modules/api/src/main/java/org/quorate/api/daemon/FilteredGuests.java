@@ -33,7 +33,7 @@ record FilteredGuests(NodeFirewall firewall, Tree tree) implements GuestFirewall
         port.index(),
         port.name(),
         port.mac(),
-        port.addresses().stream().flatMap(address -> Address.parse(address).stream()).toList());
+        port.addresses().stream().flatMap(address -> Address.parse(address).stream()).toList(), port.segment());
   }
 
   @Override

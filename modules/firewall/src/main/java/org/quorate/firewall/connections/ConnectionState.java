@@ -1,5 +1,8 @@
 package org.quorate.firewall.connections;
 
+import org.quorate.firewall.kernel.HostTracking;
+import org.quorate.firewall.rules.ConntrackZones;
+import java.util.HashSet;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +31,9 @@ public final class ConnectionState {
   /** The filtered tap interfaces; replaced by {@link #follow}. */
   private volatile Set<String> ports = Set.of();
 
+  /** The rules that have them. */
+  private volatile NodeRules loaded = NodeRules.NONE;
+
   /**
    * Counts the loads that concern VMs. Any may follow a flush, which also removes the addresses.
    */
@@ -50,6 +56,7 @@ public final class ConnectionState {
    * @return whether {@link #apply} is due
    */
   public boolean follow(NodeRules rules) {
+    loaded = rules;
     Set<String> before = ports;
     ports =
         rules.guests().stream()
@@ -87,7 +94,10 @@ public final class ConnectionState {
     List<String> lasting = new ArrayList<>();
     List<String> others = new ArrayList<>();
     AtomicInteger found = new AtomicInteger();
-    ConntrackTable.forEach(entry ->
+    // Its connections with the host, and with guests of other zones, are in the default zone.
+    // A VM that has just left has no ports any more.
+    Set<Integer> zones = zones(vmid);
+    ConntrackTable.forEach(zone -> zones.isEmpty() || zones.contains(zone) || zone == ConntrackZones.DEFAULT, entry ->
         (own.isPresent() ? entry.ofGuest(own.get()) : entry.notOfHost(host))
             .ifPresent(connection -> {
               found.incrementAndGet();
@@ -100,10 +110,26 @@ public final class ConnectionState {
     return new Export(lines, found.get() - lines.size());
   }
 
-  /** Adds or updates the entries. Nothing changes if a line is invalid. */
+  /** Those of its filtered ports. */
+  private Set<Integer> zones(VmId vmid) throws IOException {
+    NodeRules rules = loaded;
+    Set<Integer> zones = new HashSet<>();
+    ConntrackZones.ofPorts(rules, HostTracking.of(rules))
+        .forEach((port, zone) -> {
+          if (port.port().startsWith("tap" + vmid + "i")) {
+            zones.add(zone);
+          }
+        });
+    return zones;
+  }
+
+  /** Adds or updates the entries, in each zone of the VM. Nothing changes if a line is invalid. */
   public void adopt(VmId vmid, List<String> lines) throws IOException, InterruptedException {
     List<Connection> connections = lines.stream().map(Connection::parse).toList();
-    ConntrackTable.put(connections);
+    Set<Integer> zones = zones(vmid);
+    for (int zone : zones.isEmpty() ? Set.of(ConntrackZones.DEFAULT) : zones) {
+      ConntrackTable.put(zone, connections);
+    }
     apply();
     GuestAddresses.add(
         vmid,

@@ -1,5 +1,6 @@
 package org.quorate.firewall.connections;
 
+import java.util.function.IntPredicate;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,19 +49,23 @@ final class ConntrackTable {
 
   private ConntrackTable() {}
 
-  /** Visits the TCP and UDP entries of the default zone, without keeping them. */
-  static void forEach(Consumer<ConntrackEntry> visitor) throws IOException {
+  /** Visits the TCP and UDP entries of these zones, without keeping them. */
+  static void forEach(IntPredicate zones, Consumer<ConntrackEntry> visitor) throws IOException {
     try (NetfilterSocket socket = NetfilterSocket.open()) {
       socket.request(
           new NetfilterMessage(CT_GET, NetfilterMessage.DUMP, 0, 0, new byte[0]),
-          answer -> entry(answer).ifPresent(visitor));
+          answer -> {
+            if (zones.test(Attributes.number(answer.attributes(), ZONE))) {
+              entry(answer).ifPresent(visitor);
+            }
+          });
     }
   }
 
   private static Optional<ConntrackEntry> entry(NetfilterMessage answer) {
     byte[] all = answer.attributes();
     int protocol = Attributes.number(all, TUPLE_ORIG, TUPLE_PROTO, PROTO_NUM);
-    if ((protocol != Service.TCP && protocol != Service.UDP) || Attributes.number(all, ZONE) != 0) {
+    if (protocol != Service.TCP && protocol != Service.UDP) {
       return Optional.empty();
     }
     int source = answer.family() == AF_INET ? IP_V4_SRC : IP_V6_SRC;
@@ -86,12 +91,12 @@ final class ConntrackTable {
   }
 
   /** Creates or updates the entries. One that the kernel refuses does not keep out the others. */
-  static void put(List<Connection> connections) throws IOException {
+  static void put(int zone, List<Connection> connections) throws IOException {
     List<KernelException> failures = new ArrayList<>();
     try (NetfilterSocket socket = NetfilterSocket.open()) {
       for (Connection connection : connections) {
         try {
-          socket.request(message(connection), _ -> {});
+          socket.request(message(zone, connection), _ -> {});
         } catch (KernelException refused) {
           if (!refused.is(KernelException.EEXIST)) {
             failures.add(refused);
@@ -107,7 +112,7 @@ final class ConntrackTable {
   }
 
   /** An unanswered attempt replaces nothing: this node may have seen its answer. */
-  private static NetfilterMessage message(Connection one) {
+  private static NetfilterMessage message(int zone, Connection one) {
     return new NetfilterMessage(
         CT_NEW,
         NLM_F_CREATE | (one.replied() ? 0 : NLM_F_EXCL),
@@ -117,6 +122,7 @@ final class ConntrackTable {
             tuple(TUPLE_ORIG, one.protocol(), one.client(), one.server()),
             tuple(TUPLE_REPLY, one.protocol(), one.server(), one.client()),
             Attributes.of(STATUS, 4, CONFIRMED | (one.replied() ? SEEN_REPLY | ASSURED : 0)),
+            Attributes.of(ZONE, 2, zone),
             Attributes.of(TIMEOUT, 4, one.timeoutSeconds()),
             one.protocol() == Service.TCP ? tcp(one.tcpState()) : new byte[0]));
   }

@@ -1,5 +1,6 @@
 package org.quorate.firewall.kernel;
 
+import org.quorate.firewall.rules.TrackingFacts;
 import java.util.ArrayList;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -71,15 +72,15 @@ public final class KernelRuleset implements AutoCloseable {
 
   /** Compiles for this kernel. */
   public Ruleset compile(NodeRules rules) throws IOException, InterruptedException {
-    return compile(rules, Optional.empty());
+    return compile(rules, Optional.empty(), HostTracking.of(rules));
   }
 
-  /** See {@link RulesetCompiler#compile(NodeRules, BridgeTracking, Optional)}. */
-  public Ruleset compile(NodeRules rules, Optional<AddressSet> bypassing)
+  /** See {@link RulesetCompiler#compile(NodeRules, BridgeTracking, Optional, TrackingFacts)}. */
+  public Ruleset compile(NodeRules rules, Optional<AddressSet> bypassing, TrackingFacts facts)
       throws IOException, InterruptedException {
     Ruleset compiled =
         RulesetCompiler.compile(
-            rules, rules.guests().isEmpty() ? BridgeTracking.NATIVE : tracking(), bypassing);
+            rules, rules.guests().isEmpty() ? BridgeTracking.NATIVE : tracking(), bypassing, facts);
     FirewallSysctls.requirePreparable(compiled.sysctls());
     return compiled;
   }

@@ -3,7 +3,7 @@ package org.quorate.firewall.nft;
 import java.util.List;
 
 /**
- * The three highest bits of a packet's mark, by which the two tables inform each other. They are
+ * The four highest bits of a packet's mark, by which the two tables inform each other. They are
  * cleared when a packet arrives, so no sender can set them, and before it is routed.
  */
 final class Marks {
@@ -13,12 +13,25 @@ final class Marks {
   private static final int VALID = 0x40000000;
 
   private static final int BRIDGED = 0x20000000;
+  private static final int FOR_HOST = 0x10000000;
 
   static final String IS_ESTABLISHED = masked(ESTABLISHED) + " != 0 ";
   static final String IS_INVALID = masked(VALID) + " == 0 ";
   static final String IS_BRIDGED = masked(BRIDGED) + " != 0 ";
 
+  static final String IS_FOR_HOST = masked(FOR_HOST) + " != 0 ";
+
   private Marks() {}
+
+  /** {@code br_netfilter} presents every frame as if it were addressed to the host. */
+  static void identifyForHost(TableBuilder inet, TableBuilder bridge) {
+    bridge.hook(
+        "mark_for_host",
+        "prerouting",
+        Priority.ZONES,
+        List.of(clear(FOR_HOST), "meta pkttype host " + set(FOR_HOST)));
+    inet.hook("unmark_for_host", "prerouting", Priority.LAST, List.of(clear(FOR_HOST)));
+  }
 
   /** For {@link BridgeTracking#MARKED}. */
   static void carryState(TableBuilder inet, TableBuilder bridge) {

@@ -4,6 +4,9 @@ package org.quorate.firewall.nft;
 final class Priority {
   static final int BEFORE_TRACKING = -300;
 
+  /** After the MAC filter, and its copy. */
+  static final int ZONES = -290;
+
   /** Still before NAT and {@code br_netfilter}. */
   static final int AFTER_TRACKING = -150;
 

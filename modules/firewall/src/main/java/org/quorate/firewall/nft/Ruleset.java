@@ -90,10 +90,16 @@ public final class Ruleset {
       return script();
     }
     StringBuilder script = new StringBuilder();
-    flush(existing.stream().filter(objects::containsKey).toList(), script);
+    flush(existing.stream().filter(this::isRewritten).toList(), script);
     declare(objects, script);
     deleteObsolete(existing, script);
     return script.toString();
+  }
+
+  /** A set that the kernel fills keeps its elements, such as the guests' connections. */
+  private boolean isRewritten(ObjectName name) {
+    Definition definition = objects.get(name);
+    return definition != null && !definition.header().contains("flags dynamic");
   }
 
   private static List<String> missing(Definition from, Definition in) {

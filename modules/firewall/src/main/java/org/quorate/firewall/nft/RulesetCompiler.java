@@ -1,5 +1,6 @@
 package org.quorate.firewall.nft;
 
+import org.quorate.firewall.rules.TrackingFacts;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,7 +21,7 @@ public final class RulesetCompiler {
    * @throws IllegalArgumentException for a name that no valid firewall file contains
    */
   public static Ruleset compile(NodeRules node, BridgeTracking tracking) {
-    return compile(node, tracking, Optional.empty());
+    return compile(node, tracking, Optional.empty(), TrackingFacts.DEFAULT);
   }
 
   /**
@@ -28,7 +29,7 @@ public final class RulesetCompiler {
    *     table
    */
   public static Ruleset compile(
-      NodeRules node, BridgeTracking tracking, Optional<AddressSet> bypassing) {
+      NodeRules node, BridgeTracking tracking, Optional<AddressSet> bypassing, TrackingFacts facts) {
     if (node.filtersNothing()) {
       return Ruleset.EMPTY;
     }
@@ -50,6 +51,7 @@ public final class RulesetCompiler {
     }
     if (!node.guests().isEmpty()) {
       new GuestChains(node, tracking, bridge, guestVerdicts).build(inet);
+      new TrackingShares(node, facts, tracking).build(inet, bridge);
       if (tracking == BridgeTracking.NATIVE) {
         TrackingChains.build(node, bypass, bridge);
       } else {

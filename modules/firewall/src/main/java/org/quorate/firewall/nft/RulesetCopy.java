@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 
 /**
  * A ruleset for tables with the flag {@code owner}. Each of its hooks follows the original's, so it
- * changes no verdict while the original exists. It does not log.
+ * changes no verdict while the original exists. It neither logs nor counts connections.
  */
 public final class RulesetCopy {
   public static final RulesetCopy NONE = new RulesetCopy(Ruleset.EMPTY, 0);
@@ -38,7 +38,7 @@ public final class RulesetCopy {
         PRIORITY
             .matcher(original.header())
             .replaceFirst(found -> Integer.toString(Integer.parseInt(found.group()) + 1)),
-        original.entries().stream().filter(entry -> !Verdicts.isLog(entry)).toList());
+        original.entries().stream().filter(entry -> !Verdicts.isLog(entry) && !TrackingShares.isLimit(entry)).toList());
   }
 
   /** Counts the versions, from 1. */

@@ -1,5 +1,7 @@
 package org.quorate.firewall.node;
 
+import java.util.HashSet;
+import java.util.Set;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,6 +30,9 @@ final class AdmittedPorts {
   private final Path directory;
   private final Map<VmId, List<GuestInterface>> ports = new HashMap<>();
 
+  /** The guests whose file still lists a released port. */
+  private final Set<VmId> unsaved = new HashSet<>();
+
   AdmittedPorts(Path directory) throws IOException {
     this.directory = directory;
     for (String name : Mount.listNames(directory)) {
@@ -38,7 +43,9 @@ final class AdmittedPorts {
     }
   }
 
+  /** Each round asks, and so repeats the writes that have failed. */
   synchronized Map<VmId, List<GuestInterface>> all() {
+    unsaved.removeIf(this::save);
     return new HashMap<>(ports);
   }
 
@@ -65,15 +72,28 @@ final class AdmittedPorts {
     if (of(vmid).stream().noneMatch(which)) {
       return false;
     }
+    List<GuestInterface> rest =
+        Stream.concat(of(vmid).stream().filter(which.negate()), restored.stream()).toList();
     try {
-      set(
-          vmid,
-          Stream.concat(of(vmid).stream().filter(which.negate()), restored.stream()).toList());
+      set(vmid, rest);
     } catch (IOException failed) {
       LOG.warn(
-          "cannot release the filtered ports of guest {}: {}", vmid, ErrorText.describe(failed));
+          "cannot record the release of the ports of guest {}, trying again: {}",
+          vmid,
+          ErrorText.describe(failed));
+      ports.compute(vmid, (_, _) -> rest.isEmpty() ? null : rest);
+      unsaved.add(vmid);
     }
     return true;
+  }
+
+  private boolean save(VmId vmid) {
+    try {
+      set(vmid, of(vmid));
+      return true;
+    } catch (IOException stillFailing) {
+      return false;
+    }
   }
 
   private void set(VmId vmid, List<GuestInterface> all) throws IOException {

@@ -146,8 +146,9 @@ final class FirewallJobs {
     if (round.loaded().verified()) {
       Optional.ofNullable(guarding).ifPresent(Job::wake); // a load may have replaced its socket
     }
+    boolean announcedNow = announce(round.loaded()); // first, because publishing may stall
     boolean published = publish(round);
-    if (announce(round.loaded()) || woken || unsettled) {
+    if (announcedNow || woken || unsettled) {
       saver.changed();
       Optional.ofNullable(saving).ifPresent(Job::wake);
     }

@@ -1,5 +1,9 @@
 package org.quorate.firewall.node;
 
+import java.time.Duration;
+import org.quorate.linux.process.Deadline;
+import org.quorate.firewall.kernel.HostTracking;
+import org.quorate.firewall.rules.TrackingFacts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,6 +31,9 @@ public final class NftKernel implements FirewallKernel {
   /** Another program's transaction during a load leaves its result uncertain. */
   private static final int LOADS_MAX = 3;
 
+  /** Listing the interfaces of a host with many guests takes some milliseconds. */
+  private static final Duration FACTS_INTERVAL = Duration.ofSeconds(5);
+
   private static final Set<String> ONLY_FOR_GUESTS =
       Set.of("nftables.no-bridge-tracking", "nftables.bridge-sysctl");
 
@@ -39,6 +46,11 @@ public final class NftKernel implements FirewallKernel {
 
   /** What {@link #bypassing} was at the last load. */
   private volatile Optional<AddressSet> bypassed = Optional.empty();
+
+  /** Those of the last load, and when they are next compared with the host's. */
+  private volatile TrackingFacts facts = TrackingFacts.DEFAULT;
+
+  private volatile Deadline factsExpire = Deadline.after(Duration.ZERO);
 
   /** Of the last load. */
   private volatile List<Message> warnings = List.of();
@@ -62,10 +74,12 @@ public final class NftKernel implements FirewallKernel {
       } else {
         NodeRules adapted = besideOthers(rules);
         Optional<AddressSet> own = bypassing();
-        Ruleset ruleset = compile(adapted, own);
+        TrackingFacts now = HostTracking.of(adapted);
+        Ruleset ruleset = compile(adapted, own, now);
         found.addAll(loadVerified(ruleset));
         loaded = adapted;
         bypassed = own;
+        facts = now;
         logs = ruleset.logs();
       }
     } catch (KernelRuleset.Rejected rejected) {
@@ -82,7 +96,7 @@ public final class NftKernel implements FirewallKernel {
   @Override
   public void check(NodeRules rules) throws IOException, InterruptedException {
     try {
-      tables.check(compile(rules, Optional.empty()));
+      tables.check(compile(rules, Optional.empty(), HostTracking.of(rules)));
     } catch (KernelRuleset.Rejected rejected) {
       throw new Rejected(rejected);
     }
@@ -92,7 +106,23 @@ public final class NftKernel implements FirewallKernel {
   public boolean isIntact() {
     return tables.isIntact()
         && bypassed.equals(bypassing())
+        && areFactsCurrent()
         && !(loaded.required().stream().anyMatch(RequiredTraffic::untracked) && others.mayExist());
+  }
+
+  private boolean areFactsCurrent() {
+    if (!factsExpire.hasPassed()) {
+      return true;
+    }
+    try {
+      if (!facts.equals(HostTracking.of(loaded))) {
+        return false;
+      }
+    } catch (IOException unknown) {
+      return false; // the next load reports it
+    }
+    factsExpire = Deadline.after(FACTS_INTERVAL);
+    return true;
   }
 
   @Override
@@ -102,7 +132,7 @@ public final class NftKernel implements FirewallKernel {
 
   @Override
   public String script(NodeRules rules) throws IOException, InterruptedException {
-    return compile(besideOthers(rules), Optional.empty()).script();
+    return compile(besideOthers(rules), Optional.empty(), HostTracking.of(rules)).script();
   }
 
   private NodeRules besideOthers(NodeRules rules) {
@@ -122,10 +152,10 @@ public final class NftKernel implements FirewallKernel {
     }
   }
 
-  private Ruleset compile(NodeRules rules, Optional<AddressSet> own)
+  private Ruleset compile(NodeRules rules, Optional<AddressSet> own, TrackingFacts host)
       throws IOException, InterruptedException {
     try {
-      return tables.compile(rules, own);
+      return tables.compile(rules, own, host);
     } catch (ExplainedIOException failed) {
       // Such a kernel can still filter the host.
       throw ONLY_FOR_GUESTS.contains(failed.message().code()) ? new Rejected(failed) : failed;

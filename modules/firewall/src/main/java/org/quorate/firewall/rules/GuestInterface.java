@@ -1,5 +1,6 @@
 package org.quorate.firewall.rules;
 
+import java.util.Objects;
 import java.util.List;
 import java.util.Locale;
 
@@ -10,13 +11,26 @@ import java.util.Locale;
  * @param port the host's end, such as {@code tap100i0}
  * @param mac with colons, in either case
  * @param addresses a container's static addresses
+ * @param segment its bridge and VLAN, as {@code vmbr0} or {@code vmbr0.20}; empty for a port that
+ *     0.4.0 has admitted, whose connections are in the default zone
  */
-public record GuestInterface(int index, String port, String mac, List<Address> addresses) {
+public record GuestInterface(int index, String port, String mac, List<Address> addresses, String segment) {
   public GuestInterface {
     if (!port.matches("[a-z0-9]{1,15}") || !mac.matches("\\p{XDigit}{2}(:\\p{XDigit}{2}){5}")) {
       throw new IllegalArgumentException("not a guest's interface: " + port + " " + mac);
     }
     mac = mac.toLowerCase(Locale.ROOT);
     addresses = List.copyOf(addresses);
+    segment = normalized(Objects.requireNonNullElse(segment, ""));
+  }
+
+  /** In no known segment. */
+  public GuestInterface(int index, String port, String mac, List<Address> addresses) {
+    this(index, port, mac, addresses, "");
+  }
+
+  /** The bridge {@code vmbr0v20} is that of the VLAN {@code vmbr0.20}. */
+  public static String normalized(String segment) {
+    return segment.replaceFirst("(?<=.)v([0-9]{1,4})$", ".$1");
   }
 }

@@ -40,7 +40,7 @@ final class ProbeGenerator {
 
   private void exchange(Route route) {
     if (route.isBridged() && dice.percent(15)) {
-      send(route, withoutIp(route), dice.percent(50), NO_QUOTE);
+      send(route, withoutIp(route), mac(route, 5), dice.percent(50), NO_QUOTE);
       return;
     }
     Packet packet =
@@ -50,11 +50,13 @@ final class ProbeGenerator {
       return;
     }
     boolean group = Frame.of(packet).group() || packet.destination().equals(Network.BROADCAST);
-    boolean accepted = send(route, packet, group, NO_QUOTE);
+    String mac = mac(route, 5);
+    boolean accepted = send(route, packet, mac, group, NO_QUOTE);
     if (dice.percent(10)) {
-      accepted |= send(route, packet, group, NO_QUOTE);
+      accepted |= send(route, packet, mac, group, NO_QUOTE);
     }
-    if (!group && !toItself && hasReply(route, packet)) {
+    // With another guest's MAC address, the request may be in another zone than its reply.
+    if (!group && !toItself && mac.equals(route.from().mac()) && hasReply(route, packet)) {
       answer(route, packet, accepted);
     }
   }
@@ -82,6 +84,7 @@ final class ProbeGenerator {
     send(
         route.back(),
         accepted ? answer : Tracking.withoutConnection(answer),
+        route.to().mac(),
         false,
         error ? Wire.ip(request, false, NO_QUOTE, 0) : NO_QUOTE);
   }
@@ -105,8 +108,8 @@ final class ProbeGenerator {
   }
 
   /** Returns whether it should arrive. */
-  private boolean send(Route route, Payload payload, boolean group, byte[] quote) {
-    Frame frame = new Frame(payload, Optional.of(mac(route, 5)), route.vlans().size(), group);
+  private boolean send(Route route, Payload payload, String mac, boolean group, byte[] quote) {
+    Frame frame = new Frame(payload, Optional.of(mac), route.vlans().size(), group);
     long token =
         0x7e57_0000_0000_0000L + ((long) probes.size() << 32) + dice.below(Integer.MAX_VALUE);
     byte[] body =

@@ -42,6 +42,7 @@ enum Station {
         index,
         device,
         mac(),
-        this == CONTAINER ? Stream.of(Family.values()).map(this::address).toList() : List.of());
+        this == CONTAINER ? Stream.of(Family.values()).map(this::address).toList() : List.of(),
+        this == VM_SECOND ? Network.VLAN_INTERFACE : Network.BRIDGE);
   }
 }

@@ -30,17 +30,20 @@ final class BridgedGuests {
     shell(
         "mount -t tmpfs run /run; ip link set lo up; ip netns attach 1 $$; ip link add vmbr0"
             + " address 02:00:00:00:00:01 up type bridge; ip address add 192.0.2.1/24 dev vmbr0");
-    for (int guest : List.of(100, 101)) {
+    add(100, "vmbr0", "192.0.2.100");
+    add(101, "vmbr0", "192.0.2.101");
+  }
+
+  static void add(int guest, String bridge, String address) throws Exception {
       shell(
           """
           ip netns add %1$d
-          ip link add tap%1$di0 up master vmbr0 type veth peer name eth0 netns %1$d
-          ip -n %1$d address add 192.0.2.%1$d/24 dev eth0
+          ip link add tap%1$di0 up master %3$s type veth peer name eth0 netns %1$d
+          ip -n %1$d address add %4$s/24 dev eth0
           ip -n %1$d link set eth0 address %2$s up
           until bridge link show dev tap%1$di0 | grep -q forwarding; do sleep 0.1; done
           """
-              .formatted(guest, SampleRules.mac(guest)));
-    }
+              .formatted(guest, SampleRules.mac(guest), bridge, address));
   }
 
   static String shell(String script) throws Exception {
@@ -55,6 +58,10 @@ final class BridgedGuests {
 
   static DatagramSocket udp(int machine, int port) throws Exception {
     return inside(machine, () -> new DatagramSocket(address(machine, port)));
+  }
+
+  static DatagramSocket udp(int machine, String address, int port) throws Exception {
+    return inside(machine, () -> new DatagramSocket(new InetSocketAddress(address, port)));
   }
 
   static void send(DatagramSocket from, DatagramSocket to, int bytes) throws IOException {

@@ -1,5 +1,7 @@
 package org.quorate.firewall.kernel;
 
+import org.quorate.firewall.rules.TrackingFacts;
+import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -271,6 +273,79 @@ enum KernelScenario {
       load("", "");
       shell("nft flush ruleset");
       assertDropped(udp(101, 0), udp(100, 0), 1);
+    }
+  },
+  /** Guests 102 and 104 have one address, 103 and 105 another; only 105 is unfiltered. */
+  EQUAL_ADDRESSES_ON_TWO_BRIDGES_SHARE_NO_CONNECTION {
+    @Override
+    void run() throws Exception {
+      shell("ip link add vmbr1 up type bridge; ip link add vmbr2 up type bridge");
+      for (int guest = 102; guest <= 105; guest++) {
+        BridgedGuests.add(guest, "vmbr" + (guest / 2 - 50), "10.0.0." + (2 + guest % 2));
+      }
+      String server = "[RULES]\nIN ACCEPT -p udp -dport 7";
+      NodeRules rules = SampleRules.of(vmid -> "vmbr" + (vmid / 2 - 50), "", "", "", "", server, "");
+      assertThat(KERNEL.load(KERNEL.compile(rules))).isEmpty();
+      DatagramSocket client = udp(102, "10.0.0.2", 4000);
+      DatagramSocket peer = udp(103, "10.0.0.3", 7);
+      DatagramSocket twin = udp(104, "10.0.0.2", 4000);
+      DatagramSocket stranger = udp(105, "10.0.0.3", 7);
+      assertPasses(client, peer, 1);
+      assertPasses(peer, client, 5000);
+      assertDropped(stranger, twin, 1);
+      assertPasses(twin, stranger, 5000);
+      assertPasses(stranger, twin, 1);
+      shell("nft flush ruleset");
+      assertPasses(peer, client, 1);
+
+      // The host routes and masquerades for a bridge on which it has no address.
+      shell(
+          """
+          echo 1 > /proc/sys/net/ipv4/ip_forward; ip route add 10.0.0.2 dev vmbr1
+          ip -n 102 route add default via 192.0.2.1 dev eth0 onlink
+          nft 'table ip nat { chain c { type nat hook postrouting priority 100; oifname vmbr0 masquerade; }; }'
+          """);
+      rules = SampleRules.of(vmid -> "vmbr" + (vmid / 2 - 50), "", "", server, "");
+      assertThat(KERNEL.load(KERNEL.compile(rules))).isEmpty();
+      DatagramSocket outside = udp(101, 7);
+      send(client, outside, 1);
+      DatagramPacket request = new DatagramPacket(new byte[1], 1);
+      outside.setSoTimeout(PATIENCE_MS);
+      outside.receive(request);
+      assertThat(request.getAddress()).isEqualTo(address(HOST, 0).getAddress());
+      outside.send(request);
+      assertThat(receives(client, PATIENCE_MS)).isTrue();
+    }
+  },
+  A_GUEST_OPENS_AT_MOST_HALF_OF_THE_TABLE {
+    @Override
+    void run() throws Exception {
+      Ruleset rules =
+          KERNEL.compile(
+              SampleRules.of("", "", "policy_in: ACCEPT"),
+              Optional.empty(),
+              new TrackingFacts(32_768, Set.of("vmbr0")));
+      assertThat(KERNEL.load(rules)).isEmpty();
+      shell("echo 600 > /proc/sys/net/netfilter/nf_conntrack_udp_timeout");
+      DatagramSocket guest = udp(100, 0);
+      DatagramSocket peer = udp(101, 7);
+      for (int packet = 0; packet < 200; packet++) {
+        assertPasses(guest, peer, 1); // one connection, however many packets get no reply
+      }
+      for (int port = 1000; port < 31_000; port++) {
+        guest.send(new DatagramPacket(new byte[1], 1, address(101, port)));
+        if (port == 20_000) {
+          KERNEL.close(); // a restart of the daemon keeps the count
+          assertThat(KERNEL.load(rules)).isEmpty();
+        }
+      }
+      String count = shell("cat /proc/sys/net/netfilter/nf_conntrack_count").strip();
+      assertThat(Integer.parseInt(count)).isBetween(16_000, 17_000);
+      assertDropped(guest, udp(101, 8), 1);
+      assertPasses(guest, peer, 1);
+      assertPasses(peer, guest, 1);
+      DatagramSocket host = udp(HOST, 0);
+      assertPasses(host, peer, 1);
     }
   },
   FRAGMENTS_FOLLOW_THE_RULES_OF_THEIR_PACKET {

@@ -1,5 +1,6 @@
 package org.quorate.firewall.nft;
 
+import java.util.function.IntFunction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
@@ -38,6 +39,11 @@ public final class SampleRules {
 
   /** Each text continues the options of its file. The guests are numbered from 100. */
   public static NodeRules of(String host, String... guests) {
+    return of(_ -> "vmbr0", host, guests);
+  }
+
+  /** The same, with each guest's segment. */
+  public static NodeRules of(IntFunction<String> segments, String host, String... guests) {
     var resolver =
         new RuleResolver(
             FirewallFile.parse(
@@ -50,7 +56,7 @@ public final class SampleRules {
           resolver.guest(
               vmid,
               FirewallFile.parse(FirewallPath.guest(vmid), ENABLED + text),
-              List.of(new GuestInterface(0, "tap" + vmid + "i0", mac(vmid.value()), List.of())));
+              List.of(new GuestInterface(0, "tap" + vmid + "i0", mac(vmid.value()), List.of(), segments.apply(vmid.value()))));
       filters.add(guest.filter().orElseThrow(() -> new AssertionError(guest.errors())));
     }
     var own =

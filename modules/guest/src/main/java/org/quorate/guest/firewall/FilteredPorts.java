@@ -71,8 +71,10 @@ public final class FilteredPorts {
             .filter(address -> !vm && address.contains("/"))
             .map(address -> address.substring(0, address.indexOf('/')))
             .toList();
+    String segment =
+        device.get("bridge").orElseThrow() + device.get("tag").map(tag -> "." + tag).orElse("");
     return Optional.of(
-        new GuestFirewall.Port(index, (vm ? "tap" : "veth") + vmid + "i" + index, mac, addresses));
+        new GuestFirewall.Port(index, (vm ? "tap" : "veth") + vmid + "i" + index, mac, addresses, segment));
   }
 
   /**

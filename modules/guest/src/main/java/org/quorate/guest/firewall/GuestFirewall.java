@@ -39,8 +39,9 @@ public interface GuestFirewall {
    * @param name the host's end, such as {@code tap100i0}
    * @param mac the guest's
    * @param addresses a container's static addresses, without their prefix lengths
+   * @param segment its bridge and VLAN, as {@code vmbr0} or {@code vmbr0.20}
    */
-  record Port(int index, String name, String mac, List<String> addresses) {
+  record Port(int index, String name, String mac, List<String> addresses, String segment) {
     public Port {
       addresses = List.copyOf(addresses);
     }

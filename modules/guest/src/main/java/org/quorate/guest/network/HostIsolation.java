@@ -1,5 +1,6 @@
 package org.quorate.guest.network;
 
+import org.quorate.linux.kernel.AddressedInterfaces;
 import org.quorate.model.io.ExplainedIOException;
 import org.quorate.model.Message;
 import java.io.IOException;
@@ -27,8 +28,6 @@ import org.slf4j.LoggerFactory;
 final class HostIsolation {
   private static final Logger log = LoggerFactory.getLogger(HostIsolation.class);
   private static final Path NET = Path.of("/proc/sys/net");
-
-  private static final Path IPV6_ADDRESSES = Path.of("/proc/net/if_inet6");
 
   private static final String NO_ARP_REPLIES = "8";
 
@@ -73,23 +72,7 @@ final class HostIsolation {
 
   /** The interfaces for which {@link #hasAddress} is true. */
   static Set<String> addressed() throws IOException {
-    Set<String> names = new HashSet<>();
-    try {
-      NetworkInterface.networkInterfaces()
-          .filter(link -> link.inetAddresses().anyMatch(Inet4Address.class::isInstance))
-          .forEach(link -> names.add(link.getName()));
-    } catch (SocketException noAddresses) {
-      log.debug(
-          "cannot list the host's interfaces that have an IP address: {}",
-          ErrorText.describe(noAddresses));
-    }
-    // Not from the JDK, which shows no IPv6 address if there was none when it started.
-    if (Files.exists(IPV6_ADDRESSES)) {
-      ReadLimit.DEFAULT.readLines(IPV6_ADDRESSES).stream()
-          .filter(line -> !line.startsWith("fe80"))
-          .forEach(line -> names.add(line.substring(line.lastIndexOf(' ') + 1)));
-    }
-    return names;
+    return AddressedInterfaces.names();
   }
 
   /** Gives an isolated interface the host's defaults again; any other keeps its settings. */

@@ -175,6 +175,18 @@ class TestNetworksTest {
     assertThat(shell("ip -brief link").output()).doesNotContain("qt", "qx");
   }
 
+  @Test
+  void aNetworkOnWhichTheHostWouldAnswerDoesNotComeUp() throws Exception {
+    run("mount -o bind,ro /proc/sys/net /proc/sys/net");
+    try {
+      assertThatThrownBy(() -> links.create(BRIDGES, 1, List.of(HERE)))
+          .hasMessageContaining("keeps guests from reaching the host");
+    } finally {
+      run("umount /proc/sys/net");
+    }
+    assertThat(shell("ip -brief link show up").output()).doesNotContain("qt");
+  }
+
   /** A pipe to a node's current daemon, which changes the group in the tunnel's header. */
   private static Tunnel tunnel(Supplier<IsolatedLinks> node, IsolatedBridges theirs)
       throws IOException {
