@@ -33,7 +33,8 @@ record FilteredGuests(NodeFirewall firewall, Tree tree) implements GuestFirewall
         port.index(),
         port.name(),
         port.mac(),
-        port.addresses().stream().flatMap(address -> Address.parse(address).stream()).toList(), port.segment());
+        port.addresses().stream().flatMap(address -> Address.parse(address).stream()).toList(),
+        port.segment());
   }
 
   @Override

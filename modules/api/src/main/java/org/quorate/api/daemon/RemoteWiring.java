@@ -61,7 +61,12 @@ final class RemoteWiring {
     schedules.add(migration::schedule);
     plans =
         new RemotePlansWiring(
-            context, pairing.remotes(), ownership.ownership(), syncs.syncs(), store.replicas(), pairing.tunnels());
+            context,
+            pairing.remotes(),
+            ownership.ownership(),
+            syncs.syncs(),
+            store.replicas(),
+            pairing.tunnels());
     methods.addAll(plans.methods());
     schedules.add(() -> plans.schedule(jobs));
   }

@@ -75,7 +75,8 @@ class FilteredContainerTest {
     set("net1", second + "ip=198.51.100.8/24,hwaddr=02:00:00:00:00:08");
     assertThat(firewall.admitted)
         .containsValue(
-            new GuestFirewall.Port(1, "veth100i1", "02:00:00:00:00:08", List.of("198.51.100.8"), "ctbr0"));
+            new GuestFirewall.Port(
+                1, "veth100i1", "02:00:00:00:00:08", List.of("198.51.100.8"), "ctbr0"));
     host.containers.changes().set(CT, ConfigChange.delete("net1"), host);
     joinedAfter("+veth100i1 -veth100i1 +veth100i1 -veth100i1");
   }

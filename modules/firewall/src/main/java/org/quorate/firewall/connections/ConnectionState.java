@@ -97,15 +97,17 @@ public final class ConnectionState {
     // Its connections with the host, and with guests of other zones, are in the default zone.
     // A VM that has just left has no ports any more.
     Set<Integer> zones = zones(vmid);
-    ConntrackTable.forEach(zone -> zones.isEmpty() || zones.contains(zone) || zone == ConntrackZones.DEFAULT, entry ->
-        (own.isPresent() ? entry.ofGuest(own.get()) : entry.notOfHost(host))
-            .ifPresent(connection -> {
-              found.incrementAndGet();
-              List<String> lines = entry.isEstablished() ? lasting : others;
-              if (lines.size() < limit) {
-                lines.add(connection.line());
-              }
-            }));
+    ConntrackTable.forEach(
+        zone -> zones.isEmpty() || zones.contains(zone) || zone == ConntrackZones.DEFAULT,
+        entry ->
+            (own.isPresent() ? entry.ofGuest(own.get()) : entry.notOfHost(host))
+                .ifPresent(connection -> {
+                  found.incrementAndGet();
+                  List<String> lines = entry.isEstablished() ? lasting : others;
+                  if (lines.size() < limit) {
+                    lines.add(connection.line());
+                  }
+                }));
     List<String> lines = Stream.concat(lasting.stream(), others.stream()).limit(limit).toList();
     return new Export(lines, found.get() - lines.size());
   }

@@ -100,7 +100,7 @@ final class OwnedCopy {
       }
       return true;
     } catch (IOException failed) {
-      LOG.info("loading the copy of the firewall's tables anew: {}", ErrorText.describe(failed));
+      LOG.info("reloading the copy of the firewall's tables: {}", ErrorText.describe(failed));
       return false;
     }
   }

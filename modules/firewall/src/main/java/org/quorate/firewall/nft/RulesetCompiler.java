@@ -29,7 +29,10 @@ public final class RulesetCompiler {
    *     table
    */
   public static Ruleset compile(
-      NodeRules node, BridgeTracking tracking, Optional<AddressSet> bypassing, TrackingFacts facts) {
+      NodeRules node,
+      BridgeTracking tracking,
+      Optional<AddressSet> bypassing,
+      TrackingFacts facts) {
     if (node.filtersNothing()) {
       return Ruleset.EMPTY;
     }

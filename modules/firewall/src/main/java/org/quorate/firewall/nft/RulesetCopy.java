@@ -38,7 +38,9 @@ public final class RulesetCopy {
         PRIORITY
             .matcher(original.header())
             .replaceFirst(found -> Integer.toString(Integer.parseInt(found.group()) + 1)),
-        original.entries().stream().filter(entry -> !Verdicts.isLog(entry) && !TrackingShares.isLimit(entry)).toList());
+        original.entries().stream()
+            .filter(entry -> !Verdicts.isLog(entry) && !TrackingShares.isLimit(entry))
+            .toList());
   }
 
   /** Counts the versions, from 1. */

@@ -110,7 +110,8 @@ record TrackingShares(NodeRules node, TrackingFacts facts, BridgeTracking tracki
                   each));
     }
     // Each packet of a connection without replies is new, but only the first is unconfirmed.
-    List<String> rules = new ArrayList<>(List.of("ct state != new accept", "ct status confirmed accept"));
+    List<String> rules =
+        new ArrayList<>(List.of("ct state != new accept", "ct status confirmed accept"));
     String count = table.jump("count", steps);
     if (byName) {
       rules.add("iifname \"tap*\" " + count);

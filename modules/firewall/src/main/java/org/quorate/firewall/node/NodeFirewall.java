@@ -28,7 +28,6 @@ import org.quorate.operations.schedule.Scheduler;
 import org.quorate.tree.Quorum;
 import org.quorate.tree.StoredGuest;
 import org.quorate.tree.Tree;
-import org.quorate.tree.remote.TestCopies;
 
 /**
  * Keeps this node's kernel equal to the firewall files. It is thread-safe, and every method ends

@@ -10,7 +10,6 @@ import org.quorate.firewall.rules.Family;
 import org.quorate.firewall.rules.PortRange;
 import org.quorate.firewall.rules.Service;
 import org.quorate.model.io.ServerPorts;
-import org.quorate.tree.remote.TestCopies;
 
 /** The protocols and ports of the cluster's own services. */
 public final class ClusterNeeds {

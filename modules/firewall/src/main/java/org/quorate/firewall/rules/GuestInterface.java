@@ -14,7 +14,8 @@ import java.util.Locale;
  * @param segment its bridge and VLAN, as {@code vmbr0} or {@code vmbr0.20}; empty for a port that
  *     0.4.0 has admitted, whose connections are in the default zone
  */
-public record GuestInterface(int index, String port, String mac, List<Address> addresses, String segment) {
+public record GuestInterface(
+    int index, String port, String mac, List<Address> addresses, String segment) {
   public GuestInterface {
     if (!port.matches("[a-z0-9]{1,15}") || !mac.matches("\\p{XDigit}{2}(:\\p{XDigit}{2}){5}")) {
       throw new IllegalArgumentException("not a guest's interface: " + port + " " + mac);

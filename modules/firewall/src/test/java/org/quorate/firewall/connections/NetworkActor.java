@@ -133,7 +133,8 @@ final class NetworkActor implements AutoCloseable {
       Policy policy = new Policy(action, LogLevel.NOLOG, Optional.empty());
       var port =
           new GuestFilter.Port(
-              new GuestInterface(0, "tap100i0", "02:00:00:00:00:01", List.of(), "vmbr0"), Optional.empty());
+              new GuestInterface(0, "tap100i0", "02:00:00:00:00:01", List.of(), "vmbr0"),
+              Optional.empty());
       var guest =
           new GuestFilter(VM, List.of(port), List.of(), policy, policy, true, true, false, false);
       NodeRules rules =

@@ -35,15 +35,15 @@ final class BridgedGuests {
   }
 
   static void add(int guest, String bridge, String address) throws Exception {
-      shell(
-          """
-          ip netns add %1$d
-          ip link add tap%1$di0 up master %3$s type veth peer name eth0 netns %1$d
-          ip -n %1$d address add %4$s/24 dev eth0
-          ip -n %1$d link set eth0 address %2$s up
-          until bridge link show dev tap%1$di0 | grep -q forwarding; do sleep 0.1; done
-          """
-              .formatted(guest, SampleRules.mac(guest), bridge, address));
+    shell(
+        """
+        ip netns add %1$d
+        ip link add tap%1$di0 up master %3$s type veth peer name eth0 netns %1$d
+        ip -n %1$d address add %4$s/24 dev eth0
+        ip -n %1$d link set eth0 address %2$s up
+        until bridge link show dev tap%1$di0 | grep -q forwarding; do sleep 0.1; done
+        """
+            .formatted(guest, SampleRules.mac(guest), bridge, address));
   }
 
   static String shell(String script) throws Exception {

@@ -284,7 +284,8 @@ enum KernelScenario {
         BridgedGuests.add(guest, "vmbr" + (guest / 2 - 50), "10.0.0." + (2 + guest % 2));
       }
       String server = "[RULES]\nIN ACCEPT -p udp -dport 7";
-      NodeRules rules = SampleRules.of(vmid -> "vmbr" + (vmid / 2 - 50), "", "", "", "", server, "");
+      NodeRules rules =
+          SampleRules.of(vmid -> "vmbr" + (vmid / 2 - 50), "", "", "", "", server, "");
       assertThat(KERNEL.load(KERNEL.compile(rules))).isEmpty();
       DatagramSocket client = udp(102, "10.0.0.2", 4000);
       DatagramSocket peer = udp(103, "10.0.0.3", 7);

@@ -56,7 +56,13 @@ public final class SampleRules {
           resolver.guest(
               vmid,
               FirewallFile.parse(FirewallPath.guest(vmid), ENABLED + text),
-              List.of(new GuestInterface(0, "tap" + vmid + "i0", mac(vmid.value()), List.of(), segments.apply(vmid.value()))));
+              List.of(
+                  new GuestInterface(
+                      0,
+                      "tap" + vmid + "i0",
+                      mac(vmid.value()),
+                      List.of(),
+                      segments.apply(vmid.value()))));
       filters.add(guest.filter().orElseThrow(() -> new AssertionError(guest.errors())));
     }
     var own =

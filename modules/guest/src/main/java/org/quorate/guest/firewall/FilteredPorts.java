@@ -74,7 +74,8 @@ public final class FilteredPorts {
     String segment =
         device.get("bridge").orElseThrow() + device.get("tag").map(tag -> "." + tag).orElse("");
     return Optional.of(
-        new GuestFirewall.Port(index, (vm ? "tap" : "veth") + vmid + "i" + index, mac, addresses, segment));
+        new GuestFirewall.Port(
+            index, (vm ? "tap" : "veth") + vmid + "i" + index, mac, addresses, segment));
   }
 
   /**

@@ -57,8 +57,8 @@ final class FrameRelay {
       relay.taps.forEach(PacketChannel::close);
       throw failed;
     }
-    peers.forEach(peer ->
-        relay.peers.put(peer, FrameSender.start(bridges.group(), here, peer, dialer)));
+    peers.forEach(
+        peer -> relay.peers.put(peer, FrameSender.start(bridges.group(), here, peer, dialer)));
     for (int number = 0; number < relay.taps.size(); number++) {
       int bridge = number;
       relay.readers.add(

@@ -3,17 +3,13 @@ package org.quorate.guest.network;
 import org.quorate.linux.kernel.PacketChannel;
 import org.quorate.linux.kernel.NetworkDevice;
 import java.io.IOException;
-import java.net.Inet4Address;
-import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import org.quorate.linux.process.Program;
 import org.quorate.model.Message;
 import org.quorate.model.io.ExplainedIOException;
-import org.quorate.tree.remote.TestCopies;
 
 /**
  * Bridges without an uplink and without an address of the host, for guests that must reach only

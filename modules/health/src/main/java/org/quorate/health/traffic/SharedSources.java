@@ -31,7 +31,6 @@ import org.quorate.storage.traffic.CephServers;
 import org.quorate.storage.traffic.StorageServers;
 import org.quorate.tree.TransferNetwork;
 import org.quorate.tree.Tree;
-import org.quorate.tree.remote.TestCopies;
 
 /** The needs that follow from the files of {@code /etc/pve}. */
 record SharedSources(Tree tree, Path root, InstantSource clock) {

@@ -60,9 +60,12 @@ class TestNetworksTest {
   private final List<Process> processes = new ArrayList<>();
 
   /** Replaced by a restart of the daemon. */
-  private volatile IsolatedLinks links = new IsolatedLinks(HERE, _ -> {
-    throw new IOException("no such method");
-  });
+  private volatile IsolatedLinks links =
+      new IsolatedLinks(
+          HERE,
+          _ -> {
+            throw new IOException("no such method");
+          });
 
   @AfterEach
   void remove() throws Exception {
@@ -154,11 +157,13 @@ class TestNetworksTest {
       run(host("copy", "master " + remote.bridge(1)) + "ip address add 10.77.0.5/24 dev eth0");
 
       probe(1, GUEST, "tcp:10.77.0.5:8080");
-      assertThatThrownBy(() -> probe(0, GUEST, "tcp:10.77.0.5:8080")).isInstanceOf(IOException.class);
+      assertThatThrownBy(() -> probe(0, GUEST, "tcp:10.77.0.5:8080"))
+          .isInstanceOf(IOException.class);
       assertThat(shell("ip link show type vxlan; ss -Hlun").output()).isEmpty();
 
       links.create(BRIDGES, 2, List.of(HERE)); // leaves the bridges without a link
-      assertThatThrownBy(() -> probe(1, GUEST, "tcp:10.77.0.5:8080")).isInstanceOf(IOException.class);
+      assertThatThrownBy(() -> probe(1, GUEST, "tcp:10.77.0.5:8080"))
+          .isInstanceOf(IOException.class);
       links = new IsolatedLinks(HERE, _ -> tunnel(() -> other, remote));
       links.resume(BRIDGES, nodes);
       probe(1, GUEST, "tcp:10.77.0.5:8080");
@@ -197,26 +202,28 @@ class TestNetworksTest {
         output.close();
       }
     }
-    Thread.ofPlatform().daemon().start(() -> {
-      try (DataInputStream in = new DataInputStream(Channels.newInputStream(pipe.source()))) {
-        var group = in.readUTF();
-        ByteArrayOutputStream header = new ByteArrayOutputStream();
-        new DataOutputStream(header).writeUTF(theirs.group());
-        new DataOutputStream(header).writeUTF(in.readUTF());
-        while (true) {
-          ByteArrayOutputStream one = new ByteArrayOutputStream();
-          DataOutputStream out = new DataOutputStream(one);
-          header.writeTo(out);
-          out.writeByte(in.readByte());
-          int length = in.readUnsignedShort();
-          out.writeShort(length);
-          out.write(in.readNBytes(length));
-          node.get().serve(new End(new ByteArrayInputStream(one.toByteArray()), out));
-        }
-      } catch (IOException closed) {
-        // The sender has ended.
-      }
-    });
+    Thread.ofPlatform()
+        .daemon()
+        .start(() -> {
+          try (DataInputStream in = new DataInputStream(Channels.newInputStream(pipe.source()))) {
+            var group = in.readUTF();
+            ByteArrayOutputStream header = new ByteArrayOutputStream();
+            new DataOutputStream(header).writeUTF(theirs.group());
+            new DataOutputStream(header).writeUTF(in.readUTF());
+            while (true) {
+              ByteArrayOutputStream one = new ByteArrayOutputStream();
+              DataOutputStream out = new DataOutputStream(one);
+              header.writeTo(out);
+              out.writeByte(in.readByte());
+              int length = in.readUnsignedShort();
+              out.writeShort(length);
+              out.write(in.readNBytes(length));
+              node.get().serve(new End(new ByteArrayInputStream(one.toByteArray()), out));
+            }
+          } catch (IOException closed) {
+            // The sender has ended.
+          }
+        });
     return new End(InputStream.nullInputStream(), Channels.newOutputStream(pipe.sink()));
   }
 }
