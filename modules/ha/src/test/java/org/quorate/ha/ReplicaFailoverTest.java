@@ -9,6 +9,10 @@ import org.quorate.ha.status.LrmMode;
 import org.jspecify.annotations.Nullable;
 import java.util.stream.Stream;
 import java.time.Instant;
+import java.time.ZoneOffset;
+import org.quorate.tree.replication.ReplicaCatalogText;
+import org.quorate.tree.replication.SuspectReplicas;
+import org.quorate.tree.replication.SyncTiming;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -402,6 +406,37 @@ class ReplicaFailoverTest {
     assertThat(cluster.runsOn(100)).isEqualTo(runsOn);
     assertThat(cluster.why(100).contains("without a final sync"))
         .isEqualTo(runsOn.equals("nowhere"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"130, node2", "140, nowhere"})
+  void aSyncOfAnHourMayTakeAsLongAgain(int minutes, String runsOn) throws IOException {
+    cluster.schedule = "*/15";
+    cluster.guest(100, "node3", DISK);
+    cluster.replica(100, 0, "node2", minutes);
+    SyncTiming hour = new SyncTiming(3600, ZoneOffset.UTC);
+    cluster.catalog(100, catalog -> catalog.timed(catalog.points().getFirst().id(), hour));
+    cluster.settle();
+    cluster.lastStatus("node3", ReplicatedCluster.now(), LrmMode.ACTIVE);
+
+    cluster.fail("node3");
+
+    assertThat(cluster.runsOn(100)).isEqualTo(runsOn);
+  }
+
+  @Test
+  void aSuspectReplicaIsNotUsedWhateverTheLimit() throws IOException {
+    cluster.guest(100, "node3", DISK, "max-replica-age 0");
+    cluster.replica(100, 0, "node2", 1);
+    VmId vmid = new VmId(100);
+    String catalog = cluster.files.tree().read(ReplicaCatalog.path(vmid)).orElseThrow();
+    String point = ReplicaCatalogText.parse(catalog).points().getFirst().id();
+    cluster.write(SuspectReplicas.path(vmid), "{\"suspectReplicas\":[\"" + point + "\"]}");
+    cluster.settle();
+
+    waitsAfterFailure(100, "node3");
+
+    assertThat(cluster.why(100)).contains("has a suspect replica", "pvesr recover 100");
   }
 
   @Test
