@@ -1,5 +1,7 @@
 package org.quorate.api.remote.link;
 
+import org.quorate.api.bulk.RootRequests;
+import org.quorate.api.remote.plans.TestLinkDialer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -180,6 +182,21 @@ class LinkTest {
     FutureTask<T> task = new FutureTask<>(work);
     Thread.ofPlatform().daemon().start(task);
     return task;
+  }
+
+  @Test
+  void aTunnelForTheNodesAdmitsANodeAndNoRemote() throws Exception {
+    Tunnels.Server echo = tunnel -> tunnel.output().write(tunnel.input().readAllBytes());
+    try (Tunnels.Offer offer = two.tunnels.offerToNodes(echo);
+        Tunnel tunnel =
+            new TestLinkDialer(new RootRequests(_ -> offer.ticket().reveal()), one.others::tunnel)
+                .open(two.name)) {
+      tunnel.output().write(7);
+      tunnel.output().close();
+      assertThat(tunnel.input().readAllBytes()).containsExactly(7);
+      assertThatThrownBy(() -> client.tunnel(two.name, offer.ticket()))
+          .hasMessageContaining("no tunnel is offered");
+    }
   }
 
   @ParameterizedTest
