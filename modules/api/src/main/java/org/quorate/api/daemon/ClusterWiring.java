@@ -1,7 +1,7 @@
 package org.quorate.api.daemon;
 
+import org.quorate.access.account.RestoredAccounts;
 import org.quorate.api.cluster.ExposedKeyMethods;
-import org.quorate.api.history.AccountRestore;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -134,7 +134,8 @@ final class ClusterWiring {
             node.lock(),
             node.clusterFs()::info,
             new RemoteGuestNodes(api),
-            new AccountRestore());
+            (path, saved, files, sameCluster, notes) ->
+                RestoredAccounts.text(path, saved, files::read, sameCluster, notes));
     ConfigBackups backups = configBackups(node, storages);
     return List.of(
         new HistoryMethods(node.clusterFs(), node.name(), restore),

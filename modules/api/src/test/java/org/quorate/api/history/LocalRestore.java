@@ -1,5 +1,6 @@
 package org.quorate.api.history;
 
+import org.quorate.access.account.RestoredAccounts;
 import java.nio.file.Path;
 import java.util.List;
 import org.quorate.api.ApiException;
@@ -23,6 +24,7 @@ public final class LocalRestore {
         new RemoteGuestNodes(request -> {
           throw new ApiException(501, Message.verbatim("not implemented"));
         }),
-        new AccountRestore());
+        (path, saved, files, sameCluster, notes) ->
+            RestoredAccounts.text(path, saved, files::read, sameCluster, notes));
   }
 }
