@@ -80,7 +80,9 @@ class ApiBoundaryTest {
           "unsupported.KindNames",
           // Rules that depend on the caller.
           "overview.ResourceVisibility",
+          "overview.RemovalWarnings",
           "overview.SettingWarnings",
+          "rights.BackupAccess",
           "guests.BelongingWarnings",
           "guests.GuestRuleWarnings",
           "remote.admission.GuestAdmission",
@@ -101,6 +103,7 @@ class ApiBoundaryTest {
           "lxcnodes.RemoteContainerTarget",
           "lxcnodes.StreamAnswer",
           "remote.plans.ClusterGuests",
+          "remote.plans.TestLinkDialer",
           "remote.plans.TestNetworksOfNodes",
           "remote.replicas.ClusterReplicas",
           "remote.syncs.ClusterSyncs",

@@ -38,6 +38,7 @@ class CodingRulesTest {
               "CertificateAuthorityFiles", "the next CA key, when it becomes the current one"),
           Map.entry("ClusterFiles", "the database, to and from its backup"),
           Map.entry("DatabaseCopies", "a copy that SQLite has written"),
+          Map.entry("MetricStore", "the series of a former guest"),
           Map.entry("Directories", "the chunks and backups of a datastore"),
           Map.entry("DirectoryStorage", "disk images"),
           Map.entry("FileRestoreCommands", "a streamed download"),

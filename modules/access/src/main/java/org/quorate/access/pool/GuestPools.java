@@ -101,7 +101,7 @@ public final class GuestPools {
         });
   }
 
-  /** Records what these guests were given by an earlier release, or in an editor. */
+  /** Records what these guests were given by 0.4.0, or in an editor. */
   public void recordGrants(Collection<VmId> guests) throws IOException {
     GuestGrants grants = new GuestGrants(tree);
     UserFile seen = users();

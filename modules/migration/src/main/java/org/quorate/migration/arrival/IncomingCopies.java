@@ -25,7 +25,7 @@ import org.quorate.storage.VolumeId;
  * ID.
  *
  * @param live whether a QEMU was started to receive a running VM
- * @param written the copies as they were first seen; a record of an earlier release has none
+ * @param written the copies as they were first seen; a record of 0.4.0 has none
  */
 public record IncomingCopies(
     GuestType type,

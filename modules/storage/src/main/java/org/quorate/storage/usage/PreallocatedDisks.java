@@ -41,7 +41,7 @@ public record PreallocatedDisks(Tree tree, FileLock lock) {
   /**
    * {@code VMID VOLUME USER [NODE [GUEST]]}.
    *
-   * @param node on which it was allocated; empty in the line of an earlier release
+   * @param node on which it was allocated; empty in a line of 0.4.0
    * @param guest empty while no guest has the VMID
    */
   public record Entry(
