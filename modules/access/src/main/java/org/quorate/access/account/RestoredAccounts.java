@@ -17,6 +17,7 @@ import org.quorate.access.store.SecretFile;
 import org.quorate.access.users.UserEntry;
 import org.quorate.access.realm.PveRealm;
 import java.util.ArrayList;
+import org.quorate.access.store.GuestGrants;
 
 /**
  * What a restore writes into the files of users and credentials: what was lost returns, and what
@@ -55,7 +56,12 @@ public final class RestoredAccounts {
    * @param notes receives what is not restored
    */
   public static String text(
-      String path, String saved, PresentText files, boolean sameCluster, List<String> notes)
+      GuestGrants grants,
+      String path,
+      String saved,
+      PresentText files,
+      boolean sameCluster,
+      List<String> notes)
       throws IOException {
     Map<String, String> present = new HashMap<>();
     for (String file :
@@ -66,7 +72,8 @@ public final class RestoredAccounts {
             .toList()) {
       files.read(file).ifPresent(text -> present.put(file, text));
     }
-    return new RestoredAccounts(present, sameCluster, notes).merged(path, saved);
+    String merged = new RestoredAccounts(present, sameCluster, notes).merged(path, saved);
+    return path.equals(UserFile.PATH) ? grants.restored(merged, notes) : merged;
   }
 
   private String merged(String path, String saved) {

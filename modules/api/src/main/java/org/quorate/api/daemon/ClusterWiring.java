@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.quorate.access.store.AccessStore;
+import org.quorate.access.store.GuestGrants;
 import org.quorate.api.MethodSet;
 import org.quorate.api.Request;
 import org.quorate.api.cluster.CertificateAuthorityMethods;
@@ -135,7 +136,8 @@ final class ClusterWiring {
             node.clusterFs()::info,
             new RemoteGuestNodes(api),
             (path, saved, files, sameCluster, notes) ->
-                RestoredAccounts.text(path, saved, files::read, sameCluster, notes));
+                RestoredAccounts.text(
+                    new GuestGrants(node.tree()), path, saved, files::read, sameCluster, notes));
     ConfigBackups backups = configBackups(node, storages);
     return List.of(
         new HistoryMethods(node.clusterFs(), node.name(), restore),

@@ -3,6 +3,7 @@ package org.quorate.api.history;
 import org.quorate.access.account.RestoredAccounts;
 import java.nio.file.Path;
 import java.util.List;
+import org.quorate.access.store.GuestGrants;
 import org.quorate.api.ApiException;
 import org.quorate.cluster.restore.ConfigRestore;
 import org.quorate.clusterfs.client.ClusterInfo;
@@ -15,8 +16,9 @@ public final class LocalRestore {
   private LocalRestore() {}
 
   public static ConfigRestore in(Path etcPve) {
+    Tree tree = new Tree(etcPve, Tree.LIMIT);
     return new ConfigRestore(
-        new Tree(etcPve, Tree.LIMIT),
+        tree,
         (file, edit) -> edit.call(),
         () ->
             new ClusterInfo(
@@ -25,6 +27,7 @@ public final class LocalRestore {
           throw new ApiException(501, Message.verbatim("not implemented"));
         }),
         (path, saved, files, sameCluster, notes) ->
-            RestoredAccounts.text(path, saved, files::read, sameCluster, notes));
+            RestoredAccounts.text(
+                new GuestGrants(tree), path, saved, files::read, sameCluster, notes));
   }
 }

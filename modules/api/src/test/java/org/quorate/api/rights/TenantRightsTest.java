@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -25,7 +27,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.access.AccessControl;
 import org.quorate.access.pool.PoolEditor;
 import org.quorate.access.store.AccessStore;
-import org.quorate.access.store.GuestGrants;
 import org.quorate.access.store.VmidClaims;
 import org.quorate.api.ApiException;
 import org.quorate.api.Caller;
@@ -40,12 +41,15 @@ import org.quorate.api.backup.BackupMethods;
 import org.quorate.api.backup.VerifyMethods;
 import org.quorate.api.guests.GuestRegistrations;
 import org.quorate.api.guests.RemovalWiring;
+import org.quorate.api.history.LocalRestore;
 import org.quorate.api.pools.PoolMethods;
 import org.quorate.api.qemu.VmMethodsWiring;
 import org.quorate.api.storage.StorageMethods;
 import org.quorate.api.wiring.GuestModulesWiring;
 import org.quorate.backup.job.BackupDefaults;
 import org.quorate.backup.job.BackupRunner;
+import org.quorate.cluster.restore.RestoreSelection;
+import org.quorate.cluster.restore.SavedFiles;
 import org.quorate.datastore.BackupWriter;
 import org.quorate.datastore.Datastore;
 import org.quorate.guest.settings.GuestSettings;
@@ -72,6 +76,7 @@ import org.quorate.tree.Tree;
 import org.quorate.tree.identity.GuestIdentities;
 import org.quorate.storage.BackupOwner;
 import org.quorate.model.VmId;
+import org.quorate.tree.restore.RestoreMode;
 
 /** Two tenants, each with a pool and a VLAN, share a storage. Real handlers, files and images. */
 class TenantRightsTest {
@@ -588,6 +593,21 @@ class TenantRightsTest {
     assertThat(pve.resolve("user.cfg")).content().doesNotContain("110");
   }
 
+  /** Restores user.cfg as 'quorate history --restore' does. */
+  private String restoredUsers(String saved) throws IOException {
+    LocalRestore.in(pve)
+        .runLogged(
+            SavedFiles.of("user.cfg", saved.getBytes(StandardCharsets.UTF_8)),
+            new RestoreSelection(
+                List.of("user.cfg"),
+                new RestoreMode(false, false, true),
+                false,
+                Optional.empty(),
+                Set.of()),
+            Progress.SILENT);
+    return Files.readString(pve.resolve("user.cfg"));
+  }
+
   @Test
   void aRestoredUserFileGivesTheNextGuestToNobodyButANewGrantDoes() throws IOException {
     String grant = "PUT /access/acl path=/vms/110 users=bert@pve roles=PVEVMUser";
@@ -598,13 +618,10 @@ class TenantRightsTest {
     call(ROOT, "POST /qemu vmid=110");
     assertThat(pve.resolve("user.cfg")).content().doesNotContain("110");
 
-    List<String> notes = new ArrayList<>();
-    GuestGrants grants = new GuestGrants(registrations.tree());
-    assertThat(grants.restored(saved, notes)).doesNotContain("110").contains("/vms/151");
-    assertThat(notes).singleElement().asString().endsWith(": 110");
+    assertThat(restoredUsers(saved)).doesNotContain("110").contains("/vms/151");
 
     call(ROOT, grant);
-    assertThat(grants.restored(saved, notes)).contains("/vms/110").doesNotContain("::110");
+    assertThat(restoredUsers(saved)).contains("/vms/110").doesNotContain("::110");
     call(ROOT, "DELETE /qemu/110");
     call(ROOT, grant);
     call(ROOT, "PUT /pools/anna vms=110");
