@@ -92,7 +92,11 @@ class ReleasedAnswersTest {
               "0.3.0",
               "no node is allowed for a locked guest, nor one that cannot be asked",
               "GET /nodes/node1/qemu/100/migrate\\?target=node2: data.allowed_nodes\\[] is gone",
-              "GET /nodes/node1/qemu/103/migrate: data.allowed_nodes\\[] is gone"));
+              "GET /nodes/node1/qemu/103/migrate: data.allowed_nodes\\[] is gone"),
+          new Change(
+              "0.4.0",
+              "the new key owner shifts the last column of a storage's content",
+              "table pvesh get /nodes/node1/storage/shared/content: column 14 was subtype, is owner"));
 
   private static Map<String, List<String>> shapes;
   private static Map<String, String> answers;
