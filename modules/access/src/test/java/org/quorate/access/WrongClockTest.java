@@ -1,26 +1,26 @@
 package org.quorate.access;
 
-import org.quorate.access.store.AccessStore;
-import java.util.List;
-import org.quorate.access.account.UserEditor;
-import org.quorate.access.account.RemovedUsers;
-import java.util.Map;
-import org.quorate.model.UserId;
-import org.quorate.tree.Tree;
-import org.junit.jupiter.params.ParameterizedTest;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.quorate.access.tfa.Totp;
-import java.nio.file.Path;
-import org.junit.jupiter.api.AfterEach;
-import org.quorate.access.realm.RealmFile;
-import org.quorate.access.tfa.SecondFactors;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.junit.jupiter.api.io.TempDir;
-import java.time.Instant;
-import java.util.Optional;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.access.account.RemovedUsers;
+import org.quorate.access.account.UserEditor;
 import org.quorate.access.realm.PveRealm;
+import org.quorate.access.realm.RealmFile;
+import org.quorate.access.store.AccessStore;
+import org.quorate.access.tfa.SecondFactors;
+import org.quorate.access.tfa.Totp;
+import org.quorate.model.UserId;
+import org.quorate.tree.Tree;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** What was recorded by a wrong clock locks nobody out, and admits nobody, once it is corrected. */

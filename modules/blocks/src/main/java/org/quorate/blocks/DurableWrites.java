@@ -1,16 +1,16 @@
 package org.quorate.blocks;
 
-import java.nio.file.attribute.BasicFileAttributes;
-import java.nio.file.NoSuchFileException;
-import java.util.Optional;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.quorate.blocks.qmp.QmpException;

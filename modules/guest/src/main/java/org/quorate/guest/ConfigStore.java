@@ -1,8 +1,5 @@
 package org.quorate.guest;
 
-import org.quorate.storage.usage.Reference;
-import org.quorate.storage.usage.DiskSharing;
-import java.util.List;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
@@ -12,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -33,12 +31,14 @@ import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.config.FileText;
 import org.quorate.storage.tracking.ChangeTracking;
+import org.quorate.storage.usage.DiskSharing;
+import org.quorate.storage.usage.Reference;
 import org.quorate.tree.Batch;
 import org.quorate.tree.Mount;
 import org.quorate.tree.ReplicatedFiles;
 import org.quorate.tree.batch.ReplicatedWrite;
-import org.quorate.tree.remote.ReplicaIndex;
 import org.quorate.tree.identity.GuestIdentities;
+import org.quorate.tree.remote.ReplicaIndex;
 
 /**
  * The configuration files of one type of guest, {@code nodes/NODE/TYPE/ID.conf}. The directory a

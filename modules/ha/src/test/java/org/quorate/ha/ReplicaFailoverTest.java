@@ -5,20 +5,16 @@ import static org.quorate.ha.ReplicatedCluster.DISK;
 import static org.quorate.ha.ReplicatedCluster.SECOND_DISK;
 import static org.quorate.ha.Stage.node;
 
-import org.quorate.ha.status.LrmMode;
-import org.jspecify.annotations.Nullable;
-import java.util.stream.Stream;
-import java.time.Instant;
-import java.time.ZoneOffset;
-import org.quorate.tree.replication.ReplicaCatalogText;
-import org.quorate.tree.replication.SuspectReplicas;
-import org.quorate.tree.replication.SyncTiming;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -29,11 +25,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.ha.impairment.Facility;
 import org.quorate.ha.impairment.Impairment;
 import org.quorate.ha.impairment.ImpairmentReport;
+import org.quorate.ha.status.LrmMode;
 import org.quorate.ha.status.ServiceState;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Sites;
 import org.quorate.tree.replication.LocalData;
 import org.quorate.tree.replication.ReplicaCatalog;
+import org.quorate.tree.replication.ReplicaCatalogText;
+import org.quorate.tree.replication.SuspectReplicas;
+import org.quorate.tree.replication.SyncTiming;
 
 /** The manager, why and forecast agree on the replica that a guest fails over to. */
 class ReplicaFailoverTest {

@@ -1,9 +1,9 @@
 package org.quorate.metrics;
 
-import java.util.function.BooleanSupplier;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.quorate.metrics.push.MetricSender;

@@ -15,12 +15,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.Flag;
 import org.quorate.model.config.PropertyString;
-import java.util.function.ToLongFunction;
 
 /**
  * The retention policy for one guest's backups: {@code keep-last=3,keep-daily=7}. Rules are applied

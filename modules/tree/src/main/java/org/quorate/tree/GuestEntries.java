@@ -1,12 +1,12 @@
 package org.quorate.tree;
 
 import java.io.IOException;
-import org.quorate.model.io.ErrorText;
-import org.quorate.model.io.ExplainedIOException;
 import org.quorate.model.GuestType;
 import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
+import org.quorate.model.io.ErrorText;
+import org.quorate.model.io.ExplainedIOException;
 
 /** Removes a destroyed guest from the cluster's files. Each step can be repeated. */
 public record GuestEntries(Tree tree, FileLock lock, GuestType type, VmId vmid, Progress log) {

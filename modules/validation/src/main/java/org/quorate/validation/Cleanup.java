@@ -14,11 +14,11 @@ import org.quorate.model.io.ErrorText;
 import org.quorate.storage.StorageConfig;
 import org.quorate.tree.FormerGuests;
 import org.quorate.tree.Tree;
+import org.quorate.tree.identity.GuestIdentities;
 import org.quorate.validation.check.ClusterCalls;
 import org.quorate.validation.check.TestVm;
 import org.quorate.validation.check.VmChecks;
 import org.quorate.validation.probe.ProbeRequest;
-import org.quorate.tree.identity.GuestIdentities;
 
 /** Removes what a run has left. Each step can be repeated, by any node. */
 record Cleanup(Tree tree, ClusterCalls calls) {

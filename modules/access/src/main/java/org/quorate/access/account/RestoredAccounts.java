@@ -1,23 +1,23 @@
 package org.quorate.access.account;
 
-import java.util.HashSet;
-import java.util.Map;
-import org.quorate.access.users.UserFile;
-import java.util.HashMap;
-import java.util.Set;
-import org.quorate.access.store.Revocations;
-import org.quorate.model.UserId;
 import java.io.IOException;
-import java.util.stream.Collectors;
-import java.util.Optional;
-import java.util.List;
-import java.util.stream.Stream;
-import org.quorate.access.tfa.RestoredFactors;
-import org.quorate.access.store.SecretFile;
-import org.quorate.access.users.UserEntry;
-import org.quorate.access.realm.PveRealm;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.quorate.access.realm.PveRealm;
 import org.quorate.access.store.GuestGrants;
+import org.quorate.access.store.Revocations;
+import org.quorate.access.store.SecretFile;
+import org.quorate.access.tfa.RestoredFactors;
+import org.quorate.access.users.UserEntry;
+import org.quorate.access.users.UserFile;
+import org.quorate.model.UserId;
 
 /**
  * What a restore writes into the files of users and credentials: what was lost returns, and what

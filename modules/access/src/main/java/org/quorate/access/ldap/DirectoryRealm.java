@@ -1,6 +1,5 @@
 package org.quorate.access.ldap;
 
-import org.quorate.access.store.AccessStore;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -9,6 +8,7 @@ import javax.naming.NamingException;
 import org.jspecify.annotations.Nullable;
 import org.quorate.access.realm.ConnectionCheck;
 import org.quorate.access.realm.RealmFile;
+import org.quorate.access.store.AccessStore;
 import org.quorate.model.config.Section;
 
 /**

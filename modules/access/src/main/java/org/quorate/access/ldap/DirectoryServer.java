@@ -1,18 +1,18 @@
 package org.quorate.access.ldap;
 
-import org.quorate.linux.tls.VerifiedTls;
-import javax.naming.NamingException;
-import org.quorate.access.realm.RealmOptions;
-import org.quorate.model.config.Flag;
-import javax.net.ssl.SSLException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import javax.naming.NamingException;
 import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLException;
+import org.quorate.access.realm.RealmOptions;
 import org.quorate.linux.tls.HostTrust;
 import org.quorate.linux.tls.UnverifiedTls;
+import org.quorate.linux.tls.VerifiedTls;
+import org.quorate.model.config.Flag;
 import org.quorate.model.config.Section;
 
 /**

@@ -1,15 +1,15 @@
 package org.quorate.access.ldap;
 
-import org.slf4j.Logger;
-import org.quorate.model.io.ErrorText;
+import java.security.cert.CertificateException;
+import java.util.Optional;
+import java.util.stream.Collectors;
 import org.apache.commons.codec.digest.DigestUtils;
 import org.quorate.access.store.AccessStore;
-import org.slf4j.LoggerFactory;
-import java.util.stream.Collectors;
-import java.util.Optional;
-import org.quorate.model.Refused;
-import java.security.cert.CertificateException;
 import org.quorate.linux.tls.VerifiedTls;
+import org.quorate.model.Refused;
+import org.quorate.model.io.ErrorText;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * How the servers of realms without the option {@code verify} have identified themselves. A server

@@ -1,10 +1,9 @@
 package org.quorate.access.realm;
 
-import org.quorate.model.config.Flag;
-import java.util.Locale;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -13,6 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.quorate.model.Message;
 import org.quorate.model.Refused;
+import org.quorate.model.config.Flag;
 import org.quorate.model.config.KnownOptions;
 import org.quorate.model.config.Section;
 

@@ -1,7 +1,5 @@
 package org.quorate.access.store;
 
-import java.util.function.Function;
-import java.util.Set;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -9,7 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;

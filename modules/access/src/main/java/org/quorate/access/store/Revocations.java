@@ -1,11 +1,11 @@
 package org.quorate.access.store;
 
-import java.util.stream.Stream;
-import java.util.Set;
-import org.apache.commons.codec.digest.DigestUtils;
-import java.util.LinkedHashSet;
-import java.util.stream.Collectors;
 import java.io.IOException;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.commons.codec.digest.DigestUtils;
 import org.quorate.access.users.UserEntry;
 import org.quorate.access.users.UserFile;
 import org.quorate.tree.Tree;

@@ -1,16 +1,16 @@
 package org.quorate.access.tfa;
 
 import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.Set;
-import org.quorate.access.store.Revocations;
-import org.quorate.model.Refused;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
-import java.util.LinkedHashSet;
+import org.quorate.access.store.Revocations;
+import org.quorate.model.Refused;
 
 /** What a restore writes into the files of second factors. */
 public final class RestoredFactors {

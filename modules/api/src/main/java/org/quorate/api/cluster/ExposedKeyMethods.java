@@ -1,28 +1,28 @@
 package org.quorate.api.cluster;
 
-import org.quorate.api.Type;
-import java.util.HashMap;
-import org.quorate.cluster.rekey.KeyReport;
-import java.util.Map;
-import org.quorate.api.MethodSet;
-import org.quorate.model.Secret;
-import org.quorate.cluster.rekey.LocalCorosyncKey;
-import org.quorate.api.Method;
-import org.quorate.cluster.rekey.ExposedKeyRenewal;
-import org.quorate.api.Request;
-import org.quorate.model.Refused;
-import java.util.Locale;
-import org.quorate.api.Caller;
-import org.quorate.model.config.Flag;
-import org.quorate.api.Verb;
-import org.quorate.model.io.ErrorText;
 import java.io.IOException;
-import org.quorate.api.Parameters;
-import org.quorate.cluster.rekey.KeyRequest;
-import org.quorate.cluster.rekey.CorosyncKeyRenewal;
-import org.quorate.api.Permission;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import org.quorate.api.ApiException;
+import org.quorate.api.Caller;
+import org.quorate.api.Method;
+import org.quorate.api.MethodSet;
+import org.quorate.api.Parameters;
+import org.quorate.api.Permission;
+import org.quorate.api.Request;
+import org.quorate.api.Type;
+import org.quorate.api.Verb;
+import org.quorate.cluster.rekey.CorosyncKeyRenewal;
+import org.quorate.cluster.rekey.ExposedKeyRenewal;
+import org.quorate.cluster.rekey.KeyReport;
+import org.quorate.cluster.rekey.KeyRequest;
+import org.quorate.cluster.rekey.LocalCorosyncKey;
+import org.quorate.model.Refused;
+import org.quorate.model.Secret;
+import org.quorate.model.config.Flag;
+import org.quorate.model.io.ErrorText;
 
 /** Replaces the keys that a removed node still has. */
 public record ExposedKeyMethods(ExposedKeyRenewal renewal, LocalCorosyncKey corosyncKey)

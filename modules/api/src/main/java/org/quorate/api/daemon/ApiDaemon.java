@@ -1,6 +1,5 @@
 package org.quorate.api.daemon;
 
-import org.quorate.api.overview.RemovalWarnings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +26,7 @@ import org.quorate.api.guests.BelongingWarnings;
 import org.quorate.api.local.CommandLines;
 import org.quorate.api.local.LocalServer;
 import org.quorate.api.overview.NoticeMethods;
+import org.quorate.api.overview.RemovalWarnings;
 import org.quorate.api.overview.SettingWarnings;
 import org.quorate.api.qemu.MigrationObstacles;
 import org.quorate.api.qemu.PublishedMachines;

@@ -1,10 +1,9 @@
 package org.quorate.api.daemon;
 
-import org.quorate.access.account.RestoredAccounts;
-import org.quorate.api.cluster.ExposedKeyMethods;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.quorate.access.account.RestoredAccounts;
 import org.quorate.access.store.AccessStore;
 import org.quorate.access.store.GuestGrants;
 import org.quorate.api.MethodSet;
@@ -13,6 +12,7 @@ import org.quorate.api.cluster.CertificateAuthorityMethods;
 import org.quorate.api.cluster.CertificateMethods;
 import org.quorate.api.cluster.ClockMethods;
 import org.quorate.api.cluster.ClusterConfigMethods;
+import org.quorate.api.cluster.ExposedKeyMethods;
 import org.quorate.api.cluster.JoinMethods;
 import org.quorate.api.cluster.LinkMethods;
 import org.quorate.api.cluster.MemberConfigurationMethods;

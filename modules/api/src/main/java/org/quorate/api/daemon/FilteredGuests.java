@@ -1,13 +1,12 @@
 package org.quorate.api.daemon;
 
-import org.quorate.firewall.config.References;
-import org.quorate.tree.reference.NamedObject;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import org.quorate.firewall.config.FileProblem;
 import org.quorate.firewall.config.FirewallFile;
 import org.quorate.firewall.config.FirewallPath;
+import org.quorate.firewall.config.References;
 import org.quorate.firewall.config.RuleResolver;
 import org.quorate.firewall.node.NodeFirewall;
 import org.quorate.firewall.rules.Address;
@@ -21,6 +20,7 @@ import org.quorate.model.io.ErrorText;
 import org.quorate.model.io.ExplainedIOException;
 import org.quorate.tree.Tree;
 import org.quorate.tree.identity.GuestIdentities;
+import org.quorate.tree.reference.NamedObject;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

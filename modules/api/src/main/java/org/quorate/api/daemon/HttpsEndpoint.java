@@ -1,6 +1,5 @@
 package org.quorate.api.daemon;
 
-import org.quorate.cluster.clock.ClusterClock;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -27,6 +26,7 @@ import org.quorate.api.remote.link.NodeTunnels;
 import org.quorate.api.remote.link.TunnelOffers;
 import org.quorate.api.rest.RestServer;
 import org.quorate.blocks.stream.StreamTls;
+import org.quorate.cluster.clock.ClusterClock;
 import org.quorate.cluster.pki.CertificateAuthorityRenewal;
 import org.quorate.cluster.pki.ClusterKeys;
 import org.quorate.cluster.pki.NodeTls;

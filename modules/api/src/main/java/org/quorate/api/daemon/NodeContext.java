@@ -1,14 +1,14 @@
 package org.quorate.api.daemon;
 
-import org.quorate.cluster.clock.ClusterClock;
-import org.quorate.health.node.NodeReport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import org.quorate.cluster.clock.ClusterClock;
 import org.quorate.cluster.config.FileLocks;
 import org.quorate.cluster.status.ClusterMembers;
 import org.quorate.clusterfs.client.ClusterFsClient;
 import org.quorate.clusterfs.client.ClusterFsView;
+import org.quorate.health.node.NodeReport;
 import org.quorate.model.NodeName;
 import org.quorate.operations.journal.Journal;
 import org.quorate.operations.schedule.Scheduler;

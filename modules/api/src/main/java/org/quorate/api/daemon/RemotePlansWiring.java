@@ -1,23 +1,23 @@
 package org.quorate.api.daemon;
 
-import org.quorate.api.remote.plans.TestLinkDialer;
-import org.quorate.api.remote.link.TunnelOffers;
-import org.quorate.guest.network.IsolatedBridges;
-import org.quorate.guest.network.IsolatedLinks;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import org.quorate.access.store.AccessStore;
 import org.quorate.api.MethodSet;
 import org.quorate.api.bulk.RootRequests;
+import org.quorate.api.remote.link.TunnelOffers;
 import org.quorate.api.remote.plans.ClusterGuests;
 import org.quorate.api.remote.plans.PeerPlanRights;
 import org.quorate.api.remote.plans.PlanMethods;
 import org.quorate.api.remote.plans.PlanPeerMethods;
 import org.quorate.api.remote.plans.PlanStartOrder;
 import org.quorate.api.remote.plans.RecoveryNodeMethods;
+import org.quorate.api.remote.plans.TestLinkDialer;
 import org.quorate.api.remote.plans.TestNetworksOfNodes;
 import org.quorate.cluster.status.ClusterMembers;
+import org.quorate.guest.network.IsolatedBridges;
+import org.quorate.guest.network.IsolatedLinks;
 import org.quorate.remote.PairedJobs;
 import org.quorate.remote.pairing.Pairings;
 import org.quorate.remote.plan.PlanContext;

@@ -1,7 +1,5 @@
 package org.quorate.api.daemon;
 
-import org.quorate.storage.NameClaim;
-import org.quorate.storage.mount.ExpectedMounts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -13,6 +11,7 @@ import org.quorate.api.storage.ImportMethods;
 import org.quorate.api.storage.StorageMethods;
 import org.quorate.api.storage.TemplateMethods;
 import org.quorate.api.wiring.GuestModulesWiring;
+import org.quorate.backup.verify.ArchiveConfigs;
 import org.quorate.ceph.CephFile;
 import org.quorate.ceph.CephNode;
 import org.quorate.ceph.DaemonSafetyCheck;
@@ -24,14 +23,15 @@ import org.quorate.container.catalog.TemplateCatalog;
 import org.quorate.container.catalog.TemplateMirrors;
 import org.quorate.container.edit.OrphanedVolumes;
 import org.quorate.guest.volume.Allocation;
+import org.quorate.storage.NameClaim;
 import org.quorate.storage.block.ProgramRunner;
 import org.quorate.storage.download.AddressGuard;
+import org.quorate.storage.mount.ExpectedMounts;
 import org.quorate.storage.node.NewDirectories;
 import org.quorate.storage.node.StorageStatus;
 import org.quorate.storage.node.Storages;
 import org.quorate.storage.usage.PreallocatedDisks;
 import org.quorate.storage.usage.VolumeOwners;
-import org.quorate.backup.verify.ArchiveConfigs;
 
 /** Builds the storages of this node and the management of Ceph. */
 final class StorageWiring {

@@ -28,9 +28,9 @@ import org.quorate.tree.FileLock;
 import org.quorate.tree.FormerGuests;
 import org.quorate.tree.GuestEntries;
 import org.quorate.tree.Tree;
+import org.quorate.tree.identity.GuestIdentities;
 import org.quorate.vm.clone.Clones;
 import org.quorate.vm.edit.DestroyedGuests;
-import org.quorate.tree.identity.GuestIdentities;
 
 /**
  * Tells the modules {@code access}, {@code storage} and {@code guest} of a new or destroyed guest.

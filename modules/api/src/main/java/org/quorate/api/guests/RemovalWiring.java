@@ -1,10 +1,10 @@
 package org.quorate.api.guests;
 
 import java.io.IOException;
+import org.quorate.api.wiring.GuestModulesWiring;
 import org.quorate.guest.removal.GuestRemoval;
 import org.quorate.ha.manage.commands.HaGuestRules;
 import org.quorate.ha.manage.commands.HaRequests;
-import org.quorate.api.wiring.GuestModulesWiring;
 import org.quorate.model.GuestType;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;

@@ -1,8 +1,8 @@
 package org.quorate.api.history;
 
-import org.quorate.datastore.format.Manifest;
 import java.io.IOException;
 import java.time.temporal.ChronoUnit;
+import java.util.Optional;
 import org.quorate.backup.vm.chunks.DatastoreWorkers;
 import org.quorate.cluster.restore.ConfigCopies;
 import org.quorate.cluster.restore.ConfigStream;
@@ -14,17 +14,17 @@ import org.quorate.datastore.Datastore;
 import org.quorate.datastore.IndexReader;
 import org.quorate.datastore.StallGuard;
 import org.quorate.datastore.StoredBackup;
+import org.quorate.datastore.format.DamagedData;
+import org.quorate.datastore.format.Manifest;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.Progress;
+import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
+import org.quorate.storage.BackupOwner;
+import org.quorate.storage.StoredFiles;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
-import org.quorate.storage.StoredFiles;
-import org.quorate.storage.BackupOwner;
-import org.quorate.datastore.format.DamagedData;
-import org.quorate.model.Refused;
-import java.util.Optional;
 import org.quorate.tree.identity.ClusterIdentity;
 
 /** Writes and reads the cluster's configuration as a backup in a datastore. */

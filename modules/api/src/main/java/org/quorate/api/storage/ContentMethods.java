@@ -20,6 +20,8 @@ import org.quorate.model.ObjectKind;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.config.StorageTrait;
+import org.quorate.storage.Attribution;
+import org.quorate.storage.BackupName;
 import org.quorate.storage.Content;
 import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.DiskFormat;
@@ -27,19 +29,17 @@ import org.quorate.storage.DiskSize;
 import org.quorate.storage.NameClaim;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.StoredFile;
+import org.quorate.storage.StoredFiles;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.VolumeName;
+import org.quorate.storage.node.BackupOwners;
 import org.quorate.storage.node.Storages;
 import org.quorate.storage.node.VolumeRemoval;
 import org.quorate.storage.node.VolumeUses;
 import org.quorate.storage.usage.PreallocatedDisks;
 import org.quorate.storage.usage.VolumeContents;
 import org.quorate.tree.Tree;
-import org.quorate.storage.Attribution;
-import org.quorate.storage.node.BackupOwners;
-import org.quorate.storage.StoredFiles;
-import org.quorate.storage.BackupName;
 
 /** {@code /nodes/{node}/storage/{storage}/content}: the volumes of a storage. */
 final class ContentMethods implements MethodSet {

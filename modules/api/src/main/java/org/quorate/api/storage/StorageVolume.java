@@ -8,13 +8,13 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.datastore.BootTest;
 import org.quorate.datastore.Verification;
 import org.quorate.model.Message;
+import org.quorate.storage.Attribution;
 import org.quorate.storage.BackupDetails;
 import org.quorate.storage.BackupName;
 import org.quorate.storage.Content;
 import org.quorate.storage.StoredFile;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
-import org.quorate.storage.Attribution;
 
 /**
  * A disk or a file on a storage, with sizes in bytes.

@@ -11,18 +11,18 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.quorate.model.Progress;
+import org.quorate.cluster.restore.ConfigCopies;
 import org.quorate.clusterfs.client.ClusterInfo;
-import org.quorate.model.NodeName;
-import org.quorate.model.StorageId;
-import org.quorate.storage.node.Storages;
-import org.quorate.datastore.Datastore;
+import org.quorate.clusterfs.sqlite.SavedDatabase;
 import org.quorate.datastore.BackupId;
 import org.quorate.datastore.BackupWriter;
-import org.quorate.storage.node.BackupPruning;
+import org.quorate.datastore.Datastore;
+import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.StorageId;
 import org.quorate.storage.Retention;
-import org.quorate.clusterfs.sqlite.SavedDatabase;
-import org.quorate.cluster.restore.ConfigCopies;
+import org.quorate.storage.node.BackupPruning;
+import org.quorate.storage.node.Storages;
 
 /** Two clusters of one name save their configurations to one datastore. */
 class ConfigBackupsTest {

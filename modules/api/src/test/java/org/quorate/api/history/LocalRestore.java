@@ -1,8 +1,8 @@
 package org.quorate.api.history;
 
-import org.quorate.access.account.RestoredAccounts;
 import java.nio.file.Path;
 import java.util.List;
+import org.quorate.access.account.RestoredAccounts;
 import org.quorate.access.store.GuestGrants;
 import org.quorate.api.ApiException;
 import org.quorate.cluster.restore.ConfigRestore;

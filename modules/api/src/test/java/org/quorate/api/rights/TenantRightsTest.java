@@ -61,10 +61,12 @@ import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
 import org.quorate.model.Upid;
 import org.quorate.model.UserId;
+import org.quorate.model.VmId;
 import org.quorate.operations.journal.Journal;
 import org.quorate.operations.journal.OperationKind;
 import org.quorate.operations.tasks.TaskBody;
 import org.quorate.operations.tasks.Tasks;
+import org.quorate.storage.BackupOwner;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.key.ConfigurationTargets;
 import org.quorate.storage.node.Storages;
@@ -74,8 +76,6 @@ import org.quorate.tree.Quorum;
 import org.quorate.tree.SectionFile;
 import org.quorate.tree.Tree;
 import org.quorate.tree.identity.GuestIdentities;
-import org.quorate.storage.BackupOwner;
-import org.quorate.model.VmId;
 import org.quorate.tree.restore.RestoreMode;
 
 /** Two tenants, each with a pool and a VLAN, share a storage. Real handlers, files and images. */

@@ -30,13 +30,13 @@ import org.quorate.guest.volume.Allocation;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.operations.journal.Journal;
+import org.quorate.storage.BackupOwner;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.StorageStatus;
 import org.quorate.storage.node.Storages;
 import org.quorate.testing.Seeds;
 import org.quorate.tree.Tree;
 import org.quorate.tree.identity.ClusterIdentity;
-import org.quorate.storage.BackupOwner;
 import org.quorate.tree.identity.GuestUid;
 
 /** Storages as clients see them, on two nodes that share their definitions. */

@@ -1,10 +1,10 @@
 package org.quorate.api.storagemodel;
 
-import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.quorate.api.Verb;
 
 /**

@@ -1,7 +1,5 @@
 package org.quorate.api.storagemodel;
 
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -25,6 +23,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.quorate.api.ApiException;
 import org.quorate.api.Caller;
 import org.quorate.api.ChangeAttributor;

@@ -1,13 +1,13 @@
 package org.quorate.api.storagemodel;
 
-import java.util.function.Supplier;
-import java.util.function.Predicate;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.quorate.linux.kernel.PathHandle;
 
 /**

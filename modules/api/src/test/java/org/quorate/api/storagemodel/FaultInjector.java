@@ -1,10 +1,10 @@
 package org.quorate.api.storagemodel;
 
-import java.util.Optional;
-import java.util.function.Predicate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Triggers the fault of the current command at one of the daemons' checkpoints. */

@@ -2,20 +2,20 @@ package org.quorate.api.storagemodel;
 
 import static org.quorate.api.storagemodel.Context.options;
 
-import org.quorate.ha.status.ServiceState;
-import java.util.function.Predicate;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import org.quorate.api.ApiException;
 import org.quorate.api.Verb;
 import org.quorate.ha.lrm.ShutdownRequest;
 import org.quorate.ha.status.ManagerStatus;
 import org.quorate.ha.status.NodeState;
 import org.quorate.ha.status.ServiceRecord;
+import org.quorate.ha.status.ServiceState;
 import org.quorate.model.NodeName;
 
 /** Commands for the real HA managers, and the orderly shutdown of a node. */

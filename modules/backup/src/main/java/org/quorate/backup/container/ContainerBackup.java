@@ -9,13 +9,13 @@ import org.quorate.backup.container.stored.StoredTree;
 import org.quorate.blocks.CopyProgress;
 import org.quorate.container.config.ContainerConfig;
 import org.quorate.datastore.BackupContents;
+import org.quorate.datastore.BackupId;
 import org.quorate.datastore.RestoreCheck;
 import org.quorate.datastore.StoredBackup;
 import org.quorate.model.Progress;
 import org.quorate.model.config.FileText;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
-import org.quorate.datastore.BackupId;
 
 /** A container's backup as a restore reads it: an archive, or a backup in a datastore. */
 public sealed interface ContainerBackup {

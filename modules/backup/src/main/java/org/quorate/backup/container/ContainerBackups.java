@@ -49,16 +49,16 @@ import org.quorate.model.io.ErrorText;
 import org.quorate.operations.journal.Journal;
 import org.quorate.operations.journal.RunningOperation;
 import org.quorate.storage.BackupName;
+import org.quorate.storage.BackupOwner;
 import org.quorate.storage.Content;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.archive.BackupArchive;
 import org.quorate.storage.directory.DirectoryFiles;
 import org.quorate.storage.directory.PartialFile;
+import org.quorate.storage.node.BackupOwners;
 import org.quorate.storage.node.Storages;
 import org.quorate.storage.node.VolumeChains;
-import org.quorate.storage.BackupOwner;
-import org.quorate.storage.node.BackupOwners;
 
 /**
  * Creates backup archives of containers. A stopped one is read directly; a running one from a

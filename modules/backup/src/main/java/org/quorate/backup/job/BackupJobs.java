@@ -1,10 +1,8 @@
 package org.quorate.backup.job;
 
-import org.quorate.model.Message;
-import java.time.Duration;
-import org.quorate.model.config.Flag;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
@@ -20,11 +18,13 @@ import java.util.stream.Collectors;
 import org.quorate.guest.ConfigStore;
 import org.quorate.guest.Ownership;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.Upid;
 import org.quorate.model.UserId;
 import org.quorate.model.VmId;
+import org.quorate.model.config.Flag;
 import org.quorate.model.config.Section;
 import org.quorate.model.io.ErrorText;
 import org.quorate.operations.schedule.JobSchedule;

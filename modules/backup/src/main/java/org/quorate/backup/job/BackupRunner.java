@@ -1,6 +1,5 @@
 package org.quorate.backup.job;
 
-import org.quorate.model.Plural;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -23,6 +22,7 @@ import org.quorate.guest.GuestDriver;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
+import org.quorate.model.Plural;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.StorageId;

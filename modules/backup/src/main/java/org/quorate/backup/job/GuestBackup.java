@@ -1,6 +1,5 @@
 package org.quorate.backup.job;
 
-import org.quorate.backup.FileBackupOptions;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -14,6 +13,7 @@ import java.util.OptionalLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.quorate.backup.BackupOptions;
+import org.quorate.backup.FileBackupOptions;
 import org.quorate.backup.job.BackupHook.Phase;
 import org.quorate.datastore.BootTest;
 import org.quorate.guest.GuestDriver;

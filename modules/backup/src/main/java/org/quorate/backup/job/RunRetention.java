@@ -2,17 +2,17 @@ package org.quorate.backup.job;
 
 import java.io.IOException;
 import java.time.LocalDateTime;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.quorate.model.Progress;
+import org.quorate.storage.Attribution;
 import org.quorate.storage.BackupName;
 import org.quorate.storage.Retention;
 import org.quorate.storage.StoredFile;
 import org.quorate.storage.StoredFiles;
 import org.quorate.storage.VolumeId;
-import org.quorate.storage.Attribution;
 import org.quorate.storage.node.BackupOwners;
-import java.util.LinkedHashMap;
 
 /** Prunes the backups of a guest, or of the cluster configuration, after a new one was made. */
 final class RunRetention {

@@ -1,8 +1,5 @@
 package org.quorate.backup.liverestore;
 
-import org.quorate.model.Refused;
-import org.quorate.vm.volume.OpenVolumes;
-import org.quorate.vm.config.Drive;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -18,12 +15,15 @@ import org.quorate.guest.volume.DetachedVolumeRemoval;
 import org.quorate.linux.process.OperationGuard;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
 import org.quorate.storage.VolumeId;
+import org.quorate.vm.config.Drive;
 import org.quorate.vm.config.UnfinishedRestore;
 import org.quorate.vm.config.VmConfig;
 import org.quorate.vm.volume.ConfiguredDisks;
+import org.quorate.vm.volume.OpenVolumes;
 
 /**
  * Takes a live restore from its recorded state to its end, one disk and stage at a time.

@@ -32,12 +32,12 @@ import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.operations.journal.Journal;
 import org.quorate.storage.BackupName;
+import org.quorate.storage.BackupOwner;
 import org.quorate.storage.Content;
+import org.quorate.storage.VolumeId;
 import org.quorate.storage.directory.PartialFile;
 import org.quorate.storage.node.Storages;
 import org.quorate.tree.identity.GuestIdentities;
-import org.quorate.storage.BackupOwner;
-import org.quorate.storage.VolumeId;
 
 /**
  * A real script and a simulated guest write their steps to one file: phases in lower case, the

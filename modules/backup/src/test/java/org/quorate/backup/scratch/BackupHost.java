@@ -13,6 +13,7 @@ import java.time.LocalDateTime;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -29,15 +30,14 @@ import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
+import org.quorate.storage.BackupOwner;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
+import org.quorate.tree.identity.ClusterIdentity;
+import org.quorate.tree.identity.GuestUid;
 import org.quorate.vm.config.Drive;
 import org.quorate.vm.config.VmConfig;
 import org.quorate.vm.process.HostProbe;
-import org.quorate.tree.identity.ClusterIdentity;
-import org.quorate.storage.BackupOwner;
-import org.quorate.tree.identity.GuestUid;
-import java.util.Optional;
 
 /** A node with the datastore {@code ds}, whose backups are made from image files. */
 public final class BackupHost {

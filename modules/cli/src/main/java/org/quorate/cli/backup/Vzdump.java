@@ -1,10 +1,10 @@
 package org.quorate.cli.backup;
 
-import java.util.TreeSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.local.CommandSession;

@@ -1,15 +1,15 @@
 package org.quorate.cli.health;
 
-import java.util.function.Predicate;
-import org.quorate.model.Plural;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.quorate.health.HealthAnswer;
 import org.quorate.health.HealthAnswer.HealthCheckRow;
 import org.quorate.health.HealthAnswer.HealthFinding;
 import org.quorate.health.HealthStatus;
+import org.quorate.model.Plural;
 
 /** The report of {@code quorate doctor}. Its first line is the one that monitoring systems show. */
 final class DoctorText {

@@ -1,7 +1,7 @@
 package org.quorate.cli.pvecm;
 
-import java.util.Map;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.Verb;
 import org.quorate.api.cluster.IssuedJoinToken;

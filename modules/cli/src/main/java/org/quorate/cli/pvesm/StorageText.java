@@ -2,6 +2,7 @@ package org.quorate.cli.pvesm;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +14,6 @@ import org.quorate.model.config.StorageTrait;
 import org.quorate.model.json.JsonData;
 import org.quorate.storage.node.StorageStatusRow;
 import picocli.CommandLine.ParseResult;
-import java.util.Map;
 
 /** Storages and volumes as text, in the columns that scripts parse. */
 final class StorageText {

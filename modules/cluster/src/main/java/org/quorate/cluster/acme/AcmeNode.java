@@ -1,8 +1,7 @@
 package org.quorate.cluster.acme;
 
-import org.quorate.cluster.pki.CertificateNames;
-import java.security.cert.CertificateParsingException;
 import java.io.IOException;
+import java.security.cert.CertificateParsingException;
 import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -18,6 +17,7 @@ import org.quorate.cluster.acme.config.OrderPlan;
 import org.quorate.cluster.acme.config.PluginFile;
 import org.quorate.cluster.options.OptionFile;
 import org.quorate.cluster.options.OptionStore;
+import org.quorate.cluster.pki.CertificateNames;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;

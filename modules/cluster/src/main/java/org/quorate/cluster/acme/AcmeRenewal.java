@@ -1,6 +1,5 @@
 package org.quorate.cluster.acme;
 
-import java.util.function.BooleanSupplier;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -9,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.quorate.linux.process.Uninterruptible;
 import org.quorate.model.Message;

@@ -1,17 +1,17 @@
 package org.quorate.cluster.clock;
 
-import java.time.InstantSource;
-import java.time.Instant;
-import java.util.List;
-import java.util.stream.Stream;
-import java.util.Optional;
-import java.util.function.Supplier;
-import org.quorate.clusterfs.client.ClusterView;
-import org.quorate.model.Refused;
-import java.util.function.Function;
-import org.quorate.model.NodeName;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.clusterfs.client.ClusterView;
+import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
 
 /**
  * The time on which most nodes agree, for lasting decisions such as a renewal or a deletion. It

@@ -1,15 +1,15 @@
 package org.quorate.cluster.config;
 
-import java.nio.file.Files;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import org.quorate.model.io.ReadLimit;
-import org.quorate.tree.batch.ReplicatedWrite;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import org.quorate.model.NodeName;
 import java.util.Optional;
 import java.util.UUID;
-import java.io.IOException;
+import org.quorate.model.NodeName;
+import org.quorate.model.io.ReadLimit;
+import org.quorate.tree.batch.ReplicatedWrite;
 
 /**
  * A key of the cluster that a removed node still has. A file in /etc/pve says so until it is

@@ -1,6 +1,5 @@
 package org.quorate.cluster.membership;
 
-import org.quorate.cluster.config.ExposedKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -18,6 +17,7 @@ import org.quorate.cluster.config.AppliedVotes;
 import org.quorate.cluster.config.ClusterFiles;
 import org.quorate.cluster.config.ClusterLock;
 import org.quorate.cluster.config.ClusterState;
+import org.quorate.cluster.config.ExposedKey;
 import org.quorate.cluster.config.QuorumGuard;
 import org.quorate.cluster.config.ReloadRetry;
 import org.quorate.cluster.pki.ClusterKeys;

@@ -1,6 +1,5 @@
 package org.quorate.cluster.pki;
 
-import org.quorate.cluster.clock.ClusterClock;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
@@ -25,6 +24,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;
+import org.quorate.cluster.clock.ClusterClock;
 import org.quorate.linux.tls.TicketKeys;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;

@@ -1,9 +1,9 @@
 package org.quorate.cluster.pki;
 
-import org.quorate.cluster.clock.ClusterClock;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.quorate.cluster.clock.ClusterClock;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.model.NodeName;

@@ -1,29 +1,29 @@
 package org.quorate.cluster.rekey;
 
-import java.util.concurrent.locks.ReentrantLock;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.quorate.cluster.config.ExposedKey;
-import java.util.stream.Collectors;
-import java.util.HashSet;
-import org.quorate.model.io.ErrorText;
-import org.quorate.corosync.conf.CorosyncConf;
+import java.util.SortedMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.io.IOException;
-import org.quorate.cluster.resync.AddressedQuery;
-import org.quorate.cluster.config.QuorumGuard;
-import org.quorate.cluster.config.ClusterLock;
-import org.quorate.model.Progress;
-import org.quorate.model.NodeName;
-import java.util.SortedMap;
-import java.util.List;
-import org.quorate.corosync.conf.ConfNode;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Collectors;
 import org.quorate.cluster.config.ClusterFiles;
+import org.quorate.cluster.config.ClusterLock;
+import org.quorate.cluster.config.ClusterState;
+import org.quorate.cluster.config.ExposedKey;
+import org.quorate.cluster.config.QuorumGuard;
+import org.quorate.cluster.resync.AddressedQuery;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
-import org.quorate.cluster.config.ClusterState;
+import org.quorate.corosync.conf.ConfNode;
+import org.quorate.corosync.conf.CorosyncConf;
+import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.io.ErrorText;
 
 /**
  * Replaces Corosync's key while the cluster runs. At a reload, each member reads its own key file.

@@ -1,20 +1,20 @@
 package org.quorate.cluster.rekey;
 
-import org.quorate.clusterfs.client.ClusterView;
-import org.quorate.cluster.pki.CertificateAuthorityRenewer;
-import java.nio.file.Path;
-import org.slf4j.Logger;
-import org.quorate.cluster.config.ExposedKey;
-import org.quorate.model.io.ErrorText;
 import java.io.IOException;
-import org.quorate.operations.schedule.Scheduler;
-import org.quorate.operations.schedule.UnchangedInputs;
-import org.quorate.model.Progress;
-import org.slf4j.LoggerFactory;
+import java.nio.file.Path;
 import java.time.Duration;
+import org.quorate.cluster.config.ClusterState;
+import org.quorate.cluster.config.ExposedKey;
+import org.quorate.cluster.pki.CertificateAuthorityRenewer;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
-import org.quorate.cluster.config.ClusterState;
+import org.quorate.clusterfs.client.ClusterView;
+import org.quorate.model.Progress;
+import org.quorate.model.io.ErrorText;
+import org.quorate.operations.schedule.Scheduler;
+import org.quorate.operations.schedule.UnchangedInputs;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Replaces the keys that a removed node has: at once, or as soon as all other nodes can take part.

@@ -1,11 +1,11 @@
 package org.quorate.cluster.rekey;
 
-import org.quorate.corosync.cfg.Cfg;
-import java.time.Duration;
-import org.quorate.model.io.ErrorText;
-import org.quorate.corosync.cmap.Cmap;
-import org.quorate.corosync.CorosyncUnavailable;
 import java.io.IOException;
+import java.time.Duration;
+import org.quorate.corosync.CorosyncUnavailable;
+import org.quorate.corosync.cfg.Cfg;
+import org.quorate.corosync.cmap.Cmap;
+import org.quorate.model.io.ErrorText;
 
 /** The Corosync of this host, through its libraries. */
 public final class InstalledCorosync implements LocalCorosyncKey.Daemon {

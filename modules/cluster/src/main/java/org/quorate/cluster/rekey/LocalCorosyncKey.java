@@ -1,19 +1,19 @@
 package org.quorate.cluster.rekey;
 
-import java.nio.file.Files;
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
-import org.quorate.corosync.conf.ConfSettings;
-import org.quorate.model.Secret;
-import java.nio.file.Path;
-import org.quorate.model.io.DurableFile;
-import java.util.Optional;
 import java.io.IOException;
-import org.quorate.model.io.ReadLimit;
-import org.quorate.model.Message;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.MessageDigest;
+import java.util.Base64;
+import java.util.Optional;
 import org.quorate.cluster.config.ClusterFiles;
 import org.quorate.cluster.join.OneTimeSecret;
+import org.quorate.corosync.conf.ConfSettings;
+import org.quorate.model.Message;
+import org.quorate.model.Secret;
+import org.quorate.model.io.DurableFile;
+import org.quorate.model.io.ReadLimit;
 
 /** This node's side of a change of Corosync's key. */
 public final class LocalCorosyncKey {

@@ -1,7 +1,7 @@
 package org.quorate.cluster.restore;
 
-import java.util.List;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 
 /**

@@ -1,6 +1,5 @@
 package org.quorate.cluster.restore;
 
-import java.util.SortedMap;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -12,6 +11,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Comparator;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.stream.Stream;
 import org.quorate.cluster.config.ClusterState;
 import org.quorate.clusterfs.client.ClusterInfo;

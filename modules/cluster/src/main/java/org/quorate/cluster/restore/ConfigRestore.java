@@ -1,13 +1,13 @@
 package org.quorate.cluster.restore;
 
-import java.util.Map;
-import java.util.HashMap;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.quorate.cluster.config.ClusterState;

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -24,9 +25,8 @@ import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.io.ReadLimit;
-import org.quorate.tree.replication.ReplicaCatalog;
 import org.quorate.tree.Mount;
-import java.util.Arrays;
+import org.quorate.tree.replication.ReplicaCatalog;
 
 /** The files of a copy of {@code /etc/pve}, by their paths. */
 public final class SavedFiles {

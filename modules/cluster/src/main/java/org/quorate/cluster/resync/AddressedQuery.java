@@ -1,12 +1,12 @@
 package org.quorate.cluster.resync;
 
+import java.io.IOException;
+import java.util.LinkedHashSet;
 import java.util.Set;
-import org.quorate.corosync.conf.ConfNode;
+import org.jspecify.annotations.Nullable;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
-import java.util.LinkedHashSet;
-import java.io.IOException;
-import org.jspecify.annotations.Nullable;
+import org.quorate.corosync.conf.ConfNode;
 import org.quorate.model.NodeName;
 
 /** Fetches a node's {@link MemberConfiguration} report from one of its possible addresses. */

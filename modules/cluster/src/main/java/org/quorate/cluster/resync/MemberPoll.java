@@ -1,6 +1,5 @@
 package org.quorate.cluster.resync;
 
-import org.quorate.cluster.pki.NodeTls;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -16,6 +15,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import javax.net.ssl.SSLHandshakeException;
+import org.quorate.cluster.pki.NodeTls;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.corosync.conf.ConfNode;
 import org.quorate.corosync.conf.CorosyncConf;

@@ -1,32 +1,32 @@
 package org.quorate.cluster.rekey;
 
-import java.nio.file.Path;
-import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.io.TempDir;
-import java.util.ArrayList;
-import org.quorate.cluster.config.ClusterState;
-import org.quorate.cluster.config.ExposedKey;
-import org.junit.jupiter.api.AfterEach;
-import org.quorate.model.NodeName;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.BeforeEach;
-import java.util.List;
-import org.quorate.clusterfs.client.ClusterNode;
 import java.io.IOException;
-import org.quorate.model.Progress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.cluster.config.ClusterFiles;
-import java.util.HexFormat;
-import java.util.stream.IntStream;
-import java.util.stream.Collectors;
+import org.quorate.cluster.config.ClusterState;
+import org.quorate.cluster.config.ExposedKey;
 import org.quorate.cluster.config.QuorumGuard;
-import java.util.function.Predicate;
-import java.nio.file.Files;
 import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.clusterfs.client.ClusterNode;
+import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
  * Three nodes replace their key. Corosync is modelled as 3.1 behaves: a ring consists of the nodes

@@ -1,6 +1,5 @@
 package org.quorate.container.edit;
 
-import org.quorate.storage.VolumeId;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +25,7 @@ import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
+import org.quorate.storage.VolumeId;
 
 /**
  * Applies one {@link ConfigChange}. A change to a running container is first recorded as pending,

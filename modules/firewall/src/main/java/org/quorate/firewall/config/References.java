@@ -1,15 +1,15 @@
 package org.quorate.firewall.config;
 
-import java.util.function.Predicate;
-import java.util.LinkedHashSet;
-import java.util.Set;
-import org.quorate.tree.reference.NamedObject;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.quorate.firewall.rules.Origin;
+import org.quorate.tree.reference.NamedObject;
 
 /**
  * The uses of an alias, set or group, also in disabled rules. It does not matter whether the

@@ -1,18 +1,18 @@
 package org.quorate.firewall.connections;
 
-import org.quorate.firewall.kernel.HostTracking;
-import org.quorate.firewall.rules.ConntrackZones;
-import java.util.HashSet;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.quorate.firewall.kernel.HostTracking;
 import org.quorate.firewall.kernel.InterfaceAddresses;
 import org.quorate.firewall.rules.Address;
+import org.quorate.firewall.rules.ConntrackZones;
 import org.quorate.firewall.rules.NodeRules;
 import org.quorate.model.VmId;
 

@@ -1,11 +1,11 @@
 package org.quorate.firewall.connections;
 
-import java.util.function.IntPredicate;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import org.quorate.firewall.rules.Address;
 import org.quorate.firewall.rules.Family;
 import org.quorate.firewall.rules.Service;

@@ -1,11 +1,10 @@
 package org.quorate.firewall.kernel;
 
-import org.quorate.firewall.rules.TrackingFacts;
-import java.util.ArrayList;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +14,7 @@ import org.quorate.firewall.nft.Ruleset;
 import org.quorate.firewall.nft.RulesetCompiler;
 import org.quorate.firewall.rules.AddressSet;
 import org.quorate.firewall.rules.NodeRules;
+import org.quorate.firewall.rules.TrackingFacts;
 import org.quorate.linux.kernel.ChangeWatch;
 import org.quorate.linux.process.Program;
 import org.quorate.model.Message;

@@ -13,9 +13,9 @@ import org.quorate.firewall.nft.Ruleset;
 import org.quorate.firewall.nft.RulesetCopy;
 import org.quorate.linux.process.Deadline;
 import org.quorate.linux.process.NftOwner;
-import org.quorate.model.io.ExplainedIOException;
 import org.quorate.model.Message;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.io.ExplainedIOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -1,10 +1,10 @@
 package org.quorate.firewall.kernel;
 
-import java.util.regex.Pattern;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.quorate.firewall.nft.NftTable;
 import org.quorate.firewall.nft.ObjectName;
 import org.quorate.firewall.nft.ObjectName.Kind;

@@ -1,6 +1,5 @@
 package org.quorate.firewall.nft;
 
-import org.quorate.firewall.rules.TrackingFacts;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -9,6 +8,7 @@ import java.util.Optional;
 import org.quorate.firewall.rules.AddressSet;
 import org.quorate.firewall.rules.HostFilter;
 import org.quorate.firewall.rules.NodeRules;
+import org.quorate.firewall.rules.TrackingFacts;
 import org.quorate.model.Quoted;
 
 /** Compiles the rules of a node for nftables 1.0.6 and Linux 6.1, or later ones. */

@@ -1,8 +1,8 @@
 package org.quorate.firewall.rules;
 
-import java.util.Objects;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 
 /**
  * A guest's network device with {@code firewall=1}.

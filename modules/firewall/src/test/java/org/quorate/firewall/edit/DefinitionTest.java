@@ -8,8 +8,8 @@ import org.quorate.model.json.StoredJson;
 import org.quorate.model.Refused;
 import org.quorate.model.Message;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Path;

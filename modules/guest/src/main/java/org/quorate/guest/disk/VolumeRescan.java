@@ -1,6 +1,5 @@
 package org.quorate.guest.disk;
 
-import org.quorate.storage.node.VolumeReservations.User;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +17,7 @@ import org.quorate.model.io.ErrorText;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.VolumeReservations.User;
 import org.quorate.storage.usage.VolumeUsage;
 
 /**

@@ -1,11 +1,11 @@
 package org.quorate.guest.firewall;
 
-import org.quorate.tree.reference.NamedObject;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import org.quorate.model.Message;
 import org.quorate.model.VmId;
+import org.quorate.tree.reference.NamedObject;
 
 /** The node's packet filter. It is asked only about network devices with {@code firewall=1}. */
 public interface GuestFirewall {

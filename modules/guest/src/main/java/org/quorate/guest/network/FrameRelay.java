@@ -8,8 +8,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import org.quorate.linux.kernel.PacketChannel;
 import java.util.concurrent.locks.LockSupport;
+import org.quorate.linux.kernel.PacketChannel;
 import org.quorate.model.NodeName;
 
 /**

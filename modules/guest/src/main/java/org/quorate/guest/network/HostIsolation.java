@@ -1,8 +1,5 @@
 package org.quorate.guest.network;
 
-import org.quorate.linux.kernel.AddressedInterfaces;
-import org.quorate.model.io.ExplainedIOException;
-import org.quorate.model.Message;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -11,7 +8,10 @@ import java.nio.file.StandardOpenOption;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
+import org.quorate.linux.kernel.AddressedInterfaces;
+import org.quorate.model.Message;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.io.ExplainedIOException;
 import org.quorate.model.io.ReadLimit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

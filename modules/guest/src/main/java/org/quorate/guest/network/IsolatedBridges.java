@@ -1,12 +1,12 @@
 package org.quorate.guest.network;
 
-import org.quorate.linux.kernel.PacketChannel;
-import org.quorate.linux.kernel.NetworkDevice;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import org.quorate.linux.kernel.NetworkDevice;
+import org.quorate.linux.kernel.PacketChannel;
 import org.quorate.linux.process.Program;
 import org.quorate.model.Message;
 import org.quorate.model.io.ExplainedIOException;

@@ -1,6 +1,5 @@
 package org.quorate.guest.network;
 
-import org.quorate.tree.reference.NamedObject;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +14,7 @@ import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
+import org.quorate.tree.reference.NamedObject;
 
 /**
  * The guests' use of the firewall. {@link Taps} admits a port before it joins a bridge, and

@@ -1,15 +1,15 @@
 package org.quorate.guest.restore;
 
-import java.util.TreeMap;
-import java.util.Map;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import org.quorate.datastore.format.Manifest;
 import org.quorate.guest.GuestConfig;

@@ -1,6 +1,5 @@
 package org.quorate.ha.daemon;
 
-import org.quorate.tree.replication.ReplicationJob;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -47,6 +46,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.model.io.ErrorText;
 import org.quorate.tree.Mount;
+import org.quorate.tree.replication.ReplicationJob;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

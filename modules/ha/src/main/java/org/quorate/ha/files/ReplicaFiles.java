@@ -1,9 +1,5 @@
 package org.quorate.ha.files;
 
-import org.quorate.tree.replication.SuspectReplicas;
-import org.quorate.ha.status.LrmStatus;
-import org.quorate.ha.placement.ReplicaAgeRule;
-import java.util.OptionalInt;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -12,17 +8,20 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ha.placement.NodeMemory;
+import org.quorate.ha.placement.ReplicaAgeRule;
 import org.quorate.ha.placement.ReplicaPlacement;
 import org.quorate.ha.placement.ReplicatedGuest;
 import org.quorate.ha.situation.GuestText;
 import org.quorate.ha.situation.Situation;
 import org.quorate.ha.situation.StorageText;
+import org.quorate.ha.status.LrmStatus;
 import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
@@ -38,6 +37,7 @@ import org.quorate.tree.replication.ReplicaCatalog;
 import org.quorate.tree.replication.ReplicaLookup;
 import org.quorate.tree.replication.ReplicaTimes;
 import org.quorate.tree.replication.ReplicationJob;
+import org.quorate.tree.replication.SuspectReplicas;
 
 /**
  * Asks {@link ReplicaLookup} about the HA guests. An instance keeps each answer until {@link

@@ -2,13 +2,12 @@ package org.quorate.ha.forecast;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.quorate.ha.placement.ReplicaAgeRule;
-import java.util.OptionalInt;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
@@ -22,6 +21,7 @@ import org.quorate.ha.impairment.Impairment;
 import org.quorate.ha.impairment.ImpairmentReport;
 import org.quorate.ha.impairment.ImpairmentSettings;
 import org.quorate.ha.impairment.Impairments;
+import org.quorate.ha.placement.ReplicaAgeRule;
 import org.quorate.ha.placement.ReplicaPlacement;
 import org.quorate.ha.placement.ReplicatedGuest;
 import org.quorate.ha.rules.GroupsFile;

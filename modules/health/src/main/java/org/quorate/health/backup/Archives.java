@@ -1,9 +1,8 @@
 package org.quorate.health.backup;
 
-import java.time.Instant;
-import org.quorate.model.StoredTimes;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -14,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.quorate.model.StoredTimes;
 import org.quorate.model.VmId;
 import org.quorate.storage.BackupName;
 

@@ -1,7 +1,5 @@
 package org.quorate.health.backup;
 
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -10,6 +8,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.quorate.backup.job.BackupRecipients;
 import org.quorate.backup.job.BackupReport;
 import org.quorate.health.Words;

@@ -1,22 +1,23 @@
 package org.quorate.health.backup;
 
-import java.util.stream.Stream;
-import org.quorate.model.StoredTimes;
 import java.io.IOException;
 import java.time.DateTimeException;
 import java.time.InstantSource;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.quorate.backup.job.BackupCoverage;
 import org.quorate.backup.job.BackupReport;
@@ -28,6 +29,7 @@ import org.quorate.guest.belongings.OptionParts;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
+import org.quorate.model.StoredTimes;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Section;
 import org.quorate.operations.schedule.JobSchedule;
@@ -35,11 +37,9 @@ import org.quorate.operations.tasks.CurrentTask;
 import org.quorate.tree.FormerGuests;
 import org.quorate.tree.JsonFile;
 import org.quorate.tree.Tree;
-import org.quorate.tree.replication.LocalData;
-import org.quorate.tree.identity.GuestUid;
 import org.quorate.tree.identity.GuestIdentities;
-import java.util.ArrayList;
-import java.util.Optional;
+import org.quorate.tree.identity.GuestUid;
+import org.quorate.tree.replication.LocalData;
 
 /** {@code priv/health/backups-NODE.json}: the results of the backups that each node has made. */
 public final class BackupRecords {

@@ -1,6 +1,5 @@
 package org.quorate.health.backup;
 
-import org.quorate.model.StoredTimes;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -20,6 +19,7 @@ import org.quorate.health.backup.BackupResultsAnswer.BackupGuestResult;
 import org.quorate.health.backup.BackupResultsAnswer.BackupJobResult;
 import org.quorate.health.backup.BackupResultsAnswer.BackupNodeResult;
 import org.quorate.model.NodeName;
+import org.quorate.model.StoredTimes;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Section;
 import org.quorate.operations.schedule.JobSchedule;

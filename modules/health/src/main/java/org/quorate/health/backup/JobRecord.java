@@ -1,9 +1,9 @@
 package org.quorate.health.backup;
 
 import java.time.Instant;
-import org.quorate.model.StoredTimes;
 import java.util.Objects;
 import org.quorate.model.Message;
+import org.quorate.model.StoredTimes;
 
 /**
  * One node's part in a backup job. Times are seconds since 1970, or 0 for never.

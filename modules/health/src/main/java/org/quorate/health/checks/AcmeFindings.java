@@ -1,15 +1,15 @@
 package org.quorate.health.checks;
 
-import java.util.List;
-import org.quorate.health.Words;
-import java.util.stream.Stream;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.quorate.cluster.acme.AcmeNode;
 import org.quorate.cluster.acme.AcmeStatus;
 import org.quorate.health.Finding;
+import org.quorate.health.Words;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;

@@ -1,12 +1,11 @@
 package org.quorate.health.checks;
 
-import java.util.HashSet;
-import org.quorate.model.StoredTimes;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,6 +29,7 @@ import org.quorate.health.node.NodeReport;
 import org.quorate.model.GuestType;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
+import org.quorate.model.StoredTimes;
 import org.quorate.model.VmId;
 import org.quorate.model.json.JsonData;
 import org.quorate.tree.remote.GuestCopies;

@@ -1,9 +1,8 @@
 package org.quorate.health.checks;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.quorate.cluster.config.ExposedKey;
-import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -20,6 +19,7 @@ import org.quorate.cluster.acme.AcmeNode;
 import org.quorate.cluster.acme.ManagedCertificate;
 import org.quorate.cluster.clock.ClockFinding;
 import org.quorate.cluster.clock.ClockOffset;
+import org.quorate.cluster.config.ExposedKey;
 import org.quorate.cluster.pki.CertificateRow;
 import org.quorate.cluster.pki.ClusterKeys;
 import org.quorate.cluster.pki.NodeCertificates;

@@ -25,14 +25,14 @@ import org.quorate.model.io.ErrorText;
 import org.quorate.model.io.ExplainedIOException;
 import org.quorate.operations.tasks.CurrentTask;
 import org.quorate.operations.tasks.Tasks;
+import org.quorate.storage.StoredFiles;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.BackupOwners;
 import org.quorate.storage.node.Datastores;
 import org.quorate.storage.node.Storages;
 import org.quorate.tree.FileLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.quorate.storage.node.BackupOwners;
-import org.quorate.storage.StoredFiles;
-import org.quorate.storage.VolumeId;
 
 /**
  * Runs garbage collections, verifications and syncs as tasks, and records them. Two runs at once

@@ -1,6 +1,5 @@
 package org.quorate.health.datastore;
 
-import org.quorate.model.StoredTimes;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,10 +21,11 @@ import org.quorate.datastore.Verification;
 import org.quorate.datastore.format.DamagedData;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
+import org.quorate.model.StoredTimes;
 import org.quorate.model.io.ErrorText;
+import org.quorate.storage.Attribution;
 import org.quorate.storage.tracking.BackupTracking;
 import org.quorate.storage.tracking.SuspectBackups;
-import org.quorate.storage.Attribution;
 
 /**
  * What a node has read from a datastore's manifests and annotations. It reads no chunk.

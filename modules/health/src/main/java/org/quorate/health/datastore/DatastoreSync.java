@@ -3,6 +3,7 @@ package org.quorate.health.datastore;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,17 +23,16 @@ import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.io.ExplainedIOException;
+import org.quorate.storage.Attribution;
+import org.quorate.storage.BackupOwner;
 import org.quorate.storage.Retention;
 import org.quorate.storage.StoredFile;
-import org.quorate.storage.node.BackupPruning;
-import org.quorate.storage.node.Storages;
-import org.quorate.storage.Attribution;
-import org.quorate.storage.node.BackupOwners;
-import org.quorate.storage.BackupOwner;
 import org.quorate.storage.StoredFiles;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.BackupOwners;
+import org.quorate.storage.node.BackupPruning;
+import org.quorate.storage.node.Storages;
 import org.quorate.tree.identity.GuestUid;
-import java.util.HashMap;
 
 /**
  * Copies new backups to another datastore, and applies that one's retention.

@@ -1,7 +1,5 @@
 package org.quorate.health.metrics;
 
-import org.quorate.health.HealthStatus;
-import org.quorate.model.StoredTimes;
 import java.io.IOException;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
@@ -28,6 +26,7 @@ import org.quorate.ha.status.Values;
 import org.quorate.health.CheckOutcome;
 import org.quorate.health.Finding;
 import org.quorate.health.HealthReport;
+import org.quorate.health.HealthStatus;
 import org.quorate.health.backup.BackupRecord;
 import org.quorate.health.backup.BackupRecords;
 import org.quorate.health.checks.ClusterFacts;
@@ -42,6 +41,7 @@ import org.quorate.health.run.HealthMonitor;
 import org.quorate.metrics.prometheus.Exposition;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
+import org.quorate.model.StoredTimes;
 import org.quorate.model.VmId;
 import org.quorate.tree.StoredGuest;
 

@@ -1,15 +1,15 @@
 package org.quorate.health.node;
 
 import java.time.Instant;
-import org.quorate.model.NodeName;
-import org.quorate.clusterfs.client.ClusterView;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.quorate.cluster.drift.Drift;
 import org.quorate.cluster.link.LinkInterface;
+import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.clusterfs.client.status.CompressedJson;
 import org.quorate.model.Message;
+import org.quorate.model.NodeName;
 import org.quorate.model.config.FileNotice;
 
 /**

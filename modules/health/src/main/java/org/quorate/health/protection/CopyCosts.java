@@ -1,6 +1,5 @@
 package org.quorate.health.protection;
 
-import org.quorate.model.StoredTimes;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -17,6 +16,7 @@ import org.quorate.health.backup.BackupRecord;
 import org.quorate.health.backup.KeptArchive;
 import org.quorate.health.datastore.DatastoreSurvey;
 import org.quorate.model.Message;
+import org.quorate.model.StoredTimes;
 import org.quorate.model.VmId;
 import org.quorate.remote.plan.GuestResult;
 import org.quorate.remote.plan.RunResults;

@@ -1,6 +1,5 @@
 package org.quorate.health.service;
 
-import org.quorate.cluster.clock.ClusterClock;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,6 +17,7 @@ import java.util.function.Supplier;
 import org.quorate.backup.job.BackupCoverage;
 import org.quorate.backup.job.BackupReport;
 import org.quorate.cluster.clock.ClockOffset;
+import org.quorate.cluster.clock.ClusterClock;
 import org.quorate.cluster.status.ClusterResources;
 import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.containment.hold.HoldRecords;

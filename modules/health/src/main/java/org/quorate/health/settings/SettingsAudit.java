@@ -1,9 +1,5 @@
 package org.quorate.health.settings;
 
-import org.quorate.tree.reference.ConfigEntry;
-import org.quorate.tree.remote.ReplicaIndex;
-import org.quorate.tree.reference.RequiredObject;
-import java.util.Objects;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -14,6 +10,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -31,11 +28,14 @@ import org.quorate.model.config.SectionConfig;
 import org.quorate.notifications.config.NotificationConfig;
 import org.quorate.storage.StorageConfig;
 import org.quorate.tree.Tree;
+import org.quorate.tree.reference.ConfigEntry;
 import org.quorate.tree.reference.ConfigReference;
 import org.quorate.tree.reference.FileReferences;
 import org.quorate.tree.reference.NamedObject;
 import org.quorate.tree.reference.NamedObject.Kind;
 import org.quorate.tree.reference.ReferenceTable;
+import org.quorate.tree.reference.RequiredObject;
+import org.quorate.tree.remote.ReplicaIndex;
 
 /**
  * Checks the files of {@code /etc/pve} against each other. A shared file is parsed, and a guest's

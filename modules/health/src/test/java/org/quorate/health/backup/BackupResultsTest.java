@@ -19,6 +19,8 @@ import org.quorate.backup.job.BackupCoverage;
 import org.quorate.backup.job.BackupJobList;
 import org.quorate.backup.job.BackupRecipients;
 import org.quorate.backup.job.BackupReport;
+import org.quorate.datastore.BackupId;
+import org.quorate.datastore.BackupWriter;
 import org.quorate.datastore.Datastore;
 import org.quorate.linux.process.Uninterruptible;
 import org.quorate.model.Message;
@@ -28,16 +30,14 @@ import org.quorate.model.VmId;
 import org.quorate.model.json.JsonData;
 import org.quorate.notifications.Notification;
 import org.quorate.notifications.Severity;
+import org.quorate.storage.BackupOwner;
 import org.quorate.storage.node.BackupInventory;
 import org.quorate.storage.node.Storages;
+import org.quorate.tree.FormerGuests;
 import org.quorate.tree.SectionFile;
 import org.quorate.tree.Tree;
-import org.quorate.tree.replication.LocalData;
 import org.quorate.tree.identity.GuestIdentities;
-import org.quorate.storage.BackupOwner;
-import org.quorate.datastore.BackupWriter;
-import org.quorate.datastore.BackupId;
-import org.quorate.tree.FormerGuests;
+import org.quorate.tree.replication.LocalData;
 
 class BackupResultsTest {
   private static final NodeName NODE1 = new NodeName("node1");

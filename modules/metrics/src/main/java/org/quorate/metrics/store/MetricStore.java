@@ -1,6 +1,5 @@
 package org.quorate.metrics.store;
 
-import java.util.function.BooleanSupplier;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -16,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.quorate.linux.pressure.Pressure;
 import org.quorate.metrics.rrd.MetricKind;

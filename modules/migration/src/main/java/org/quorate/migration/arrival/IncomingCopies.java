@@ -1,6 +1,5 @@
 package org.quorate.migration.arrival;
 
-import org.quorate.storage.node.WrittenVolume;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -19,6 +18,7 @@ import org.quorate.model.VmId;
 import org.quorate.operations.journal.Operation;
 import org.quorate.operations.journal.OperationKind;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.WrittenVolume;
 
 /**
  * The target's journal record of the volumes that a migration copies. The subject is the guest's

@@ -1,8 +1,5 @@
 package org.quorate.migration.arrival;
 
-import org.quorate.model.io.ErrorText;
-import org.quorate.storage.node.WrittenVolume;
-import java.util.stream.Stream;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
 import org.quorate.guest.ConfigLock;
 import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestLocks;
@@ -30,6 +28,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
+import org.quorate.model.io.ErrorText;
 import org.quorate.operations.journal.Journal;
 import org.quorate.operations.journal.Operation;
 import org.quorate.operations.journal.OperationKind;
@@ -37,6 +36,7 @@ import org.quorate.operations.journal.Recovery.Outcome;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
+import org.quorate.storage.node.WrittenVolume;
 
 /**
  * Receives the volumes of migrating guests, and executes the decisions of {@link CopyAction}.

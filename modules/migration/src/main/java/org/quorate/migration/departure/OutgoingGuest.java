@@ -1,6 +1,5 @@
 package org.quorate.migration.departure;
 
-import org.quorate.operations.journal.Operation;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.Collection;
@@ -27,6 +26,7 @@ import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.net.Cidr;
+import org.quorate.operations.journal.Operation;
 import org.quorate.operations.journal.RunningOperation;
 import org.quorate.storage.VolumeAction;
 import org.quorate.storage.VolumeId;

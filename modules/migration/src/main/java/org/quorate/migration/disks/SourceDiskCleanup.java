@@ -1,17 +1,17 @@
 package org.quorate.migration.disks;
 
-import org.quorate.migration.nodes.ClusterPeers;
-import org.quorate.guest.ConfigLock;
-import java.util.Set;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import org.quorate.guest.ConfigLock;
 import org.quorate.guest.moving.Migration;
 import org.quorate.guest.moving.records.MigrationDiskRecords;
 import org.quorate.guest.moving.records.MigrationDiskRecords.Disk;
 import org.quorate.guest.moving.records.MigrationDiskRecords.Move;
 import org.quorate.guest.moving.records.MigrationDiskRecords.Side;
+import org.quorate.migration.nodes.ClusterPeers;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;

@@ -1,6 +1,5 @@
 package org.quorate.migration.disks;
 
-import org.quorate.guest.volume.CurrentDisks;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -13,6 +12,7 @@ import java.util.TreeSet;
 import org.quorate.guest.StartObstacle;
 import org.quorate.guest.moving.Migration;
 import org.quorate.guest.moving.MigrationId;
+import org.quorate.guest.volume.CurrentDisks;
 import org.quorate.guest.volume.ImageName;
 import org.quorate.migration.arrival.CopyState;
 import org.quorate.migration.arrival.IncomingCopies;

@@ -1,6 +1,5 @@
 package org.quorate.migration.disks;
 
-import org.quorate.guest.volume.CurrentDisks;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Instant;
@@ -8,6 +7,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.quorate.guest.moving.records.MigrationDiskRecords;
 import org.quorate.guest.settings.GuestSettings;
+import org.quorate.guest.volume.CurrentDisks;
 import org.quorate.guest.volume.ReplicaNames;
 import org.quorate.migration.nodes.FoundVolume;
 import org.quorate.migration.replication.files.ReplicaRecords;

@@ -1,6 +1,5 @@
 package org.quorate.migration.offline;
 
-import org.quorate.guest.volume.CurrentDisks;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -15,6 +14,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.quorate.guest.StartObstacle;
+import org.quorate.guest.volume.CurrentDisks;
 import org.quorate.migration.MigrationOptions;
 import org.quorate.migration.departure.SourceNode;
 import org.quorate.migration.nodes.FoundVolume;

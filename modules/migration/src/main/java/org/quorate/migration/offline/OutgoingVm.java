@@ -1,6 +1,5 @@
 package org.quorate.migration.offline;
 
-import org.quorate.guest.volume.CurrentDisks;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -9,6 +8,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.quorate.blocks.Mirrors;
 import org.quorate.blocks.tls.TlsDirectory;
+import org.quorate.guest.volume.CurrentDisks;
 import org.quorate.migration.MigrationOptions;
 import org.quorate.migration.departure.OutgoingGuest;
 import org.quorate.migration.disks.CopiedDisks;

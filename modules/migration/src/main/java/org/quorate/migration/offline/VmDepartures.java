@@ -1,12 +1,12 @@
 package org.quorate.migration.offline;
 
-import org.quorate.guest.volume.CurrentDisks;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.Set;
 import org.quorate.guest.ConfigLock;
 import org.quorate.guest.moving.Migration;
 import org.quorate.guest.moving.records.MigrationDiskRecords;
+import org.quorate.guest.volume.CurrentDisks;
 import org.quorate.migration.departure.Departures;
 import org.quorate.migration.departure.SourceNode;
 import org.quorate.migration.nodes.TargetNode;

@@ -1,6 +1,5 @@
 package org.quorate.migration.wiring;
 
-import org.quorate.guest.volume.CurrentDisks;
 import java.io.IOException;
 import java.util.List;
 import org.quorate.container.driver.ContainerWiring;
@@ -9,6 +8,7 @@ import org.quorate.guest.firewall.GuestConnections;
 import org.quorate.guest.moving.records.DepartureRecords;
 import org.quorate.guest.moving.records.MigrationDiskRecords;
 import org.quorate.guest.recovery.VmOperationKinds;
+import org.quorate.guest.volume.CurrentDisks;
 import org.quorate.migration.check.LiveTargetCheck;
 import org.quorate.migration.check.MigrationPreconditions;
 import org.quorate.migration.container.ContainerDepartures;

@@ -1,12 +1,10 @@
 package org.quorate.migration.wiring;
 
-import org.quorate.migration.replication.files.ReplicaRecords;
-import org.quorate.migration.replication.files.ArrivingReplicas;
-import org.quorate.guest.volume.CurrentDisks;
 import org.quorate.container.driver.RunWiring;
 import org.quorate.container.files.ContainerPaths;
 import org.quorate.container.volume.ContainerMounts;
 import org.quorate.guest.GuestLocker;
+import org.quorate.guest.volume.CurrentDisks;
 import org.quorate.migration.arrival.VolumeReceiver;
 import org.quorate.migration.container.ContainerReceiver;
 import org.quorate.migration.container.MigrationContext;
@@ -14,6 +12,8 @@ import org.quorate.migration.disks.VmReceiver;
 import org.quorate.migration.nodes.ClusterPeers;
 import org.quorate.migration.replication.container.ContainerSync;
 import org.quorate.migration.replication.container.SyncViews;
+import org.quorate.migration.replication.files.ArrivingReplicas;
+import org.quorate.migration.replication.files.ReplicaRecords;
 import org.quorate.migration.replication.files.ReplicatedGuests;
 import org.quorate.migration.replication.files.SourceTokens;
 import org.quorate.migration.replication.loss.LostDisks;

@@ -1,6 +1,5 @@
 package org.quorate.offsite.admission;
 
-import org.quorate.tree.reference.NamedObject;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -14,6 +13,7 @@ import org.quorate.guest.network.PortFilter;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.config.FileText;
+import org.quorate.tree.reference.NamedObject;
 import org.quorate.tree.remote.ArrivalCheck;
 import org.quorate.tree.remote.GuestDefinition;
 import org.quorate.vm.config.VmConfig;

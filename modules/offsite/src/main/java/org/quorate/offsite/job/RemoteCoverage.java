@@ -1,8 +1,5 @@
 package org.quorate.offsite.job;
 
-import org.quorate.tree.remote.ReplicaIndex;
-import org.quorate.storage.tracking.ChangeTracking;
-import java.util.stream.Stream;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,6 +12,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.quorate.guest.GuestConfig;
 import org.quorate.migration.replication.files.ReplicatedGuests;
 import org.quorate.migration.replication.job.JobState;
@@ -23,10 +21,12 @@ import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
+import org.quorate.storage.tracking.ChangeTracking;
 import org.quorate.tree.SectionFile;
 import org.quorate.tree.remote.GuestOwnership;
 import org.quorate.tree.remote.RemoteName;
 import org.quorate.tree.remote.RemoteSyncs;
+import org.quorate.tree.remote.ReplicaIndex;
 
 /** Which guests the jobs cover now, and how their syncs went. It reads only {@code /etc/pve}. */
 public record RemoteCoverage(

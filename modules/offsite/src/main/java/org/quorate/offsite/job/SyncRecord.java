@@ -1,6 +1,5 @@
 package org.quorate.offsite.job;
 
-import org.quorate.storage.tracking.TrackingRecord;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -13,6 +12,7 @@ import org.quorate.model.VmId;
 import org.quorate.model.json.StoredJson;
 import org.quorate.offsite.source.RemoteSyncSource;
 import org.quorate.offsite.visit.Visit;
+import org.quorate.storage.tracking.TrackingRecord;
 import org.quorate.tree.Tree;
 import org.quorate.tree.remote.GuestOwnership;
 import org.quorate.tree.remote.RemoteName;

@@ -1,6 +1,5 @@
 package org.quorate.offsite.migration;
 
-import org.quorate.storage.node.WrittenVolume;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
@@ -30,6 +29,7 @@ import org.quorate.model.config.FileText;
 import org.quorate.model.config.Tags;
 import org.quorate.model.io.ErrorText;
 import org.quorate.operations.journal.Operation;
+import org.quorate.storage.node.WrittenVolume;
 import org.quorate.tree.remote.ArrivalCheck;
 import org.quorate.tree.remote.GuestDefinition;
 import org.quorate.tree.remote.GuestIdentity;

@@ -9,6 +9,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.VmId;
 import org.quorate.storage.DiskFormat;
+import org.quorate.tree.identity.GuestUid;
 import org.quorate.tree.remote.GuestDefinition;
 import org.quorate.tree.remote.GuestIdentity;
 import org.quorate.tree.remote.Mappings;
@@ -18,7 +19,6 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
-import org.quorate.tree.identity.GuestUid;
 
 /**
  * The source's request that the target prepares for a guest.

@@ -1,7 +1,5 @@
 package org.quorate.offsite.source;
 
-import org.quorate.storage.node.VolumeReservations;
-import org.quorate.operations.tasks.CurrentTask;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,11 +18,13 @@ import org.quorate.linux.process.Uninterruptible;
 import org.quorate.migration.replication.container.SyncViews;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
+import org.quorate.operations.tasks.CurrentTask;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.image.Image;
 import org.quorate.storage.node.Storages;
+import org.quorate.storage.node.VolumeReservations;
 
 /**
  * A container's disk images, and staging images of its datasets and directories. The host's kernel

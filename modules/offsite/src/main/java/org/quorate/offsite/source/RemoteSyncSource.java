@@ -1,12 +1,12 @@
 package org.quorate.offsite.source;
 
-import java.util.Objects;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +44,7 @@ import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
 import org.quorate.tree.Tree;
+import org.quorate.tree.identity.GuestIdentities;
 import org.quorate.tree.remote.GuestDefinition;
 import org.quorate.tree.remote.GuestIdentity;
 import org.quorate.tree.remote.GuestOwnership;
@@ -55,7 +56,6 @@ import org.quorate.tree.remote.SenderState;
 import org.quorate.tree.replication.ReplicaCatalog;
 import org.quorate.vm.runtime.GuestFreeze;
 import org.quorate.vm.volume.VmDiskViews;
-import org.quorate.tree.identity.GuestIdentities;
 
 /** Sends recovery points of this node's guests to other clusters. */
 public final class RemoteSyncSource {

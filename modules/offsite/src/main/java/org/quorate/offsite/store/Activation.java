@@ -1,7 +1,5 @@
 package org.quorate.offsite.store;
 
-import org.quorate.storage.node.VolumeReservations;
-import org.quorate.operations.tasks.CurrentTask;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,9 +26,11 @@ import org.quorate.offsite.store.history.ReplicaHistory;
 import org.quorate.offsite.store.history.ReplicaManifest;
 import org.quorate.offsite.store.history.StoredPoint;
 import org.quorate.offsite.visit.Visit;
+import org.quorate.operations.tasks.CurrentTask;
 import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
+import org.quorate.storage.node.VolumeReservations;
 import org.quorate.tree.remote.GuestDefinition;
 import org.quorate.tree.remote.NameMapping;
 import org.quorate.tree.remote.RemoteName;

@@ -1,6 +1,5 @@
 package org.quorate.offsite.store;
 
-import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.quorate.container.config.MountPoint;
 import org.quorate.guest.restore.ConfigLines;
 import org.quorate.model.GuestType;

@@ -1,6 +1,5 @@
 package org.quorate.offsite.store;
 
-import org.quorate.tree.reference.RequiredObject;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,6 +27,7 @@ import org.quorate.offsite.store.history.ReplicaHistory;
 import org.quorate.offsite.store.history.ReplicaManifest;
 import org.quorate.offsite.store.history.Segment;
 import org.quorate.offsite.store.history.StoredPoint;
+import org.quorate.tree.reference.RequiredObject;
 import org.quorate.tree.remote.GuestDefinition;
 import org.quorate.tree.remote.RemoteName;
 import org.quorate.tree.remote.ReplicaIndex;

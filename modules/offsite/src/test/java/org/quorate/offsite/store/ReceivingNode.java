@@ -1,6 +1,5 @@
 package org.quorate.offsite.store;
 
-import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Proxy;
@@ -20,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import org.quorate.blocks.stream.ImageBlocks;
 import org.quorate.guest.volume.GuestVolumes;
 import org.quorate.migration.StoppedGuestsWithMigration;

@@ -8,7 +8,6 @@ import static org.quorate.offsite.store.ReceivingNode.GUEST;
 import static org.quorate.offsite.store.ReceivingNode.ID;
 import static org.quorate.offsite.store.ReceivingNode.SOURCE;
 
-import org.quorate.tree.remote.RemoteReplicas;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -56,6 +55,7 @@ import org.quorate.tree.remote.GuestIdentity;
 import org.quorate.tree.remote.GuestOwnership;
 import org.quorate.tree.remote.NameMapping;
 import org.quorate.tree.remote.RemoteName;
+import org.quorate.tree.remote.RemoteReplicas;
 import org.quorate.tree.remote.ReplicaIndex;
 import org.quorate.tree.remote.ReplicaOptions;
 import org.quorate.vm.StoppedGuests;

@@ -11,11 +11,11 @@ import org.quorate.model.Secret;
 import org.quorate.model.UserId;
 import org.quorate.model.config.SectionConfig;
 import org.quorate.tree.Tree;
+import org.quorate.tree.identity.ClusterIdentity;
 import org.quorate.tree.remote.Peer;
 import org.quorate.tree.remote.RemoteApi;
 import org.quorate.tree.remote.RemoteName;
 import tools.jackson.databind.JsonNode;
-import org.quorate.tree.identity.ClusterIdentity;
 
 /**
  * Creates, changes and removes pairings. The section is written first and removed last, so that an

@@ -1,6 +1,5 @@
 package org.quorate.remote.plan;
 
-import java.util.stream.LongStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -12,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.quorate.model.CalendarEvent;
 import org.quorate.model.InvalidInput;

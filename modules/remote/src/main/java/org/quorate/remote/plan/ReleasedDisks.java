@@ -1,12 +1,12 @@
 package org.quorate.remote.plan;
 
-import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.quorate.model.NodeName;
 import org.quorate.tree.JsonFile;
 import org.quorate.tree.remote.GuestIdentity;

@@ -1,8 +1,7 @@
 package org.quorate.remote.plan;
 
-import java.util.function.Predicate;
-import java.time.Duration;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -12,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.quorate.tree.JsonFile;
 import org.quorate.tree.remote.GuestIdentity;
 

@@ -2,6 +2,7 @@ package org.quorate.storage.directory;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
@@ -22,6 +23,7 @@ import org.quorate.model.config.FileNotice;
 import org.quorate.model.io.DurableFile;
 import org.quorate.storage.BackupDetails;
 import org.quorate.storage.BackupName;
+import org.quorate.storage.BackupOwner;
 import org.quorate.storage.Content;
 import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.StorageDefinition;
@@ -30,8 +32,6 @@ import org.quorate.storage.StoredFiles;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.image.FileRange;
 import org.quorate.storage.image.ImportVolumes;
-import org.quorate.storage.BackupOwner;
-import java.nio.file.FileAlreadyExistsException;
 
 /** The files of a file-based storage other than disks. */
 public final class DirectoryFiles implements StoredFiles {

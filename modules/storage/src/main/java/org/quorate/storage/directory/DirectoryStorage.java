@@ -1,7 +1,5 @@
 package org.quorate.storage.directory;
 
-import org.quorate.linux.kernel.PathHandle;
-import java.util.Set;
 import java.io.IOException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileAlreadyExistsException;
@@ -15,8 +13,10 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.quorate.linux.kernel.FileSystemSpace;
+import org.quorate.linux.kernel.PathHandle;
 import org.quorate.linux.process.Fsync;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;

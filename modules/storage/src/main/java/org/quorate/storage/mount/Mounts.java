@@ -1,10 +1,5 @@
 package org.quorate.storage.mount;
 
-import org.quorate.model.config.StorageTrait;
-import org.quorate.storage.DirectoryLayout;
-import org.quorate.storage.Content;
-import java.util.stream.Stream;
-import java.util.function.Predicate;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,12 +8,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.quorate.linux.process.MountEntry;
 import org.quorate.model.Message;
 import org.quorate.model.config.CephConfig;
 import org.quorate.model.config.Flag;
+import org.quorate.model.config.StorageTrait;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.io.ReadLimit;
+import org.quorate.storage.Content;
+import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.StorageUnavailable;
 import org.quorate.storage.block.ProgramRunner;

@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,15 +13,14 @@ import java.util.Optional;
 import java.util.Set;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
+import org.quorate.model.StorageId;
+import org.quorate.storage.BackupName;
 import org.quorate.storage.Content;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.StoredFiles;
-import org.quorate.storage.process.BoundedQueries;
-import java.util.ArrayList;
-import org.quorate.storage.BackupName;
 import org.quorate.storage.VolumeId;
-import org.quorate.model.StorageId;
 import org.quorate.storage.directory.DirectoryFiles;
+import org.quorate.storage.process.BoundedQueries;
 
 /** The backups of the present guests that this node can see. It returns even if a storage hangs. */
 public final class BackupInventory {

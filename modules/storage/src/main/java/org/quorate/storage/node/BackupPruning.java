@@ -9,12 +9,12 @@ import java.util.Map;
 import java.util.Optional;
 import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
+import org.quorate.storage.Attribution;
 import org.quorate.storage.BackupName;
 import org.quorate.storage.Content;
 import org.quorate.storage.Retention;
 import org.quorate.storage.StoredFile;
 import org.quorate.storage.StoredFiles;
-import org.quorate.storage.Attribution;
 import org.quorate.tree.identity.GuestUid;
 
 /** Applies a retention policy to the backups on one storage. */

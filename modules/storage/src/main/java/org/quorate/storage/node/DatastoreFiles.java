@@ -9,6 +9,7 @@ import java.util.Optional;
 import org.quorate.datastore.BackupId;
 import org.quorate.datastore.BootTest;
 import org.quorate.datastore.Datastore;
+import org.quorate.datastore.StoredBackup;
 import org.quorate.datastore.Verification;
 import org.quorate.datastore.format.DamagedData;
 import org.quorate.datastore.format.Manifest;
@@ -20,13 +21,12 @@ import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.io.ExplainedIOException;
 import org.quorate.storage.BackupDetails;
+import org.quorate.storage.BackupOwner;
 import org.quorate.storage.Content;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.StoredFile;
 import org.quorate.storage.StoredFiles;
 import org.quorate.storage.VolumeId;
-import org.quorate.storage.BackupOwner;
-import org.quorate.datastore.StoredBackup;
 
 /** The backups of a datastore as a storage's content. Nothing here needs the key. */
 final class DatastoreFiles implements StoredFiles {

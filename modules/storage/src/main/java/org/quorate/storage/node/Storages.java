@@ -1,12 +1,11 @@
 package org.quorate.storage.node;
 
-import org.quorate.storage.mount.ExpectedMounts;
-import java.util.HashSet;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -50,6 +49,7 @@ import org.quorate.storage.image.Image;
 import org.quorate.storage.image.ImageStorage;
 import org.quorate.storage.iscsi.IscsiStorage;
 import org.quorate.storage.key.KeyRing;
+import org.quorate.storage.mount.ExpectedMounts;
 import org.quorate.storage.mount.Mounts;
 import org.quorate.storage.nfs.NfsStorage;
 import org.quorate.storage.tracking.ChangeTracking;
@@ -61,8 +61,8 @@ import org.quorate.storage.usage.VolumeUsage;
 import org.quorate.tree.FormerGuests;
 import org.quorate.tree.Mount;
 import org.quorate.tree.Tree;
-import org.quorate.tree.remote.ReplicaIndex;
 import org.quorate.tree.identity.GuestIdentities;
+import org.quorate.tree.remote.ReplicaIndex;
 
 /**
  * The storages as this node sees them. storage.cfg is read at every call, so that a change made on

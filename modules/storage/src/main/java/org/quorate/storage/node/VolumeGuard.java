@@ -3,21 +3,21 @@ package org.quorate.storage.node;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
+import org.quorate.storage.Content;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeAction;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.directory.DirectoryFiles;
 import org.quorate.storage.iscsi.LunName;
 import org.quorate.storage.usage.Reference;
 import org.quorate.storage.usage.VolumeUsage;
-import org.quorate.storage.directory.DirectoryFiles;
-import org.quorate.storage.Content;
-import java.util.concurrent.atomic.AtomicReference;
-import org.jspecify.annotations.Nullable;
 
 /** Refuses to free, rename or overwrite a volume that a guest or a linked clone depends on. */
 record VolumeGuard(Storages storages) {

@@ -1,7 +1,5 @@
 package org.quorate.storage.tracking;
 
-import org.quorate.tree.replication.SuspectReplicas;
-import org.quorate.storage.usage.Reference;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -16,11 +14,13 @@ import org.quorate.model.VmId;
 import org.quorate.model.config.FileText;
 import org.quorate.model.json.StoredJson;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.usage.Reference;
 import org.quorate.tree.Mount;
 import org.quorate.tree.batch.ReplicatedWrite;
 import org.quorate.tree.replication.RecoveryPoint;
 import org.quorate.tree.replication.ReplicaCatalog;
 import org.quorate.tree.replication.ReplicaCatalogText;
+import org.quorate.tree.replication.SuspectReplicas;
 import tools.jackson.core.JacksonException;
 
 /**

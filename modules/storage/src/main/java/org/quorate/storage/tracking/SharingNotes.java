@@ -1,6 +1,5 @@
 package org.quorate.storage.tracking;
 
-import java.util.stream.Stream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -9,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
 import org.quorate.tree.Mount;

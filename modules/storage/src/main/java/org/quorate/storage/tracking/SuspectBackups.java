@@ -8,12 +8,12 @@ import org.quorate.datastore.BackupId;
 import org.quorate.datastore.Datastore;
 import org.quorate.datastore.StoredBackup;
 import org.quorate.datastore.format.DamagedData;
+import org.quorate.datastore.format.Manifest;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Quoted;
 import org.quorate.model.VmId;
-import org.quorate.datastore.format.Manifest;
 import org.quorate.storage.BackupOwner;
 import org.quorate.tree.identity.ClusterIdentity;
 

@@ -1,18 +1,18 @@
 package org.quorate.storage.tracking;
 
-import org.quorate.tree.replication.SuspectReplicas;
-import java.util.stream.Collectors;
-import java.util.Objects;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.quorate.datastore.format.Manifest;
 import org.quorate.tree.replication.RecoveryPoint;
+import org.quorate.tree.replication.SuspectReplicas;
 
 /**
  * The resets of one guest's change tracking. A reset begins a new epoch, and no copy of a disk from

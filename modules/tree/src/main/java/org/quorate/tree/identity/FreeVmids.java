@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.quorate.model.GuestType;
+import org.quorate.model.VmId;
 import org.quorate.tree.FormerGuests;
 import org.quorate.tree.Mount;
-import org.quorate.model.VmId;
 
 /**
  * Limits the records of VMIDs that no guest has. A guest whose record is gone still returns with a

@@ -1,11 +1,11 @@
 package org.quorate.tree.remote;
 
-import org.quorate.tree.reference.NamedObject;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.quorate.model.Message;
+import org.quorate.tree.reference.NamedObject;
 
 /**
  * What a guest of another cluster would meet on this node. Every way into a cluster asks it before

@@ -1,13 +1,10 @@
 package org.quorate.tree.remote;
 
-import org.quorate.tree.reference.RequiredObject;
-import org.quorate.tree.reference.NamedObject;
-import org.quorate.tree.Tree;
-import java.util.ArrayList;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -23,6 +20,9 @@ import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.json.StoredJson;
 import org.quorate.tree.Mount;
+import org.quorate.tree.Tree;
+import org.quorate.tree.reference.NamedObject;
+import org.quorate.tree.reference.RequiredObject;
 import tools.jackson.core.JacksonException;
 
 /**

@@ -1,14 +1,14 @@
 package org.quorate.tree.remote;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import org.jspecify.annotations.Nullable;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.quorate.tree.identity.GuestUid;
-import java.util.Optional;
-import java.util.Objects;
 
 /**
  * What the cluster that sends a guest knows about it besides its files.

@@ -1,7 +1,7 @@
 package org.quorate.tree.replication;
 
-import java.time.ZoneId;
 import java.time.DateTimeException;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

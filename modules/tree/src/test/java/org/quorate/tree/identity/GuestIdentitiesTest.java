@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.Optional;
@@ -20,7 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorate.model.VmId;
 import org.quorate.tree.FormerGuests;
 import org.quorate.tree.identity.GuestIdentities.Origin;
-import java.nio.file.attribute.FileTime;
 
 class GuestIdentitiesTest {
   private static final VmId VMID = new VmId(100);

@@ -1,7 +1,5 @@
 package org.quorate.vm.disk;
 
-import org.quorate.model.InvalidInput;
-import org.quorate.guest.NoQuorumException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,10 +14,12 @@ import org.quorate.blocks.BlockLayer;
 import org.quorate.blocks.CopyProgress;
 import org.quorate.blocks.DurableWrites;
 import org.quorate.blocks.ZeroFilter;
+import org.quorate.guest.NoQuorumException;
 import org.quorate.guest.volume.ImageName;
 import org.quorate.guest.volume.RecordedVolumes;
 import org.quorate.guest.volume.VolumeAllocator;
 import org.quorate.linux.process.Uninterruptible;
+import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;

@@ -1,7 +1,5 @@
 package org.quorate.vm.importing;
 
-import org.quorate.storage.node.VolumeReservations;
-import org.quorate.operations.tasks.CurrentTask;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,6 +14,7 @@ import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
+import org.quorate.operations.tasks.CurrentTask;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.Volume;
@@ -24,6 +23,7 @@ import org.quorate.storage.VolumeName;
 import org.quorate.storage.image.FileRange;
 import org.quorate.storage.image.ForeignImage;
 import org.quorate.storage.node.Storages;
+import org.quorate.storage.node.VolumeReservations;
 import org.quorate.vm.config.VmConfig;
 import org.quorate.vm.files.VmConfigStore;
 import org.quorate.vm.volume.ActiveVolumes;

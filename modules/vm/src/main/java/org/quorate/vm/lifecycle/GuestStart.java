@@ -1,6 +1,5 @@
 package org.quorate.vm.lifecycle;
 
-import org.quorate.guest.volume.CurrentDisks;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +21,7 @@ import org.quorate.guest.SystemdScope;
 import org.quorate.guest.network.Taps;
 import org.quorate.guest.recovery.VmOperationKinds;
 import org.quorate.guest.settings.GuestSettings;
+import org.quorate.guest.volume.CurrentDisks;
 import org.quorate.guest.volume.VolumeFile;
 import org.quorate.linux.kernel.KernelFileLocks;
 import org.quorate.linux.process.Program;

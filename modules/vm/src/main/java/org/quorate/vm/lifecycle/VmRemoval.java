@@ -1,9 +1,9 @@
 package org.quorate.vm.lifecycle;
 
-import org.quorate.guest.volume.CurrentDisks;
 import java.io.IOException;
 import org.quorate.guest.Ownership;
 import org.quorate.guest.removal.GuestRemoval;
+import org.quorate.guest.volume.CurrentDisks;
 import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;

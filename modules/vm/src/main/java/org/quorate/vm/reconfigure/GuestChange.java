@@ -1,7 +1,5 @@
 package org.quorate.vm.reconfigure;
 
-import org.quorate.storage.node.VolumeReservations;
-import org.quorate.operations.tasks.CurrentTask;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -26,8 +24,10 @@ import org.quorate.linux.process.Uninterruptible;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Flag;
+import org.quorate.operations.tasks.CurrentTask;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
+import org.quorate.storage.node.VolumeReservations;
 import org.quorate.vm.config.UnfinishedRestore;
 import org.quorate.vm.config.VmConfig;
 import org.quorate.vm.config.VmOption;

@@ -1,6 +1,5 @@
 package org.quorate.vm.recovery;
 
-import org.quorate.operations.journal.Journal;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -9,6 +8,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
 import org.quorate.model.io.ErrorText;
+import org.quorate.operations.journal.Journal;
 import org.quorate.operations.journal.Operation;
 import org.quorate.operations.journal.OperationKind;
 import org.quorate.operations.journal.Recovery.Outcome;

@@ -1,6 +1,5 @@
 package org.quorate.api.remote.link;
 
-import org.quorate.model.UserId;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -18,6 +17,7 @@ import org.quorate.api.Verb;
 import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.Secret;
+import org.quorate.model.UserId;
 import org.quorate.tree.remote.Peer;
 import org.quorate.tree.remote.Tunnels;
 

@@ -1,9 +1,5 @@
 package org.quorate.api.remote.plans;
 
-import org.quorate.model.NodeName;
-import org.quorate.api.remote.link.TunnelOffers;
-import org.quorate.tree.remote.Tunnels;
-import org.quorate.guest.network.IsolatedLinks;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -21,17 +17,21 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.api.remote.link.TunnelOffers;
 import org.quorate.guest.network.IsolatedBridges;
 import org.quorate.guest.network.IsolatedClient;
+import org.quorate.guest.network.IsolatedLinks;
 import org.quorate.ha.readiness.Probe;
 import org.quorate.ha.readiness.network.DirectProbe;
 import org.quorate.ha.readiness.network.GuestProbes;
 import org.quorate.model.Message;
+import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.config.PropertyString;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.io.ExplainedIOException;
 import org.quorate.remote.plan.PlanGuests;
+import org.quorate.tree.remote.Tunnels;
 
 /** What a run of a recovery plan asks of each node: isolated networks and readiness checks. */
 public final class RecoveryNodeMethods implements MethodSet {

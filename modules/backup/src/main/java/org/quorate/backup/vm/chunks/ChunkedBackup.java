@@ -33,9 +33,9 @@ import org.quorate.model.io.ErrorText;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.image.Image;
+import org.quorate.storage.node.BackupOwners;
 import org.quorate.storage.node.Storages;
 import org.quorate.storage.tracking.BackupTracking;
-import org.quorate.storage.node.BackupOwners;
 
 /**
  * One backup of a VM into a datastore: decides what is read of each disk. Closing it before {@link

@@ -1,10 +1,9 @@
 package org.quorate.migration.replication.source;
 
-import org.quorate.tree.replication.SyncTiming;
-import java.time.ZoneId;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.ZoneId;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +42,7 @@ import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
 import org.quorate.tree.replication.LocalDisks;
 import org.quorate.tree.replication.ReplicaCatalog;
+import org.quorate.tree.replication.SyncTiming;
 
 /**
  * The source side of one replication round: executes the decisions of {@link SyncRound}. It holds

@@ -1,12 +1,9 @@
 package org.quorate.migration.replication.source;
 
-import org.quorate.tree.replication.LocalDisks;
-import org.quorate.storage.usage.Reference;
-import org.quorate.storage.usage.DiskSharing;
-import java.util.List;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -44,7 +41,10 @@ import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ExplainedIOException;
 import org.quorate.storage.node.Storages;
+import org.quorate.storage.usage.DiskSharing;
+import org.quorate.storage.usage.Reference;
 import org.quorate.tree.replication.GuestReplicas;
+import org.quorate.tree.replication.LocalDisks;
 import org.quorate.tree.replication.ReplicaCatalog;
 
 /** Replicates guests' disks to other nodes periodically, and receives replicas from them. */

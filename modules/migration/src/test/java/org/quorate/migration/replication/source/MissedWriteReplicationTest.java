@@ -2,11 +2,9 @@ package org.quorate.migration.replication.source;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.StandardCopyOption;
-import org.quorate.tree.replication.ReplicaState;
-import org.quorate.model.VmId;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.LocalDateTime;
 import java.util.List;
@@ -22,8 +20,10 @@ import org.quorate.guest.StartOptions;
 import org.quorate.linux.process.Program;
 import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
+import org.quorate.model.VmId;
 import org.quorate.storage.tracking.ChangeTracking;
 import org.quorate.testing.Suite;
+import org.quorate.tree.replication.ReplicaState;
 
 /** A replica gets the writes that its dirty bitmap is known to lack. */
 @Tag(Suite.GUESTS)

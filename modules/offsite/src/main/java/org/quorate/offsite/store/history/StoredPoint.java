@@ -1,9 +1,9 @@
 package org.quorate.offsite.store.history;
 
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.quorate.storage.DiskFormat;
 
 /**

@@ -1,6 +1,5 @@
 package org.quorate.remote.plan.run;
 
-import org.quorate.tree.remote.RemoteReplicas;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,6 +27,7 @@ import org.quorate.tree.TextDigest;
 import org.quorate.tree.remote.GuestIdentity;
 import org.quorate.tree.remote.GuestOwnership;
 import org.quorate.tree.remote.RemoteName;
+import org.quorate.tree.remote.RemoteReplicas;
 import org.quorate.tree.remote.RemoteSyncs;
 
 /** The phases of a switchover or failback in the cluster that gives the guests up. */

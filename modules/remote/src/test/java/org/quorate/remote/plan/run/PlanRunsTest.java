@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.quorate.remote.plan.run.Sites.SHOP;
 import static org.quorate.remote.plan.run.Sites.status;
 
-import org.quorate.tree.remote.RemoteReplicas;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -43,6 +42,7 @@ import org.quorate.tree.Tree;
 import org.quorate.tree.remote.ArrivalCheck;
 import org.quorate.tree.remote.Peer;
 import org.quorate.tree.remote.RemoteName;
+import org.quorate.tree.remote.RemoteReplicas;
 
 class PlanRunsTest {
   private Sites sites;
