@@ -1,5 +1,8 @@
 package org.quorate.backup.vm;
 
+import org.quorate.storage.node.VolumeRemoval;
+import java.io.IOException;
+import java.io.File;
 import org.quorate.operations.journal.Operation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -147,6 +150,37 @@ class RestoresTest {
     assertThat(FailingTargets.run("qemu-img", "snapshot", "-l", "" + node.file(VM, "scsi1")))
         .isEmpty();
     node.io(VM, "scsi1", "read -P 0x42 1M 64k");
+  }
+
+  @Test
+  void aNewDiskCannotBeFreedAndItsLossKeepsTheFormerOne() throws Exception {
+    Path archive = node.backUp(VM);
+    String before = node.guests.config(VM).text();
+    VolumeId fresh = VolumeId.parse("store:900132/vm-900132-disk-2.qcow2");
+    File file = node.wiring.runtime.storages.path(fresh).toFile();
+    VolumeRemoval removal = new VolumeRemoval(node.wiring.runtime.storages, _ -> Optional.empty());
+    Progress remover =
+        new Progress() {
+          @Override
+          public void line(String text) {
+            if (file.exists()) {
+              assertThatThrownBy(() -> removal.check(fresh, true))
+                  .hasMessageContaining("is in use by");
+              assertThat(file.delete()).isTrue();
+            }
+          }
+
+          @Override
+          public void warn(String text) {}
+        };
+    Restores.Request replacing = new Restores.Request(Optional.empty(), true, false);
+
+    assertThatThrownBy(() -> node.guests.restores().restore(archive, VM, replacing, remover))
+        .isInstanceOf(IOException.class)
+        .hasMessageContaining("vm-900132-disk-2");
+
+    assertThat(node.guests.config(VM).text()).isEqualTo(before);
+    node.io(VM, "scsi0", "read -P 0x41 1M 64k");
   }
 
   @Test
