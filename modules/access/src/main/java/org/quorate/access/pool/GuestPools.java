@@ -66,6 +66,7 @@ public final class GuestPools {
     VmId vmid = placement.vmid();
     if (placement.isNew()) {
       VmidClaims.write(tree, vmid, placement.claim());
+      returnGrants(vmid, log);
     }
     try {
       placement.pool().ifPresent(pool -> assign(vmid, pool));
@@ -77,6 +78,18 @@ public final class GuestPools {
           type.label(vmid) + " was not added to the pool: " + ErrorText.describe(refused).strip());
     }
     new GuestGrants(tree).record(users(), vmid);
+  }
+
+  /** A guest that is restored under its VMID gets back what {@link #vacate} has taken. */
+  private void returnGrants(VmId vmid, Progress log) throws IOException {
+    GuestGrants grants = new GuestGrants(tree);
+    UserFile seen = users();
+    if (!grants.withReturned(seen, vmid).text().equals(seen.text())) {
+      lock.edit(
+          UserFile.PATH,
+          () -> tree.write(UserFile.PATH, grants.withReturned(users(), vmid).text()));
+      log.line("the restored guest keeps its pool and permissions");
+    }
   }
 
   /** Before a free VMID is taken: revokes what was given for a guest that had it. */
@@ -94,8 +107,9 @@ public final class GuestPools {
         UserFile.PATH,
         () -> {
           if (!grants.holders().containsKey(vmid)) {
-            tree.write(UserFile.PATH, grants.withoutLeftovers(users(), vmid).text());
-            grants.end(vmid);
+            UserFile before = users();
+            tree.write(UserFile.PATH, grants.withoutLeftovers(before, vmid).text());
+            grants.withdraw(before, vmid);
             LOG.info("revoked the permissions of the former guest with the VMID {}", vmid);
           }
         });

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -33,26 +34,53 @@ public record GuestGrants(Tree tree) {
   /** Twice what a tenant may grant on one guest; the oldest that have ended are dropped. */
   private static final int GRANTS_MAX = 2000;
 
+  private enum State {
+    GIVEN,
+    /** Taken out of user.cfg for the next guest, which may turn out to be the same one. */
+    WITHDRAWN,
+    /** Known to have left user.cfg. */
+    ENDED;
+
+    static State parse(String word) {
+      return Stream.of(values()).filter(one -> one.word().equals(word)).findFirst().orElse(ENDED);
+    }
+
+    String word() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
   /**
    * A line of a record.
    *
-   * @param inForce false once it is known to have left user.cfg
    * @param entry {@code acl HOLDER ROLE} or {@code pool NAME}
    */
-  private record Grant(boolean inForce, GuestUid guest, String entry) {
+  private record Grant(State state, GuestUid guest, String entry) {
     static Optional<Grant> parse(String line) {
       String[] words = line.split(" ", 3);
       return words.length < 3
           ? Optional.empty()
-          : GuestUid.parse(words[1]).map(uid -> new Grant(words[0].equals("given"), uid, words[2]));
+          : GuestUid.parse(words[1]).map(uid -> new Grant(State.parse(words[0]), uid, words[2]));
     }
 
     String line() {
-      return (inForce ? "given " : "ended ") + guest + " " + entry + "\n";
+      return state.word() + " " + guest + " " + entry + "\n";
+    }
+
+    boolean inForce() {
+      return state == State.GIVEN;
+    }
+
+    boolean isWithdrawn() {
+      return state == State.WITHDRAWN;
+    }
+
+    Grant in(State next) {
+      return new Grant(next, guest, entry);
     }
 
     Grant ended() {
-      return new Grant(false, guest, entry);
+      return in(State.ENDED);
     }
   }
 
@@ -87,7 +115,9 @@ public record GuestGrants(Tree tree) {
 
   /** Whether {@link #record} would change nothing. */
   public boolean isRecorded(UserFile file, VmId vmid) throws IOException {
-    return entries(read(vmid), Grant::inForce).containsAll(entries(file, vmid));
+    List<Grant> grants = read(vmid);
+    return grants.stream().noneMatch(Grant::isWithdrawn)
+        && entries(grants, Grant::inForce).containsAll(entries(file, vmid));
   }
 
   /** Records the entries of a guest that exists. */
@@ -98,7 +128,7 @@ public record GuestGrants(Tree tree) {
       write(
           vmid,
           Stream.concat(
-              entries.stream().map(entry -> new Grant(true, guest, entry)),
+              entries.stream().map(entry -> new Grant(State.GIVEN, guest, entry)),
               read(vmid).stream().filter(old -> !entries.contains(old.entry)).map(Grant::ended)));
     }
   }
@@ -116,6 +146,60 @@ public record GuestGrants(Tree tree) {
   }
 
   /**
+   * As {@link #end}, before a creation: {@link #withReturned} undoes it for a restored guest.
+   *
+   * @param before user.cfg with the leftovers
+   */
+  public void withdraw(UserFile before, VmId vmid) throws IOException {
+    Set<String> taken = entries(before, vmid);
+    write(
+        vmid,
+        read(vmid).stream()
+            .map(old ->
+                old.inForce() && taken.contains(old.entry)
+                    ? old.in(State.WITHDRAWN)
+                    : old.ended()));
+  }
+
+  /** The file with the entries that were withdrawn from the guest which has the VMID again. */
+  public UserFile withReturned(UserFile file, VmId vmid) throws IOException {
+    List<Grant> withdrawn = read(vmid).stream().filter(Grant::isWithdrawn).toList();
+    if (withdrawn.isEmpty()) {
+      return file;
+    }
+    Optional<GuestUid> present = new GuestIdentities(tree.root()).owners(vmid).present();
+    UserFile whole = file;
+    for (String entry : entries(withdrawn, old -> present.equals(Optional.of(old.guest)))) {
+      whole = with(whole, vmid, entry.split(" ", -1));
+    }
+    return whole;
+  }
+
+  /** Leaves out an entry whose holder, role or pool was deleted meanwhile. */
+  private static UserFile with(UserFile file, VmId vmid, String[] words) {
+    if (words.length == 3 && hasHolder(file, words[1]) && file.privilegesOf(words[2]).isPresent()) {
+      return file.grant(
+          new UserEntry.Acl(true, "/vms/" + vmid, Set.of(words[1]), Set.of(words[2])));
+    }
+    if (words.length == 2 && file.pool(words[1]).isPresent() && file.poolOf(vmid).isEmpty()) {
+      UserEntry.Pool pool = file.pool(words[1]).get();
+      Set<String> guests = new TreeSet<>(pool.guests());
+      guests.add(vmid.toString());
+      return file.with(new UserEntry.Pool(pool.name(), pool.comment(), guests, pool.storages()));
+    }
+    return file;
+  }
+
+  private static boolean hasHolder(UserFile file, String holder) {
+    return holder.startsWith("@")
+        ? file.group(holder.substring(1)).isPresent()
+        : Stream.concat(
+                file.all(UserEntry.User.class).stream().map(UserEntry.User::id),
+                file.all(UserEntry.Token.class).stream().map(UserEntry.Token::id))
+            .anyMatch(id -> id.toString().equals(holder));
+  }
+
+  /**
    * A saved user.cfg without the entries that were given for another guest than the one which has
    * their VMID now. A free VMID keeps them, because the same restore may bring its guest back.
    *
@@ -130,7 +214,7 @@ public record GuestGrants(Tree tree) {
     for (VmId vmid : recorded.stream().filter(VmId::isValid).map(VmId::parse).toList()) {
       VmidOwners owners = new GuestIdentities(tree.root()).owners(vmid);
       Set<String> foreign =
-          entries(read(vmid), old -> !old.inForce && !owners.continues(old.guest));
+          entries(read(vmid), old -> !old.inForce() && !owners.continues(old.guest));
       foreign.retainAll(entries(file, vmid));
       foreign.removeAll(entries(present, vmid));
       if (owners.present().isPresent() && !foreign.isEmpty()) {

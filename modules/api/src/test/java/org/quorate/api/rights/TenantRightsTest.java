@@ -581,6 +581,43 @@ class TenantRightsTest {
     assertThat((List<?>) call(BERT, "GET /qemu")).hasSize(1);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aGuestThatReturnsFromItsBackupKeepsItsPoolAndPermissions(boolean destroyed)
+      throws IOException {
+    call(ROOT, "PUT /access/acl path=/vms/110 users=bert@pve roles=PVEVMUser");
+    String backup = backUp(ROOT);
+    if (destroyed) {
+      String saved = Files.readString(pve.resolve("user.cfg"));
+      call(ROOT, "DELETE /qemu/110");
+      assertThat(restoredUsers(saved)).contains("/vms/110");
+    } else {
+      Files.delete(pve.resolve("nodes/node1/qemu-server/110.conf"));
+    }
+    call(ROOT, "POST /qemu vmid=110 archive=" + backup);
+    assertThat(registrations.pools().poolOf(new VmId(110))).contains("anna");
+    assertThat((List<?>) call(BERT, "GET /qemu")).hasSize(1);
+  }
+
+  @Test
+  void aRestoreReturnsNothingThatWasRevokedOrIsAnotherGuests() throws IOException {
+    String grant = "PUT /access/acl path=/vms/110 users=bert@pve roles=PVEVMUser";
+    Path config = pve.resolve("nodes/node1/qemu-server/110.conf");
+    String backup = backUp(ROOT);
+    call(ROOT, grant);
+    call(ROOT, grant + " delete=1");
+    Files.delete(config);
+    call(ROOT, "POST /qemu vmid=110 archive=" + backup);
+    assertThat((List<?>) call(BERT, "GET /qemu")).isEmpty();
+
+    Files.delete(config);
+    call(ROOT, "POST /qemu vmid=110");
+    call(ROOT, grant);
+    Files.delete(config);
+    call(ROOT, "POST /qemu vmid=110 archive=" + backup);
+    assertThat(pve.resolve("user.cfg")).content().doesNotContain("110");
+  }
+
   @Test
   void anImportInheritsNothingThatWasGivenInAnEditor() throws Exception {
     VmId vmid = new VmId(110);
