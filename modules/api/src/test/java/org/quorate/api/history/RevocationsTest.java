@@ -1,35 +1,38 @@
 package org.quorate.api.history;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.quorate.access.AccessControl;
-import org.quorate.access.realm.PasswordCheck;
-import org.quorate.access.realm.PveRealm;
-import org.quorate.access.token.ApiTokens;
-import org.quorate.access.users.UserEntry;
-import org.quorate.api.access.TestAccess;
-import org.quorate.cluster.restore.ConfigRestore;
+import java.nio.file.Path;
 import org.quorate.cluster.restore.RestoreSelection;
-import org.quorate.cluster.restore.RestoredFile;
-import org.quorate.cluster.restore.SavedFiles;
-import org.quorate.model.Progress;
-import org.quorate.model.UserId;
+import java.util.Map;
+import org.quorate.access.realm.PasswordCheck;
+import org.quorate.api.access.TestAccess;
 import org.quorate.tree.Tree;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.AfterEach;
+import org.quorate.access.token.ApiTokens;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.provider.ValueSource;
+import java.util.Set;
+import java.util.List;
+import org.quorate.cluster.pki.ClusterKeys;
+import org.quorate.model.NodeName;
+import java.time.Instant;
+import org.quorate.model.UserId;
+import org.junit.jupiter.api.BeforeEach;
+import org.quorate.cluster.restore.SavedFiles;
+import java.util.Optional;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.quorate.access.AccessControl;
+import org.quorate.access.users.UserEntry;
+import java.io.IOException;
+import org.quorate.model.Progress;
+import org.quorate.cluster.restore.ConfigRestore;
 import org.quorate.tree.restore.RestoreMode;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import org.quorate.access.realm.PveRealm;
+import java.nio.file.Files;
+import org.quorate.cluster.restore.RestoredFile;
 import static org.assertj.core.api.Assertions.assertThat;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** No restore brings back a credential that was revoked, and each repairs a file that was lost. */
 class RevocationsTest {
@@ -134,6 +137,27 @@ class RevocationsTest {
     assertThat(works(token)).isFalse();
     assertThat(access.store().file().tokensOf(ANNA)).isEmpty();
     assertThat(isPassword("first password")).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aRenewedCaIsStillTheSameClusterAndANewOneIsNot(boolean renewed, @TempDir Path rebuilt)
+      throws IOException {
+    NodeName node = new NodeName("node1");
+    ClusterKeys keys = new ClusterKeys(pve);
+    var _ = keys.ensure(node, List.of(), Instant.now());
+    if (!renewed) {
+      var _ = new ClusterKeys(rebuilt).ensure(node, List.of(), Instant.now());
+    }
+    Files.copy(
+        new ClusterKeys(renewed ? pve : rebuilt).caCertificate(), copy.resolve("pve-root-ca.pem"));
+    access.tokens().delete(ANNA, "ci");
+    Files.delete(pve.resolve("priv/quorate-revocations")); // 0.4.0 kept none
+    keys.announceCa(Instant.now());
+    keys.switchCa();
+    keys.retireCa();
+    restore(Route.COPY);
+    assertThat(works(token)).isEqualTo(!renewed);
   }
 
   @ParameterizedTest

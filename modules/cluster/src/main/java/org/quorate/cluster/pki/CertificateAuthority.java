@@ -34,6 +34,7 @@ import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.io.ErrorText;
 
@@ -124,6 +125,19 @@ public record CertificateAuthority(X509Certificate certificate, PrivateKey key) 
     return (present.first().isEmpty() ? UUID.randomUUID().toString() : present.first())
         + "."
         + (present.renewals() + 1);
+  }
+
+  /** Whether the second file of CA certificates is the first one, or comes from its renewals. */
+  public static boolean continues(String earlier, String later) {
+    try {
+      return earlier.equals(later)
+          || Pem.certificates(earlier, "the earlier CA").stream()
+              .anyMatch(old ->
+                  Pem.certificates(later, "the later CA").stream()
+                      .anyMatch(now -> now.equals(old) || isFromSuccessor(now, old)));
+    } catch (InvalidInput damaged) {
+      return false;
+    }
   }
 
   /** Whether a certificate claims to be from a CA that has replaced this one. */

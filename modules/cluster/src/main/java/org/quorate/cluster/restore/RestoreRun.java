@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.quorate.cluster.pki.CertificateAuthority;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.difference.UnifiedDiff;
@@ -32,7 +33,7 @@ import org.quorate.tree.restore.SavedGuest;
  * One restore or preview. Each file is decided from the present state, so a run can be repeated.
  */
 final class RestoreRun {
-  /** A cluster that was built again from nothing has another one. */
+  /** A cluster that was built again from nothing has another one, which no renewal has made. */
   private static final String AUTHORITY = "pve-root-ca.pem";
 
   private final ConfigRestore cluster;
@@ -328,7 +329,12 @@ final class RestoreRun {
     boolean sameCluster =
         mode.undo()
             || (copy.has(AUTHORITY)
-                && Arrays.equals(copy.content(AUTHORITY), present.content(AUTHORITY).orElse(null)));
+                && present
+                    .content(AUTHORITY)
+                    .filter(now ->
+                        CertificateAuthority.continues(
+                            FileText.of(copy.content(AUTHORITY)).text(), FileText.of(now).text()))
+                    .isPresent());
     FileText file = FileText.of(saved);
     String text =
         cluster
