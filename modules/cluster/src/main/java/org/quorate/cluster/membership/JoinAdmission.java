@@ -52,9 +52,20 @@ public final class JoinAdmission {
   private final NodeCleanup cleanup;
   private final QDeviceStandby qdevice;
   private final QuorumGuard guard;
+  private final AppliedVotes applied;
 
   public JoinAdmission(
       ClusterFiles files, ClusterState state, ClusterKeys keys, NodeCleanup cleanup) {
+    this(files, state, keys, cleanup, AppliedVotes.OF_THIS_NODE);
+  }
+
+  JoinAdmission(
+      ClusterFiles files,
+      ClusterState state,
+      ClusterKeys keys,
+      NodeCleanup cleanup,
+      AppliedVotes applied) {
+    this.applied = applied;
     this.cleanup = cleanup;
     this.qdevice = new QDeviceStandby(files.etcPve());
     this.guard = new QuorumGuard(files, state);
@@ -240,8 +251,13 @@ public final class JoinAdmission {
         guard.write(qdevice.fit(conf.withoutNode(name), notes)).ifPresent(notes::add);
       }
     }
-    AppliedVotes.OF_THIS_NODE.require(requireCluster());
+    Optional<String> late = applied.await(requireCluster());
+    // corosync.conf no longer lists the node, so its keys must end in any case.
     notes.addAll(cleanUp(name, listed));
+    if (late.isPresent()) {
+      notes.addFirst("node " + name + " was removed, but " + late.get());
+      throw new IOException(String.join("; ", notes));
+    }
     return notes;
   }
 

@@ -9,6 +9,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.cluster.FakeHost;
+import org.quorate.cluster.config.AppliedVotes;
 import org.quorate.cluster.config.ClusterFiles;
 import org.quorate.cluster.config.ClusterState;
 import org.quorate.cluster.link.HostNetwork;
@@ -380,6 +382,24 @@ class ClusterMembershipTest {
     for (ExposedKey key : ExposedKey.values()) {
       assertThat(key.removal(files.etcPve())).isPresent();
     }
+  }
+
+  @Test
+  void aRemovalWhoseVotesAreNotAppliedFailsAndStillEndsTheNodesKeys() throws Exception {
+    createDemo();
+    var unused = admission().admit(applicant(NODE2, "10.0.1.2", "10.0.2.2"));
+    ClusterKeys keys = new ClusterKeys(files.etcPve());
+    Files.createDirectories(keys.key(NODE2).resolveSibling(""));
+    Files.writeString(keys.key(NODE2), "key");
+    JoinAdmission late =
+        new JoinAdmission(
+            files, state(), keys, cleanup(), new AppliedVotes(_ -> false, Duration.ZERO));
+    assertThatThrownBy(() -> late.remove(NODE2))
+        .hasMessageContaining("has not applied the new votes");
+    for (ExposedKey key : ExposedKey.values()) {
+      assertThat(key.removal(files.etcPve())).isPresent();
+    }
+    assertThat(keys.key(NODE2)).doesNotExist();
   }
 
   /** Cuts the power at each step: repeating the command removes the rest. */
