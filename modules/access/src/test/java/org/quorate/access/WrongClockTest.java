@@ -1,5 +1,7 @@
 package org.quorate.access;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,7 +23,6 @@ import org.quorate.access.tfa.SecondFactors;
 import org.quorate.access.tfa.Totp;
 import org.quorate.model.UserId;
 import org.quorate.tree.Tree;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** What was recorded by a wrong clock locks nobody out, and admits nobody, once it is corrected. */
 class WrongClockTest {

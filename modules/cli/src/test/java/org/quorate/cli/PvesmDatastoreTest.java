@@ -1,6 +1,5 @@
 package org.quorate.cli;
 
-import org.quorate.storage.mount.ExpectedMounts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -32,6 +31,9 @@ import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
+import org.quorate.model.VmId;
+import org.quorate.storage.BackupOwner;
+import org.quorate.storage.Content;
 import org.quorate.storage.NameClaim;
 import org.quorate.storage.Retention;
 import org.quorate.storage.StoredFile;
@@ -39,16 +41,14 @@ import org.quorate.storage.StoredFiles;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.key.KeyRing;
 import org.quorate.storage.key.KeyText;
+import org.quorate.storage.mount.ExpectedMounts;
 import org.quorate.storage.node.BackupPruning;
 import org.quorate.storage.node.NewDirectories;
 import org.quorate.storage.node.StorageStatus;
 import org.quorate.storage.node.Storages;
 import org.quorate.storage.node.StoredVerification;
 import org.quorate.tree.Tree;
-import org.quorate.storage.Content;
-import org.quorate.storage.BackupOwner;
 import org.quorate.tree.identity.GuestIdentities;
-import org.quorate.model.VmId;
 
 /** {@code pvesm} on datastores, with the real methods and directories. */
 class PvesmDatastoreTest {

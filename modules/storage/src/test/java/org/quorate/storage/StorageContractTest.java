@@ -1,7 +1,5 @@
 package org.quorate.storage;
 
-import org.quorate.storage.mount.ExpectedMounts;
-import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -31,6 +30,7 @@ import org.quorate.storage.block.SimulatedHost;
 import org.quorate.storage.block.TestedDevices;
 import org.quorate.storage.ceph.CephClient;
 import org.quorate.storage.directory.DirectoryStorage;
+import org.quorate.storage.mount.ExpectedMounts;
 import org.quorate.storage.mount.Mounts;
 import org.quorate.storage.node.StorageContents;
 import org.quorate.storage.node.Storages;

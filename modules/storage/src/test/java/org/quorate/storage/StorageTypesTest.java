@@ -1,7 +1,5 @@
 package org.quorate.storage;
 
-import org.quorate.storage.mount.ExpectedMounts;
-import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.model.InvalidInput;
@@ -17,6 +16,7 @@ import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.storage.block.BlockStorage;
 import org.quorate.storage.block.ProgramRunner;
+import org.quorate.storage.mount.ExpectedMounts;
 import org.quorate.storage.mount.Mounts;
 
 /** Tests which programs a storage calls and how it parses their real output. */

@@ -1,6 +1,5 @@
 package org.quorate.access.ldap;
 
-import org.quorate.linux.tls.UnverifiedTls;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayOutputStream;
@@ -16,6 +15,7 @@ import java.util.Collections;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.quorate.linux.tls.UnverifiedTls;
 
 /**
  * Active Directory answers a search from a domain's root with references to other partitions,

@@ -1,6 +1,5 @@
 package org.quorate.api.backup;
 
-import org.quorate.storage.mount.ExpectedMounts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -9,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
@@ -71,13 +71,13 @@ import org.quorate.storage.Content;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.config.DatastoreKeys;
 import org.quorate.storage.directory.PartialFile;
+import org.quorate.storage.mount.ExpectedMounts;
 import org.quorate.storage.node.Storages;
 import org.quorate.testing.Suite;
 import org.quorate.tree.Quorum;
 import org.quorate.tree.SectionFile;
 import org.quorate.tree.Tree;
 import org.quorate.tree.remote.StartGate;
-import java.time.Instant;
 
 /** Backups wait for each other and for locked guests, and follow guests between two nodes. */
 class ScheduledRunsTest {

@@ -1,6 +1,5 @@
 package org.quorate.api.cluster;
 
-import org.quorate.cluster.clock.ClusterClock;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -34,6 +33,7 @@ import org.quorate.api.Request;
 import org.quorate.api.Verb;
 import org.quorate.api.forward.HttpsNodes;
 import org.quorate.api.rest.TestNode;
+import org.quorate.cluster.clock.ClusterClock;
 import org.quorate.cluster.config.ClusterState;
 import org.quorate.cluster.pki.CertificateAuthorityRenewal.TrustReport;
 import org.quorate.cluster.pki.CertificateAuthorityRenewer;

@@ -1,13 +1,5 @@
 package org.quorate.api.overview;
 
-import org.quorate.tree.remote.ReplicaIndex;
-import org.quorate.tree.reference.RequiredObject;
-import org.quorate.model.json.StoredJson;
-import org.quorate.model.VmId;
-import org.quorate.model.GuestType;
-import org.quorate.api.ChangeReview;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -21,8 +13,11 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.quorate.api.Caller;
 import org.quorate.api.ChangeAttributor;
+import org.quorate.api.ChangeReview;
 import org.quorate.api.ChangeScope;
 import org.quorate.api.Dispatcher;
 import org.quorate.api.Method;
@@ -35,10 +30,15 @@ import org.quorate.api.Verb;
 import org.quorate.api.WarningHeader;
 import org.quorate.cluster.status.GuestConfigs;
 import org.quorate.health.settings.SettingsAudit;
+import org.quorate.model.GuestType;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.UserId;
+import org.quorate.model.VmId;
+import org.quorate.model.json.StoredJson;
 import org.quorate.tree.Tree;
+import org.quorate.tree.reference.RequiredObject;
+import org.quorate.tree.remote.ReplicaIndex;
 
 class SettingWarningsTest {
   @TempDir private Path etcPve;

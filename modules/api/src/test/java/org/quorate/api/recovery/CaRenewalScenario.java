@@ -1,6 +1,5 @@
 package org.quorate.api.recovery;
 
-import org.quorate.cluster.clock.ClusterClock;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -11,6 +10,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.quorate.cluster.clock.ClusterClock;
 import org.quorate.cluster.config.ClusterState;
 import org.quorate.cluster.pki.CertificateAuthorityRenewal.TrustReport;
 import org.quorate.cluster.pki.CertificateAuthorityRenewer;

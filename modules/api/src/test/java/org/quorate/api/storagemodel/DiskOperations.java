@@ -1,14 +1,14 @@
 package org.quorate.api.storagemodel;
 
-import java.util.ArrayList;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 import static org.quorate.api.storagemodel.Context.options;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.quorate.api.Verb;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Writing to disks, and adding, changing and removing them. A guest always keeps scsi0. */
 final class DiskOperations {

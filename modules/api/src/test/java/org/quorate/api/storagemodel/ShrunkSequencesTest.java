@@ -7,6 +7,7 @@ import static org.quorate.api.storagemodel.Operation.CREATE;
 import static org.quorate.api.storagemodel.Operation.DESTROY;
 import static org.quorate.api.storagemodel.Operation.GRANT;
 import static org.quorate.api.storagemodel.Operation.MOVE_DISK;
+
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -1,6 +1,7 @@
 package org.quorate.api.storagemodel;
 
 import static org.quorate.api.storagemodel.Context.options;
+
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package org.quorate.backup.container;
 
-import org.quorate.container.config.MountPoint;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.container.config.ContainerConfig;
+import org.quorate.container.config.MountPoint;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
 import org.quorate.testing.property.ForAll;

@@ -1,12 +1,10 @@
 package org.quorate.backup.vm;
 
-import org.quorate.storage.node.VolumeRemoval;
-import java.io.IOException;
-import java.io.File;
-import org.quorate.operations.journal.Operation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.File;
+import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -26,7 +24,9 @@ import org.quorate.guest.ConfigChange;
 import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
+import org.quorate.operations.journal.Operation;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.VolumeRemoval;
 import org.quorate.vm.config.VmConfig;
 
 /** A restore reproduces exactly what was backed up, or changes nothing. */

@@ -1,6 +1,5 @@
 package org.quorate.cluster.membership;
 
-import org.quorate.cluster.config.ExposedKey;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -25,6 +24,7 @@ import org.quorate.cluster.FakeHost;
 import org.quorate.cluster.config.AppliedVotes;
 import org.quorate.cluster.config.ClusterFiles;
 import org.quorate.cluster.config.ClusterState;
+import org.quorate.cluster.config.ExposedKey;
 import org.quorate.cluster.link.HostNetwork;
 import org.quorate.cluster.link.LinkOptions;
 import org.quorate.cluster.pki.ClusterKeys;

@@ -1,13 +1,5 @@
 package org.quorate.firewall.edit;
 
-import org.quorate.firewall.config.References;
-import org.quorate.tree.remote.ReplicaIndex;
-import org.quorate.tree.reference.RequiredObject;
-import org.quorate.tree.reference.NamedObject;
-import org.quorate.model.json.StoredJson;
-import org.quorate.model.Refused;
-import org.quorate.model.Message;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -25,10 +18,17 @@ import org.quorate.firewall.config.FirewallFile;
 import org.quorate.firewall.config.FirewallPath;
 import org.quorate.firewall.config.IpSetEdits;
 import org.quorate.firewall.config.NameKind;
+import org.quorate.firewall.config.References;
 import org.quorate.firewall.config.RuleEdits;
 import org.quorate.firewall.rules.GuestInterface;
+import org.quorate.model.Message;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
+import org.quorate.model.json.StoredJson;
 import org.quorate.tree.Tree;
+import org.quorate.tree.reference.NamedObject;
+import org.quorate.tree.reference.RequiredObject;
+import org.quorate.tree.remote.ReplicaIndex;
 
 /** A rename may be interrupted after any of its writes. */
 class DefinitionTest {

@@ -1,7 +1,5 @@
 package org.quorate.firewall.kernel;
 
-import org.quorate.firewall.rules.TrackingFacts;
-import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -24,6 +22,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -43,6 +42,7 @@ import org.quorate.firewall.rules.AddressSet;
 import org.quorate.firewall.rules.NodeRules;
 import org.quorate.firewall.rules.RateLimit;
 import org.quorate.firewall.rules.RequiredTraffic;
+import org.quorate.firewall.rules.TrackingFacts;
 import org.quorate.linux.kernel.ChangeWatch;
 import org.quorate.testing.Patience;
 

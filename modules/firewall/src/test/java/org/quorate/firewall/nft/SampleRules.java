@@ -1,11 +1,11 @@
 package org.quorate.firewall.nft;
 
-import java.util.function.IntFunction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.quorate.firewall.config.FirewallFile;
 import org.quorate.firewall.config.FirewallPath;

@@ -1,8 +1,5 @@
 package org.quorate.health.checks;
 
-import org.quorate.cluster.config.ExposedKey;
-import java.nio.file.Files;
-import org.quorate.cluster.pki.Fingerprint;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
@@ -14,6 +11,7 @@ import static org.quorate.health.checks.TestCluster.name;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -37,8 +35,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorate.backup.job.BackupRecipients;
 import org.quorate.backup.job.BackupReport;
 import org.quorate.ceph.Health;
+import org.quorate.cluster.config.ExposedKey;
 import org.quorate.cluster.drift.Drift;
 import org.quorate.cluster.pki.ClusterKeys;
+import org.quorate.cluster.pki.Fingerprint;
 import org.quorate.clusterfs.client.DatabaseSpace;
 import org.quorate.clusterfs.client.status.CompressedJson;
 import org.quorate.clusterfs.client.status.GuestState;

@@ -1,6 +1,5 @@
 package org.quorate.health.checks;
 
-import org.quorate.datastore.format.Manifest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -36,6 +35,7 @@ import org.quorate.datastore.Datastore;
 import org.quorate.datastore.StoredBackup;
 import org.quorate.datastore.format.ChunkIndex;
 import org.quorate.datastore.format.DatastoreKey;
+import org.quorate.datastore.format.Manifest;
 import org.quorate.health.Words;
 import org.quorate.health.datastore.DatastoreMaintenance;
 import org.quorate.health.datastore.DatastoreStates;
@@ -49,11 +49,13 @@ import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
 import org.quorate.model.Upid;
 import org.quorate.model.UserId;
+import org.quorate.model.VmId;
 import org.quorate.model.WatchedProgress;
 import org.quorate.model.io.ErrorText;
 import org.quorate.operations.tasks.CurrentTask;
 import org.quorate.operations.tasks.TaskBody;
 import org.quorate.operations.tasks.Tasks;
+import org.quorate.storage.BackupOwner;
 import org.quorate.storage.key.ConfigurationTargets;
 import org.quorate.storage.key.KeyRing;
 import org.quorate.storage.key.KeyText;
@@ -63,9 +65,7 @@ import org.quorate.storage.tracking.ChangeTracking;
 import org.quorate.storage.tracking.DiskLineage;
 import org.quorate.testing.Suite;
 import org.quorate.tree.identity.GuestIdentities;
-import org.quorate.storage.BackupOwner;
 import org.quorate.tree.identity.GuestUid;
-import org.quorate.model.VmId;
 
 /** Three nodes maintain real datastores. A task runs when the test says so, or never. */
 class DatastoreMaintenanceTest {

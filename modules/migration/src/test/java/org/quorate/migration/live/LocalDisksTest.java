@@ -1,14 +1,9 @@
 package org.quorate.migration.live;
 
-import static org.assertj.core.api.Assertions.catchThrowable;
-import org.quorate.storage.node.VolumeRemoval;
-import org.quorate.storage.VolumeId;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Stream;
-import java.nio.file.StandardCopyOption;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
@@ -16,9 +11,12 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +33,8 @@ import org.quorate.migration.WiredMigration;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.VolumeRemoval;
 import org.quorate.testing.Suite;
 import org.quorate.vm.DiskWriter;
 

@@ -1,11 +1,5 @@
 package org.quorate.migration.offline;
 
-import org.quorate.storage.node.VolumeRemoval;
-import org.quorate.blocks.changes.SyncPoint;
-import org.quorate.migration.replication.files.ReplicaRecords;
-import org.quorate.migration.replication.nodes.ReplicaInventory;
-import org.quorate.migration.replication.nodes.ReplicaDisk;
-import org.quorate.migration.replication.Replica;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -20,6 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.blocks.changes.SyncPoint;
 import org.quorate.guest.ConfigChange;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.moving.MigrationId;
@@ -29,10 +24,15 @@ import org.quorate.guest.moving.records.MigrationDiskRecords.Move;
 import org.quorate.guest.moving.records.MigrationDiskRecords.Side;
 import org.quorate.guest.settings.GuestSettings;
 import org.quorate.migration.TwoNodes;
+import org.quorate.migration.replication.Replica;
+import org.quorate.migration.replication.files.ReplicaRecords;
+import org.quorate.migration.replication.nodes.ReplicaDisk;
+import org.quorate.migration.replication.nodes.ReplicaInventory;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.VolumeRemoval;
 import org.quorate.vm.TestedQemu;
 import org.quorate.vm.volume.ConfiguredDisks;
 

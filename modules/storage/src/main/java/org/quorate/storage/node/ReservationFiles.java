@@ -9,7 +9,6 @@ import java.util.Optional;
 import org.quorate.linux.process.Uninterruptible;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
-
 import org.quorate.model.io.ExplainedIOException;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.model.json.StoredJson;

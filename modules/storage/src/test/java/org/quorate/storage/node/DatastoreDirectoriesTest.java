@@ -1,18 +1,18 @@
 package org.quorate.storage.node;
 
-import org.quorate.storage.mount.ExpectedMounts;
-import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
 import org.quorate.storage.block.ProgramRunner;
+import org.quorate.storage.mount.ExpectedMounts;
 import org.quorate.storage.mount.Mounts;
 
 class DatastoreDirectoriesTest {

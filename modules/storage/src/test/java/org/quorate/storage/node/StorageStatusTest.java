@@ -1,6 +1,5 @@
 package org.quorate.storage.node;
 
-import org.quorate.storage.mount.ExpectedMounts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
@@ -26,6 +25,7 @@ import org.quorate.model.StorageId;
 import org.quorate.model.json.JsonData;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.block.ProgramRunner;
+import org.quorate.storage.mount.ExpectedMounts;
 
 class StorageStatusTest {
   @TempDir Path directory;

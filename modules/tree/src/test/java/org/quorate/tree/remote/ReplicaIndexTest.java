@@ -1,6 +1,5 @@
 package org.quorate.tree.remote;
 
-import org.quorate.tree.reference.RequiredObject;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -10,6 +9,7 @@ import org.quorate.model.VmId;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.IntRange;
 import org.quorate.testing.property.Property;
+import org.quorate.tree.reference.RequiredObject;
 
 class ReplicaIndexTest {
   private static final ReplicaIndex INDEX =

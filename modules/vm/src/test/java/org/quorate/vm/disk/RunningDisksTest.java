@@ -1,17 +1,14 @@
 package org.quorate.vm.disk;
 
-import static org.assertj.core.api.Assertions.assertThatCode;
-
-import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.quorate.vm.files.VmConfigStore;
-import java.nio.file.StandardCopyOption;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -45,6 +43,7 @@ import org.quorate.vm.BootSector;
 import org.quorate.vm.StoppedGuests;
 import org.quorate.vm.config.Drive;
 import org.quorate.vm.config.VmConfig;
+import org.quorate.vm.files.VmConfigStore;
 import org.quorate.vm.qemu.BlockNode;
 import org.quorate.vm.recovery.NextDaemon;
 import org.quorate.vm.snapshot.DiskSnapshots;

@@ -1,14 +1,5 @@
 package org.quorate.vm.recovery;
 
-import org.quorate.storage.config.StorageEditor;
-import org.quorate.storage.config.StorageFile;
-import org.quorate.tree.Tree;
-import org.quorate.guest.disk.DriveSlot;
-import org.quorate.vm.config.VmConfig;
-import org.quorate.vm.files.VmConfigStore;
-import org.quorate.storage.node.VolumeReservations;
-import org.quorate.operations.journal.Operation;
-import org.quorate.operations.journal.Journal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -29,17 +20,26 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.guest.ConfigChange;
 import org.quorate.guest.disk.DiskOperations;
+import org.quorate.guest.disk.DriveSlot;
 import org.quorate.guest.volume.Allocation;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
+import org.quorate.operations.journal.Journal;
+import org.quorate.operations.journal.Operation;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.config.StorageEditor;
+import org.quorate.storage.config.StorageFile;
 import org.quorate.storage.node.Storages;
 import org.quorate.storage.node.VolumeRemoval;
+import org.quorate.storage.node.VolumeReservations;
+import org.quorate.tree.Tree;
 import org.quorate.vm.StoppedGuests;
+import org.quorate.vm.config.VmConfig;
+import org.quorate.vm.files.VmConfigStore;
 import org.quorate.vm.volume.NewDisks;
 
 /** A second administrator acts on a volume while an operation is writing it. */

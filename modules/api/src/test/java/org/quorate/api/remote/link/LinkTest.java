@@ -1,7 +1,5 @@
 package org.quorate.api.remote.link;
 
-import org.quorate.api.bulk.RootRequests;
-import org.quorate.api.remote.plans.TestLinkDialer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -52,6 +50,8 @@ import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Verb;
+import org.quorate.api.bulk.RootRequests;
+import org.quorate.api.remote.plans.TestLinkDialer;
 import org.quorate.api.rest.TestNode;
 import org.quorate.cluster.pki.ClusterKeys;
 import org.quorate.cluster.pki.Fingerprint;

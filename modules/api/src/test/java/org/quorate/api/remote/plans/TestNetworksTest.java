@@ -1,36 +1,36 @@
 package org.quorate.api.remote.plans;
 
-import java.io.ByteArrayOutputStream;
-import java.io.ByteArrayInputStream;
-import java.io.DataOutputStream;
-import java.io.DataInputStream;
-import java.io.OutputStream;
-import java.io.InputStream;
-import java.nio.channels.Channels;
-import java.nio.channels.Pipe;
-import java.util.function.Supplier;
-import org.quorate.tree.remote.Tunnel;
-import org.quorate.guest.network.IsolatedLinks;
-import org.quorate.model.NodeName;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.channels.Channels;
+import java.nio.channels.Pipe;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.quorate.guest.network.IsolatedBridges;
 import org.quorate.guest.network.IsolatedClient;
+import org.quorate.guest.network.IsolatedLinks;
 import org.quorate.ha.readiness.Probe;
 import org.quorate.ha.readiness.network.DirectProbe;
 import org.quorate.linux.process.Program;
+import org.quorate.model.NodeName;
 import org.quorate.testing.Suite;
+import org.quorate.tree.remote.Tunnel;
 
 /**
  * A test's networks in the kernel. A "guest" is a web server in a network namespace on a bridge.
