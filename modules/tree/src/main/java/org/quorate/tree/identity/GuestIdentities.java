@@ -316,9 +316,17 @@ public final class GuestIdentities {
             .toList();
     for (NodeName node : Stream.concat(nodes.stream(), nodes.stream()).toList()) {
       for (GuestType type : GuestType.values()) {
-        Optional<FileText> file = Mount.file(etcPve.resolve(type.configPath(node, vmid)));
-        if (file.isPresent()) {
-          return file.map(FileText::text);
+        Path path = etcPve.resolve(type.configPath(node, vmid));
+        try {
+          Optional<FileText> file = Mount.file(path);
+          if (file.isPresent()) {
+            return file.map(FileText::text);
+          }
+        } catch (IOException failed) {
+          // Only a listing tolerates a stray file in place of a node's directory.
+          if (Mount.list(path.resolveSibling("")).contains(path)) {
+            throw failed;
+          }
         }
       }
     }

@@ -195,6 +195,16 @@ class GuestIdentitiesTest {
   }
 
   @Test
+  void aStrayFileAmongTheNodesIsIgnored() throws IOException {
+    Files.writeString(root.resolve("nodes/notes"), "");
+    create(FIRST);
+
+    destroy();
+
+    assertThat(identities.owners(VMID).present()).isEmpty();
+  }
+
+  @Test
   void aFailedCreationOrRestoreChangesNothing() throws IOException {
     GuestUid first = create(FIRST);
     Origin other = new Origin(Optional.of(GuestUid.random()), GuestMarks.of(FIRST), true, 0);
