@@ -66,8 +66,11 @@ public record AllocationRecovery<C extends GuestConfig>(
       }
       Optional<Operation> current = context.journal().find(context.kind(), operation.subject());
       if (current.isPresent()) { // else it was finished meanwhile
-        undo(current.get(), progress);
-        context.storages().reservations().release(operation.id());
+        try {
+          undo(current.get(), progress);
+        } finally { // a storage that has failed permanently must be removable
+          context.storages().reservations().release(operation.id());
+        }
         // Before its names can be reused.
         context.journal().remove(context.kind(), operation.subject());
       }

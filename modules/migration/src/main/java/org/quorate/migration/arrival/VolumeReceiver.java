@@ -499,7 +499,6 @@ public abstract class VolumeReceiver<C extends EditableConfig<C>> {
     if (here.filter(ConfigLock::isMigrating).isPresent()) {
       node.store().write(incoming.vmid(), here.get().without("lock"));
     }
-    releaseNames(incoming);
     var unused = write(incoming.in(CopyState.DISCARDED));
   }
 
@@ -509,10 +508,14 @@ public abstract class VolumeReceiver<C extends EditableConfig<C>> {
     }
     boolean unused = stopReceiving(incoming.vmid());
     release(incoming.vmid());
-    for (Copy copy : incoming.copies()) {
-      if (isUnused(copy.temporary())) {
-        var done = DetachedVolumeRemoval.free(node.storages(), copy.temporary());
+    try {
+      for (Copy copy : incoming.copies()) {
+        if (isUnused(copy.temporary())) {
+          var done = DetachedVolumeRemoval.free(node.storages(), copy.temporary());
+        }
       }
+    } finally { // a storage that has failed permanently must be removable
+      releaseNames(incoming);
     }
   }
 

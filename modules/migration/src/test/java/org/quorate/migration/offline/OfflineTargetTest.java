@@ -17,6 +17,11 @@ import org.quorate.migration.nodes.TargetNode;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.operations.journal.Journal;
+import java.util.Set;
+import org.quorate.model.StorageId;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import org.quorate.migration.disks.CopiedDisks;
 import org.quorate.vm.volume.ConfiguredDisks;
 
 /** A stopped guest is never handed to a node that cannot start it or hand it back. */
@@ -68,6 +73,26 @@ class OfflineTargetTest extends TwoNodes {
     assertThat(journal.pending()).isEmpty();
     assertThat(originals.toFile().list()).isNullOrEmpty();
     assertThat(destination.config(STOPPED).get("lock")).isEmpty();
+  }
+
+  @Test
+  void aStorageThatHasFailedDuringAMigrationCanBeRemoved() throws Exception {
+    source.creation().create(STOPPED, Map.of("virtio0", "own:0.001"), progress);
+    var config = source.config(STOPPED).with("lock", "migrate");
+    source.configs().write(STOPPED, config);
+    Migration migration = new Migration(STOPPED, MigrationId.of(1), NODE1);
+    var disks = new CopiedDisks(source.runtime.storages, TERMS.storages(), Set.of());
+    way.get().allocateDisks(migration, disks.rooms(STOPPED, config));
+    ThrowingCallable removal =
+        () -> destination.runtime.storages.reservations().requireIdle(new StorageId("own"));
+    assertThatThrownBy(removal).hasMessageContaining("is in use by");
+
+    Path cfg = dir.resolve("pve/node2.cfg");
+    Files.writeString(
+        cfg, Files.readString(cfg).replace("dir: own\n", "dir: own\n\tis_mountpoint 1\n"));
+    assertThatThrownBy(() -> way.get().drop(migration)).hasMessageContaining("nothing is mounted");
+
+    assertThatCode(removal).doesNotThrowAnyException();
   }
 
   @Test

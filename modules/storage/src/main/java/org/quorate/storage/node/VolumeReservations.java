@@ -35,7 +35,8 @@ import org.slf4j.LoggerFactory;
  * <p>A writer reserves a name before it creates the volume, and releases it after the configuration
  * names the volume. A remover announces itself, then reads the reservations, then the
  * configurations. Each side writes before it reads, so at least one sees the other. A reservation
- * has no time limit: it lasts as long as its operation's journal record.
+ * has no time limit: it lasts as long as its operation's journal record, or until the operation has
+ * given the volume up and tried to free it.
  */
 public final class VolumeReservations {
   private static final Logger log = LoggerFactory.getLogger(VolumeReservations.class);

@@ -280,6 +280,24 @@ class WrittenVolumesTest {
     assertNameIsFree();
   }
 
+  @Test
+  void aStorageThatHasFailedDuringACopyCanBeRemoved() throws Exception {
+    abandonACopy();
+    Path cfg = dir.resolve("pve/storage.cfg");
+    Files.writeString(
+        cfg, Files.readString(cfg).replace("dir: nas\n", "dir: nas\n\tis_mountpoint 1\n"));
+    Operation record = node.runtime().journal.list(Allocation.KIND).getFirst();
+    assertThatThrownBy(() -> node.guests.recovery().allocations().recover(record, Progress.SILENT))
+        .hasMessageContaining("nothing is mounted");
+
+    try (Tree tree = new Tree(dir.resolve("pve"), Tree.LIMIT)) {
+      StorageFile file = new StorageFile(tree, (_, edit) -> edit.call(), _ -> {});
+      new StorageEditor(node.runtime().storages, file, (_, sent, _) -> sent).remove(NAS);
+    }
+
+    assertThat(cfg).content().doesNotContain("dir: nas");
+  }
+
   private void assertNameIsFree() throws Exception {
     Files.createDirectories(copy().getParent());
     Files.write(copy(), new byte[512]);
