@@ -84,7 +84,9 @@ public record ConfigBackups(ConfigCopies copies, Storages storages) {
   private void adopt(Datastore store, StoredFiles files, VolumeId backup, String cluster)
       throws IOException {
     try {
-      if (files.owner(backup).isEmpty() && read(backup).hasSame(CA, copies.etcPve())) {
+      if (files.owner(backup).isEmpty()
+          && decode(storages.datastores().backupToAttribute(backup), backup.storage())
+              .hasSame(CA, copies.etcPve())) {
         BackupId id = backup.backupId().orElseThrow();
         BackupOwner owner = new BackupOwner(cluster, Optional.empty(), id.time().getEpochSecond());
         store.annotate(id, StoredBackup.OWNER, Optional.of(owner.text()));
@@ -112,8 +114,12 @@ public record ConfigBackups(ConfigCopies copies, Storages storages) {
                         "'{volume}' is not a backup of a cluster's configuration: choose one with the format cluster-config in 'pvesm list {storage}'",
                         volume,
                         volume.storage())));
+    return decode(backup, volume.storage());
+  }
+
+  private static SavedFiles decode(StoredBackup backup, StorageId storage) throws IOException {
     try (IndexReader reader = backup.reader(backup.index(INDEX))) {
-      return ConfigStream.decode(reader.stream(0, reader.index().bytes()), volume.storage());
+      return ConfigStream.decode(reader.stream(0, reader.index().bytes()), storage);
     }
   }
 }

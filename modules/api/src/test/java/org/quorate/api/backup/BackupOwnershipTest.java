@@ -45,6 +45,10 @@ import org.quorate.storage.node.BackupInventory;
 import org.quorate.storage.node.BackupPruning;
 import org.quorate.storage.node.Storages;
 import org.quorate.testing.VmaSample;
+import java.nio.file.StandardOpenOption;
+import org.quorate.datastore.format.DatastoreKey;
+import org.quorate.storage.key.KeyRing;
+import org.quorate.storage.key.KeyText;
 import org.quorate.tree.Quorum;
 
 /** Whose a backup is, when guests share a VMID and clusters a storage. */
@@ -227,6 +231,29 @@ class BackupOwnershipTest {
     upgraded.prune();
 
     assertThat(upgraded.backups()).containsExactly(unknown, foreign, next);
+  }
+
+  @Test
+  void unencryptedBackupsThatNameNoOwnerArePrunedAfterTheirDatastoreHasGotAKey() throws Exception {
+    Cluster upgraded = new Cluster("upgraded", "datastore");
+    String foreign =
+        withoutOwner(upgraded, "datastore", 1, "smbios1: " + UUID.replace('5', '6') + "\n");
+    withoutOwner(upgraded, "datastore", 2, "smbios1: " + UUID + "\n");
+    Files.writeString(upgraded.config, "smbios1: " + UUID + "\n");
+    DatastoreKey key = DatastoreKey.generate();
+    Files.createDirectories(upgraded.pve.resolve(KeyRing.DIRECTORY));
+    Files.write(
+        upgraded.pve.resolve(KeyRing.keyFile(key.fingerprint())),
+        KeyText.format(key).revealBytes());
+    Files.writeString(upgraded.pve.resolve(KeyRing.exportFile(key.fingerprint())), "1\n");
+    Files.writeString(
+        upgraded.pve.resolve("storage.cfg"),
+        "\t" + KeyRing.OPTION + " " + key.fingerprint() + "\n",
+        StandardOpenOption.APPEND);
+
+    String next = upgraded.backUp();
+
+    assertThat(upgraded.backups()).containsExactly(foreign, next);
   }
 
   @ParameterizedTest

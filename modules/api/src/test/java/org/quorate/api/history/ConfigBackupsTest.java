@@ -22,6 +22,10 @@ import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
 import org.quorate.storage.Retention;
 import org.quorate.storage.node.BackupPruning;
+import java.nio.file.StandardOpenOption;
+import org.quorate.datastore.format.DatastoreKey;
+import org.quorate.storage.key.KeyRing;
+import org.quorate.storage.key.KeyText;
 import org.quorate.storage.node.Storages;
 
 /** Two clusters of one name save their configurations to one datastore. */
@@ -62,6 +66,31 @@ class ConfigBackupsTest {
       store.remove(id);
       return writer.commit(id);
     }
+  }
+
+  @Test
+  void anUnencryptedOneThatNamesNoOwnerIsPrunedAfterTheDatastoreHasGotAKey() throws IOException {
+    Datastore.create(Files.createDirectory(dir.resolve("common")));
+    store = Datastore.open(dir.resolve("common"), Optional.empty());
+    ConfigBackups near = cluster("config.db");
+    saveWithoutOwner(near);
+    Path pve = near.copies().etcPve();
+    DatastoreKey key = DatastoreKey.generate();
+    Files.createDirectories(pve.resolve(KeyRing.DIRECTORY));
+    Files.write(pve.resolve(KeyRing.keyFile(key.fingerprint())), KeyText.format(key).revealBytes());
+    Files.writeString(pve.resolve(KeyRing.exportFile(key.fingerprint())), "1\n");
+    Files.writeString(
+        pve.resolve("storage.cfg"),
+        "\t" + KeyRing.OPTION + " " + key.fingerprint() + "\n",
+        StandardOpenOption.APPEND);
+    BackupId encrypted = save(near);
+
+    BackupPruning pruning = new BackupPruning(near.storages(), COMMON);
+    pruning.prune(
+        pruning.mark(Retention.parse("keep-last=1"), Optional.empty(), Optional.empty(), _ -> true),
+        Progress.SILENT);
+
+    assertThat(store.list()).containsExactly(encrypted);
   }
 
   @Test

@@ -57,8 +57,7 @@ final class BackupEvidence {
     }
     String name =
         stored.get().type().equals(BackupId.VM) ? BackupId.VM_CONFIG : BackupId.CONTAINER_CONFIG;
-    return FileText.of(storages.datastores().open(id.storage()).backup(stored.get()).blob(name))
-        .text();
+    return FileText.of(storages.datastores().backupToAttribute(id).blob(name)).text();
   }
 
   private static <T> T cached(Map<Key, T> known, StoredFiles files, VolumeId id, Reading<T> reading)

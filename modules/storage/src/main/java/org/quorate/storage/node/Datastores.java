@@ -255,6 +255,16 @@ public final class Datastores {
     return id.isEmpty() ? Optional.empty() : Optional.of(open(volume.storage()).backup(id.get()));
   }
 
+  /**
+   * A backup of a datastore, only to learn whose it is. One from before the storage got its key is
+   * read without authentication, as is the owner in any manifest.
+   */
+  public StoredBackup backupToAttribute(VolumeId volume) throws IOException {
+    BackupId id = volume.backupId().orElseThrow();
+    StoredBackup plain = openWithoutKey(volume.storage()).backup(id);
+    return plain.manifest().encrypted() ? open(volume.storage()).backup(id) : plain;
+  }
+
   /** The inverse of {@link Storages#path} for a backup in a datastore; empty for any other path. */
   public Optional<VolumeId> volumeAt(Path path) throws IOException {
     for (StorageDefinition storage : directories.usable()) {
