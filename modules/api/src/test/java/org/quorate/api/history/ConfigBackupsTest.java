@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -17,15 +18,14 @@ import org.quorate.clusterfs.sqlite.SavedDatabase;
 import org.quorate.datastore.BackupId;
 import org.quorate.datastore.BackupWriter;
 import org.quorate.datastore.Datastore;
+import org.quorate.datastore.format.DatastoreKey;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
 import org.quorate.storage.Retention;
-import org.quorate.storage.node.BackupPruning;
-import java.nio.file.StandardOpenOption;
-import org.quorate.datastore.format.DatastoreKey;
 import org.quorate.storage.key.KeyRing;
 import org.quorate.storage.key.KeyText;
+import org.quorate.storage.node.BackupPruning;
 import org.quorate.storage.node.Storages;
 
 /** Two clusters of one name save their configurations to one datastore. */

@@ -1,11 +1,14 @@
 package org.quorate.migration.offline;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Set;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -13,15 +16,12 @@ import org.quorate.guest.moving.Migration;
 import org.quorate.guest.moving.MigrationId;
 import org.quorate.guest.moving.records.DepartureRecords;
 import org.quorate.migration.TwoNodes;
+import org.quorate.migration.disks.CopiedDisks;
 import org.quorate.migration.nodes.TargetNode;
 import org.quorate.model.Refused;
+import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.operations.journal.Journal;
-import java.util.Set;
-import org.quorate.model.StorageId;
-import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import static org.assertj.core.api.Assertions.assertThatCode;
-import org.quorate.migration.disks.CopiedDisks;
 import org.quorate.vm.volume.ConfiguredDisks;
 
 /** A stopped guest is never handed to a node that cannot start it or hand it back. */
