@@ -16,7 +16,7 @@
 <Confirm
   title={t('Remove {node} from the cluster', { node })}
   text={t(
-    'The node must be powered off and must not be started again with its current installation. Its votes are removed; the configurations of its guests remain in the cluster.',
+    'The node must be powered off and must not be started again with its current installation. Its votes are removed; the configurations of its guests remain in the cluster. The cluster then gets new keys and certificates, and all users must log in again.',
   )}
   action={t('Remove')}
   typed={node}
