@@ -8,7 +8,7 @@ import org.quorate.api.Permission;
 import org.quorate.api.Verb;
 import org.quorate.cluster.pki.CertificateAuthorityRenewer;
 
-/** Renews the CA that signs the nodes' certificates. */
+/** Reports the CAs that a node trusts, for the node that renews the CA. */
 public final class CertificateAuthorityMethods implements MethodSet {
 
   private final CertificateAuthorityRenewer renewer;
@@ -20,15 +20,6 @@ public final class CertificateAuthorityMethods implements MethodSet {
   @Override
   public List<Method> methods() {
     return List.of(
-        new Method(
-            Verb.POST,
-            "/cluster/quorate/authority",
-            "Renew the cluster CA and the ticket signing keys, which invalidates the copies on"
-                + " removed nodes. All users must log in again.",
-            Parameters.none(),
-            Permission.rootOnly(),
-            call ->
-                call.tasks().start("renewauthority", "", call.user(), renewer::renew).toString()),
         new Method(
             Verb.GET,
             "/nodes/{node}/quorate/authority",

@@ -32,6 +32,16 @@ public record ExposedKeyMethods(ExposedKeyRenewal renewal, LocalCorosyncKey coro
     return List.of(
         new Method(
             Verb.POST,
+            "/cluster/quorate/authority",
+            "Renew Corosync's key, the cluster CA and the ticket signing keys, which invalidates the copies on removed nodes. All users must log in again.",
+            Parameters.none(),
+            Permission.rootOnly(),
+            call ->
+                call.tasks()
+                    .start("renewauthority", "", call.user(), renewal::renewAll)
+                    .toString()),
+        new Method(
+            Verb.POST,
             "/cluster/quorate/exposed-keys",
             "Replace Corosync's key and the cluster CA now, if a removed node still has them. All users must then log in again.",
             Parameters.none(),

@@ -119,8 +119,8 @@ final class KeyCommands {
         Options.option(
             "renew-authority",
             Type.BOOLEAN,
-            "Replace the cluster CA and the ticket signing keys without downtime, which"
-                + " invalidates the copies that a removed node still has. Users must log in again."));
+            "Replace Corosync's key, the cluster CA and the ticket signing keys without downtime,"
+                + " which invalidates the copies that a removed node still has. Users must log in again."));
     spec.addOption(Options.option("silent", Type.BOOLEAN, "Print nothing."));
     spec.addOption(
         Options.option(

@@ -12,8 +12,8 @@ import org.quorate.model.io.ReadLimit;
 import org.quorate.tree.batch.ReplicatedWrite;
 
 /**
- * A key of the cluster that a removed node still has. A file in /etc/pve says so until it is
- * replaced; no restore changes that file.
+ * A key of the cluster that a removed or replaced host still has. A file in /etc/pve says so until
+ * it is replaced; no restore changes that file.
  */
 public enum ExposedKey {
   /** Replaced first, because the CA's new key is replicated through Corosync. */
@@ -28,7 +28,7 @@ public enum ExposedKey {
     this.path = path;
   }
 
-  /** Records the removal of a node. */
+  /** Records the removal of a node, or the replacement of its host. */
   public static void markAll(Path etcPve, NodeName removed) throws IOException {
     Files.createDirectories(etcPve.resolve("priv"));
     for (ExposedKey key : values()) {

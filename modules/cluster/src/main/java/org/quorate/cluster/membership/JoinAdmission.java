@@ -190,9 +190,6 @@ public final class JoinAdmission {
     if (old.isPresent() && (known || applicant.force())) {
       requireGone(name);
       others = conf.withoutNode(name);
-      if (!known) {
-        cleanup.forgetIdentity(name);
-      }
     }
     // A node without a vote does not affect quorum if it never joins.
     int votes =
@@ -201,7 +198,13 @@ public final class JoinAdmission {
     Set<Integer> avoided =
         old.filter(node -> !known).map(ConfNode::nodeId).stream().collect(Collectors.toSet());
     int id = applicant.nodeId().orElseGet(() -> conf.freeNodeId(avoided));
-    return others.withNode(new ConfNode(name, id, votes, applicant.links()));
+    CorosyncConf next = others.withNode(new ConfNode(name, id, votes, applicant.links()));
+    if (old.isPresent() && !known) {
+      // The old system disk keeps the cluster's keys. Their renewal waits for the end of the join.
+      ExposedKey.markAll(files.etcPve(), name);
+      cleanup.forgetIdentity(name);
+    }
+    return next;
   }
 
   /** Whether this is the node that was admitted under the name and has not joined yet. */

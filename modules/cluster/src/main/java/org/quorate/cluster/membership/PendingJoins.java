@@ -16,10 +16,10 @@ import org.quorate.tree.batch.ReplicatedWrite;
  * hash is stored in {@code /etc/pve/priv/quorate-joining}. It has no vote until it has joined, so
  * that quorum is unaffected if it never does.
  */
-final class PendingJoins {
+public final class PendingJoins {
   private final Path directory;
 
-  PendingJoins(Path etcPve) {
+  public PendingJoins(Path etcPve) {
     this.directory = etcPve.resolve("priv/quorate-joining");
   }
 
@@ -39,6 +39,11 @@ final class PendingJoins {
     } catch (NoSuchFileException none) {
       return false;
     }
+  }
+
+  /** Whether the node was admitted, and has not completed its join. */
+  public boolean isJoining(NodeName node) {
+    return Files.exists(file(node));
   }
 
   /** Removes the entry of a node that has joined or given up. */

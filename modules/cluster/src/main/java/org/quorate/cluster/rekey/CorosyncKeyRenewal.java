@@ -16,6 +16,7 @@ import org.quorate.cluster.config.ClusterLock;
 import org.quorate.cluster.config.ClusterState;
 import org.quorate.cluster.config.ExposedKey;
 import org.quorate.cluster.config.QuorumGuard;
+import org.quorate.cluster.membership.PendingJoins;
 import org.quorate.cluster.resync.AddressedQuery;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
@@ -91,17 +92,28 @@ public final class CorosyncKeyRenewal {
    * @throws IOException if that is not possible now, or not complete
    */
   void renewIfExposed(Progress log) throws IOException, InterruptedException {
+    renew(false, log);
+  }
+
+  /** As {@link #renewIfExposed}, in any case. A standalone node has no such key. */
+  void renew(Progress log) throws IOException, InterruptedException {
+    if (files.localCluster().isPresent()) {
+      renew(true, log);
+    }
+  }
+
+  private void renew(boolean wanted, Progress log) throws IOException, InterruptedException {
     running.lockInterruptibly();
     try {
       finish();
-      if (ExposedKey.COROSYNC.removal(files.etcPve()).isEmpty()) {
+      if (!wanted && ExposedKey.COROSYNC.removal(files.etcPve()).isEmpty()) {
         return;
       }
       requireAllOnline();
       // No node joins meanwhile, and nothing else makes Corosync reload.
       try (ClusterLock _ = ClusterLock.take(files.etcPve(), QuorumGuard.LOCK)) {
         Optional<String> removal = ExposedKey.COROSYNC.removal(files.etcPve());
-        if (removal.isPresent()) {
+        if (wanted || removal.isPresent()) {
           var unused = commonKey();
           corosync.reload();
           var installed =
@@ -132,6 +144,13 @@ public final class CorosyncKeyRenewal {
 
   private String commonKey() throws IOException, InterruptedException {
     requireAllOnline();
+    // A joining node is online before it has its vote, and may still roll the join back.
+    PendingJoins joins = new PendingJoins(files.etcPve());
+    for (ConfNode node : nodes()) {
+      if (joins.isJoining(node.name())) {
+        throw new IOException("Corosync's key is kept until node " + node.name() + " has joined");
+      }
+    }
     Answers answers = askAll(nodes(), KeyRequest.CHECK);
     answers.requireAll(
         "Corosync's key is kept until every node can replace it, which needs this release of Quorate");

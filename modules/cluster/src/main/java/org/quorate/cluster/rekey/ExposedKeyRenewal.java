@@ -17,7 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replaces the keys that a removed node has: at once, or as soon as all other nodes can take part.
+ * Replaces the keys that a removed or replaced host has: at once, or as soon as all nodes can take
+ * part.
  */
 public final class ExposedKeyRenewal {
   private static final Logger LOG = LoggerFactory.getLogger(ExposedKeyRenewal.class);
@@ -63,6 +64,16 @@ public final class ExposedKeyRenewal {
           "the removed node still has keys of the cluster, which are replaced as soon as possible: "
               + ErrorText.describe(notNow));
     }
+  }
+
+  /**
+   * Replaces the keys whether or not they are known to be exposed: 0.4.0 has recorded no removals.
+   *
+   * @throws IOException if a node cannot take part
+   */
+  public void renewAll(Progress log) throws IOException, InterruptedException {
+    corosync.renew(log);
+    authority.renew(log);
   }
 
   public void schedule(Scheduler scheduler, ClusterView view) {

@@ -385,6 +385,27 @@ class ClusterMembershipTest {
   }
 
   @Test
+  void onlyTheReplacementOfAHostMakesTheRenewalOfKeysDue() throws Exception {
+    createDemo();
+    for (String secret : List.of("first", "first", "second")) {
+      assertThat(ExposedKey.COROSYNC.removal(files.etcPve())).isEmpty();
+      var unused =
+          admission()
+              .admit(
+                  new JoinAdmission.Applicant(
+                      NODE2,
+                      links("10.0.1.2", "10.0.2.2"),
+                      Optional.empty(),
+                      1,
+                      true,
+                      Optional.of(Secret.of(secret))));
+    }
+    for (ExposedKey key : ExposedKey.values()) {
+      assertThat(key.removal(files.etcPve())).isPresent();
+    }
+  }
+
+  @Test
   void aRemovalWhoseVotesAreNotAppliedFailsAndStillEndsTheNodesKeys() throws Exception {
     createDemo();
     var unused = admission().admit(applicant(NODE2, "10.0.1.2", "10.0.2.2"));

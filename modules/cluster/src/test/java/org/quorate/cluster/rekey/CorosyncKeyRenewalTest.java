@@ -175,12 +175,24 @@ class CorosyncKeyRenewalTest {
     allHaveOneKey(true);
   }
 
+  @Test
+  void onRequestTheKeyIsReplacedWithoutARecordedRemoval() throws Exception {
+    ExposedKey.COROSYNC.replacedAfter(etcPve, ExposedKey.COROSYNC.removal(etcPve));
+    renew();
+    assertThat(nodes).allMatch(node -> node.running.equals(before));
+    nodes.getFirst().renewal.renew(Progress.SILENT);
+    allHaveOneKey(true);
+  }
+
   @ParameterizedTest
-  @ValueSource(strings = {"offline", "older release", "failing reload", "keyfile"})
+  @ValueSource(strings = {"offline", "joining", "older release", "failing reload", "keyfile"})
   void nothingChangesUnlessEveryNodeCanTakePart(String obstacle) throws Exception {
     Node last = nodes.getLast();
     switch (obstacle) {
       case "offline" -> last.online = false;
+      case "joining" ->
+          Files.createFile(
+              Files.createDirectory(etcPve.resolve("priv/quorate-joining")).resolve("node3"));
       case "older release" -> last.answers = _ -> false;
       case "failing reload" -> last.canReload = false;
       default ->
