@@ -9,6 +9,7 @@ import java.util.function.Supplier;
 import org.quorate.cluster.clock.ClockMonitor;
 import org.quorate.cluster.clock.ClockOffset;
 import org.quorate.cluster.clock.ClusterClock;
+import org.quorate.cluster.config.AppliedVotes;
 import org.quorate.cluster.config.ClusterFiles;
 import org.quorate.cluster.config.ClusterState;
 import org.quorate.cluster.config.SharedConfiguration;
@@ -178,7 +179,8 @@ public final class ClusterModule {
   }
 
   public ClusterRebuild rebuild() {
-    return new ClusterRebuild(FILES, services, state, HostNetwork.OF_THIS_HOST);
+    return new ClusterRebuild(
+        FILES, services, state, HostNetwork.OF_THIS_HOST, AppliedVotes.OF_THIS_NODE);
   }
 
   public JoinAdmission admission() {

@@ -140,6 +140,8 @@ public final class ClusterJoin {
       var unused = CorosyncConf.parse(conf);
       log.line("Join request OK, finishing setup locally");
       membership.enter(work, conf, authKey, log);
+    } catch (LocalMembership.VoteNotApplied joined) {
+      throw joined;
     } catch (IOException | RuntimeException failed) {
       throw new ExplainedIOException(
           ErrorText.message(failed).then(". ", undone(request, client, log)), failed);

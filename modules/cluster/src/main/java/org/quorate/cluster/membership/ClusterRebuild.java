@@ -33,7 +33,11 @@ import org.quorate.model.Refused;
  * removed. The shared corosync.conf is written last, so an interrupted run can be repeated.
  */
 public record ClusterRebuild(
-    ClusterFiles files, Services services, ClusterState state, HostNetwork network) {
+    ClusterFiles files,
+    Services services,
+    ClusterState state,
+    HostNetwork network,
+    AppliedVotes applied) {
   private static final Duration LIMIT = Duration.ofSeconds(90);
 
   /**
@@ -49,6 +53,7 @@ public record ClusterRebuild(
                 name.equals(info.node()) || info.node(name).filter(ClusterNode::member).isPresent())
             .toList();
     if (ConfiguredVotes.parse(conf.text()).count(remaining, false).isQuorate()) {
+      applied.require(conf); // an earlier run may have failed there
       log.line("nothing to rebuild: the votes of " + names(remaining) + " are a quorum");
     } else {
       requireLost(conf, info.node(), remaining, lost);
@@ -65,7 +70,7 @@ public record ClusterRebuild(
       try (ClusterLock lock = ClusterLock.take(files.etcPve(), QuorumGuard.LOCK)) {
         new QuorumGuard(files, state).write(without(shared(), lost)).ifPresent(log::warn);
       }
-      AppliedVotes.OF_THIS_NODE.await(shared()).ifPresent(log::warn);
+      applied.require(shared());
       state.awaitMember("the cluster is quorate", LIMIT, log);
       log.line("the cluster is quorate; these nodes have no vote any more: " + names(lost));
       if (conf.deviceVotes() > 0) {

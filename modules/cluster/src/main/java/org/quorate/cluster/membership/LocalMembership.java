@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.quorate.cluster.config.AppliedVotes;
 import org.quorate.cluster.config.ClusterFiles;
 import org.quorate.cluster.config.ClusterLock;
@@ -27,6 +28,15 @@ import org.quorate.model.io.ReadLimit;
 public final class LocalMembership {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
+  /** The node has joined, but its vote does not count yet. A rollback could cost the quorum. */
+  static final class VoteNotApplied extends IOException {
+    private static final long serialVersionUID = 1;
+
+    VoteNotApplied(String message) {
+      super(message);
+    }
+  }
+
   private final ClusterFiles files;
   private final Services services;
   private final ClusterState state;
@@ -34,6 +44,7 @@ public final class LocalMembership {
   private final CertificateIssuer certificate;
   private final PreJoinConfigs preJoinConfigs;
   private final FormationState formation;
+  private final AppliedVotes applied;
 
   LocalMembership(
       ClusterFiles files,
@@ -42,6 +53,18 @@ public final class LocalMembership {
       NodeName self,
       CertificateIssuer certificate,
       FormationState formation) {
+    this(files, services, state, self, certificate, formation, AppliedVotes.OF_THIS_NODE);
+  }
+
+  LocalMembership(
+      ClusterFiles files,
+      Services services,
+      ClusterState state,
+      NodeName self,
+      CertificateIssuer certificate,
+      FormationState formation,
+      AppliedVotes applied) {
+    this.applied = applied;
     this.files = files;
     this.services = services;
     this.state = state;
@@ -96,9 +119,11 @@ public final class LocalMembership {
         notes.forEach(log::line);
       }
     }
-    AppliedVotes.OF_THIS_NODE
-        .await(CorosyncConf.parse(ReadLimit.DEFAULT.readBytes(files.sharedConf())))
-        .ifPresentOrElse(log::warn, () -> log.line("this node is now a voting member"));
+    Optional<String> late =
+        applied.await(CorosyncConf.parse(ReadLimit.DEFAULT.readBytes(files.sharedConf())));
+    if (late.isEmpty()) {
+      log.line("this node is now a voting member");
+    }
     var unused =
         ReloadRetry.run(
             state,
@@ -111,6 +136,9 @@ public final class LocalMembership {
               return true;
             });
     formation.done();
+    if (late.isPresent()) {
+      throw new VoteNotApplied("node " + self + " has joined, but " + late.get());
+    }
     log.line("successfully added node '" + self + "' to cluster.");
   }
 

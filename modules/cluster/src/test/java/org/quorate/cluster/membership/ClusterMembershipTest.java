@@ -250,6 +250,21 @@ class ClusterMembershipTest {
   }
 
   @Test
+  void aJoinWhoseVoteIsNotAppliedFailsAndLeavesNothingToRollBack() throws Exception {
+    createDemo();
+    FormationState formation = new FormationState(files.database());
+    FormationState.Work work =
+        new FormationState.Work(FormationState.Kind.JOIN, "node2", Secret.of("secret"), 1, "");
+    formation.begin(work);
+    AppliedVotes late = new AppliedVotes(_ -> false, Duration.ZERO);
+    LocalMembership membership =
+        new LocalMembership(files, host, state(), NODE1, () -> {}, formation, late);
+    assertThatThrownBy(() -> membership.complete(work, host))
+        .isInstanceOf(LocalMembership.VoteNotApplied.class);
+    assertThat(formation.work()).isEmpty();
+  }
+
+  @Test
   void aJoinImportsItsGuestsAfterTheReloadThatGivesItAVote() throws Exception {
     createDemo();
     Path backup = Files.createDirectories(files.backupFor(Instant.EPOCH).resolve("qemu-server"));

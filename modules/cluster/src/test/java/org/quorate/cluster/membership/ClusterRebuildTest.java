@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.cluster.FakeHost;
+import org.quorate.cluster.config.AppliedVotes;
 import org.quorate.cluster.config.ClusterFiles;
 import org.quorate.cluster.config.ClusterState;
 import org.quorate.cluster.link.HostNetwork;
@@ -35,6 +37,7 @@ class ClusterRebuildTest {
   @TempDir Path dir;
   private final FakeHost host = new FakeHost();
   private ClusterFiles files;
+  private boolean applied = true;
 
   private record Network(boolean responds) implements HostNetwork {
     @Override
@@ -76,7 +79,8 @@ class ClusterRebuildTest {
                 new ClusterInfo(
                     NODE1, 1, true, !host.services.isEmpty(), true, false, "c", 1, 1, nodes),
             () -> true);
-    new ClusterRebuild(files, host, state, new Network(responds)).run(Set.of(lost), host);
+    AppliedVotes votes = new AppliedVotes(_ -> applied, Duration.ZERO);
+    new ClusterRebuild(files, host, state, new Network(responds), votes).run(Set.of(lost), host);
   }
 
   @Test
@@ -84,6 +88,16 @@ class ClusterRebuildTest {
     assertThatThrownBy(() -> rebuild(false)).hasMessageEndingWith("--powered-off node2");
     assertThatThrownBy(() -> rebuild(true, NODE2)).hasMessageContaining("still responds");
     assertThat(host.services).isEmpty();
+  }
+
+  @Test
+  void aRebuildFailsUntilCorosyncHasAppliedItsVotes() throws Exception {
+    applied = false;
+    for (int run = 0; run < 2; run++) {
+      assertThatThrownBy(() -> rebuild(false, NODE2)).hasMessageContaining("has not applied");
+    }
+    applied = true;
+    rebuild(false, NODE2);
   }
 
   @ParameterizedTest
