@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDirDeletionStrategy;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.quorate.cluster.rename.NodeChange;
 import org.quorate.cluster.rename.NodeReaddress;
 import org.quorate.cluster.rename.NodeRename;
 import org.quorate.guest.moving.records.RemoteMigrationRecords;
@@ -97,6 +98,7 @@ class RecoveryContractTest {
     // twice.
     List<OperationKind> elsewhere = new ArrayList<>(kindsOf(NodeRename.class));
     elsewhere.addAll(kindsOf(NodeReaddress.class));
+    elsewhere.addAll(kindsOf(NodeChange.class));
     // RunFaultsTest, which has two simulated clusters, applies this contract to each phase.
     elsewhere.addAll(kindsOf(Class.forName("org.quorate.remote.plan.run.RunDriver")));
     assertThat(Stream.concat(SCENARIOS.stream().map(CrashScenario::kind), elsewhere.stream()))

@@ -25,6 +25,7 @@ import org.quorate.operations.journal.Journal;
 import org.quorate.operations.journal.Operation;
 import org.quorate.operations.journal.OperationKind;
 import org.quorate.operations.journal.PendingOperation;
+import org.quorate.operations.journal.Recovery;
 import org.quorate.tree.FileLock;
 import org.quorate.tree.Mount;
 import org.quorate.tree.Tree;
@@ -57,8 +58,13 @@ public record NodeChange(
   /** A new certificate is loaded within seconds. */
   private static final int ANNOUNCEMENTS = 15;
 
-  interface Announcement {
-    void to(NodeName other) throws IOException;
+  /** An edit of /etc/hosts that another node has missed; the subject is that node's ID. */
+  static final OperationKind ANNOUNCEMENT =
+      OperationKind.persistent("node-announcement", "due").retriedEvery(Duration.ofSeconds(10));
+
+  enum Announced {
+    NAME,
+    ADDRESS
   }
 
   HaPause ha() {
@@ -74,7 +80,8 @@ public record NodeChange(
               "node-change.no-quorum",
               "this node has no quorum: see 'pvecm status'. If its previous addresses are gone, add them again until the change is complete"));
     }
-    for (NodeName other : others(info)) {
+    for (ClusterNode node : others(info)) {
+      NodeName other = node.name();
       if (!info.storing().contains(other)) {
         found.add(
             Message.of(
@@ -128,11 +135,8 @@ public record NodeChange(
     }
   }
 
-  private static List<NodeName> others(ClusterInfo info) {
-    return info.nodes().stream()
-        .filter(node -> node.nodeid() != info.nodeid())
-        .map(ClusterNode::name)
-        .toList();
+  private static List<ClusterNode> others(ClusterInfo info) {
+    return info.nodes().stream().filter(node -> node.nodeid() != info.nodeid()).toList();
   }
 
   /** The address that this node announces; empty if it is unknown. */
@@ -180,24 +184,67 @@ public record NodeChange(
         info -> Mount.isAt(tree.root()) && (!info.clustered() || state.isMember()));
   }
 
-  /** A node that has failed meanwhile must not keep HA disarmed, so it only causes a warning. */
-  void announce(Announcement announcement, Progress log) throws IOException, InterruptedException {
+  /**
+   * A node that has failed meanwhile must not keep HA disarmed, so the journal tells it later.
+   *
+   * @param from the previous value of what has changed
+   */
+  void announce(Announced what, String from, String to, Progress log)
+      throws IOException, InterruptedException {
     int left = ANNOUNCEMENTS;
-    for (NodeName other : others(state.now())) {
+    for (ClusterNode other : others(state.now())) {
+      Operation announcement =
+          ANNOUNCEMENT
+              .of(Integer.toUnsignedString(other.nodeid()))
+              .with("what", what.name())
+              .with("from", from)
+              .with("to", to);
       while (true) {
         try {
-          announcement.to(other);
+          deliver(announcement, other.name());
           break;
         } catch (IOException failed) {
-          if (--left <= 0) {
-            log.warn(
-                "cannot update /etc/hosts of node %s (%s): edit it there"
-                    .formatted(other, ErrorText.describe(failed)));
+          if (!other.member() || --left <= 0) {
+            journal.write(announcement);
+            log.line(
+                "cannot update /etc/hosts of node %s yet: %s"
+                    .formatted(other.name(), ErrorText.describe(failed)));
             break;
           }
           Thread.sleep(Duration.ofSeconds(1));
         }
       }
+    }
+  }
+
+  private void deliver(Operation announcement, NodeName other) throws IOException {
+    String from = announcement.detail("from");
+    String to = announcement.detail("to");
+    switch (Announced.valueOf(announcement.detail("what"))) {
+      case NAME -> daemon.announceName(other, new NodeName(from), new NodeName(to));
+      case ADDRESS -> daemon.announceAddress(other, from, to);
+    }
+  }
+
+  /** A node that was removed meanwhile needs no announcement. */
+  Recovery.Outcome recoverAnnouncement(Operation announcement) throws IOException {
+    if (!state.isMember()) {
+      return Recovery.Outcome.RETRY;
+    }
+    for (ClusterNode other : state.now().nodes()) {
+      if (Integer.toUnsignedString(other.nodeid()).equals(announcement.subject())) {
+        deliver(announcement, other.name());
+      }
+    }
+    return Recovery.Outcome.DONE;
+  }
+
+  /** Fails the command while another node has not learned of its change. */
+  void requireAnnounced() throws IOException {
+    if (!journal.list(ANNOUNCEMENT).isEmpty()) {
+      throw new IOException(
+          "node %s was changed, but /etc/hosts of another node was not. That follows when it responds: see 'quorate operations'"
+              .formatted(self));
     }
   }
 

@@ -119,6 +119,7 @@ public final class NodeReaddress {
       running.finish();
     }
     report(management, replaced, log);
+    node.requireAnnounced();
   }
 
   private void report(Optional<LinkAddress> management, Set<String> replaced, Progress log)
@@ -296,8 +297,7 @@ public final class NodeReaddress {
       node.services().restart(Services.CLUSTERFS);
       node.awaitWritable(log);
     }
-    node.announce(
-        other -> node.daemon().announceAddress(other, step.detail(PREVIOUS), address), log);
+    node.announce(NodeChange.Announced.ADDRESS, step.detail(PREVIOUS), address, log);
   }
 
   Recovery.Outcome recover(Operation operation, Progress log)

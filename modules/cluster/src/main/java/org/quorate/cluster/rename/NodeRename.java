@@ -51,6 +51,7 @@ public final class NodeRename {
 
   public void registerRecovery() {
     node.journal().register(KIND, this::recover);
+    node.journal().register(NodeChange.ANNOUNCEMENT, (due, _) -> node.recoverAnnouncement(due));
   }
 
   /**
@@ -61,6 +62,7 @@ public final class NodeRename {
     node.awaitRecovery(KIND, log);
     NodeName from = node.self();
     if (from.equals(to)) {
+      node.requireAnnounced();
       log.line("this node is named " + to);
       return;
     }
@@ -200,7 +202,7 @@ public final class NodeRename {
     node.services().start(Services.HA);
     node.awaitWritable(log);
     node.daemon().renewCertificate();
-    node.announce(other -> node.daemon().announceName(other, from, to), log);
+    node.announce(NodeChange.Announced.NAME, from.value(), to.value(), log);
     new RenamedFiles(node.tree(), node.lock(), from, to).apply(log);
     node.ha().rename(from, to, log);
     node.release(operation, log);

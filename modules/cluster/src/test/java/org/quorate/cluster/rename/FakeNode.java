@@ -52,6 +52,12 @@ final class FakeNode
   boolean otherOnline = true;
   boolean haRuns = true;
 
+  /** Whether the other node fails when this one restarts quorate-clusterfs. */
+  boolean otherFails;
+
+  /** What the other node was told. */
+  final List<String> announced = new ArrayList<>();
+
   /** The number of effects until the process dies; negative for never. */
   int effectsLeft = -1;
 
@@ -208,6 +214,7 @@ final class FakeNode
     assertThat(isDisarmed()).isTrue();
     assertThat(read().node(hostName)).isPresent();
     served = hostName;
+    otherOnline &= !otherFails;
     address = host.addresses(hostName).getFirst();
     effect();
   }
@@ -236,12 +243,20 @@ final class FakeNode
   }
 
   @Override
-  public void announceName(NodeName other, NodeName from, NodeName to) {
-    effect();
+  public void announceName(NodeName other, NodeName from, NodeName to) throws IOException {
+    announce(from + " " + to);
   }
 
   @Override
-  public void announceAddress(NodeName other, String previous, String next) {
+  public void announceAddress(NodeName other, String previous, String next) throws IOException {
+    announce(previous + " " + next);
+  }
+
+  private void announce(String change) throws IOException {
+    if (!otherOnline) {
+      throw new IOException("no route to host");
+    }
+    announced.add(change);
     effect();
   }
 

@@ -11,6 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.corosync.conf.LinkAddress;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
@@ -117,6 +119,31 @@ class NodeChangeTest {
         assertThat(node.address).isEqualTo("10.0.3.11");
         assertThat(node.haCommands).contains("rename-node node1 oslo");
       }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"node1 oslo", "10.0.3.1 10.0.3.11"})
+  void aNodeThatFailsDuringTheChangeFailsTheCommandAndIsToldLater(String change) throws Exception {
+    try (FakeNode node = new FakeNode(root)) {
+      node.otherFails = true;
+      assertThatThrownBy(
+              () -> {
+                if (change.endsWith("oslo")) {
+                  rename(node);
+                  rename(node); // the command continues under the new name
+                } else {
+                  readdress(node);
+                }
+              })
+          .hasMessageContaining("/etc/hosts of another node");
+      assertThat(node.isDisarmed()).isFalse();
+
+      node.otherOnline = true;
+      node.rename().registerRecovery();
+      node.journal.recoverNow(NodeChange.ANNOUNCEMENT);
+      assertThat(node.announced).endsWith(change);
+      assertThat(node.journal.pending()).isEmpty();
     }
   }
 
