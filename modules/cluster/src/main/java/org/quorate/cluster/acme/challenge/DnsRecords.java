@@ -8,7 +8,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.quorate.cluster.acme.config.AcmePlugin;
 import org.quorate.cluster.acme.config.PluginFile;
 import org.quorate.cluster.options.OptionStore;
@@ -30,7 +34,13 @@ import org.quorate.tree.Tree;
 public final class DnsRecords {
   private static final Duration UPDATE_LIMIT = Duration.ofSeconds(30);
 
-  private record TxtRecord(String plugin, String name, String value) {}
+  /** A week of the hourly job. A record whose zone or plugin is gone can never be removed. */
+  private static final int REMOVALS_MAX = 168;
+
+  /**
+   * @param failures of its removal; null in a file of 0.4.0
+   */
+  private record TxtRecord(String plugin, String name, String value, @Nullable Integer failures) {}
 
   private record Noted(List<TxtRecord> records) {}
 
@@ -54,9 +64,8 @@ public final class DnsRecords {
           .forEach(key -> log.line("WARN: the variable " + key + " has no effect on nsupdate"));
     }
     List<TxtRecord> records = new ArrayList<>(noted(log));
-    records.add(new TxtRecord(plugin.id(), name, value));
-    Files.createDirectories(file.resolveSibling(""));
-    DurableFile.write(file, StoredJson.text(new Noted(records)).getBytes(UTF_8));
+    records.add(new TxtRecord(plugin.id(), name, value, 0));
+    note(records);
     log.line("adding the TXT record " + name + " with plugin " + plugin.id());
     provider.apply(DnsProvider.Change.ADD, name, value, log);
   }
@@ -65,27 +74,51 @@ public final class DnsRecords {
     return Files.exists(file);
   }
 
-  /** Tries once to remove each record, and warns about those that remain. */
+  /** Tries once to remove the records. Those that remain stay noted for the next call. */
   public void removeAll(Progress log) throws IOException, InterruptedException {
-    for (TxtRecord record : noted(log)) {
-      PluginFile plugins = PluginFile.read(tree);
-      try {
-        log.line("removing the TXT record " + record.name());
-        AcmePlugin.Dns dns =
-            plugins
-                .plugin(record.plugin())
-                .dns()
-                .orElseThrow(() -> ObjectKind.ACME_PLUGIN.missing(record.plugin()));
-        provider(dns).apply(DnsProvider.Change.REMOVE, record.name(), record.value(), log);
-      } catch (IOException | Refused | InvalidInput failed) {
-        log.warn(
-            "the TXT record "
-                + record.name()
-                + " may have to be removed manually: "
-                + ErrorText.describe(failed));
+    List<TxtRecord> remaining = new ArrayList<>();
+    // The newest first, and one failure for each name: a silent server takes its whole limit.
+    Set<String> failing = new HashSet<>();
+    for (TxtRecord record : noted(log).reversed()) {
+      if (failing.contains(record.name()) || !remove(record, log)) {
+        failing.add(record.name());
+        int failures = Objects.requireNonNullElse(record.failures(), 0) + 1;
+        if (failures < REMOVALS_MAX) {
+          remaining.addFirst(
+              new TxtRecord(record.plugin(), record.name(), record.value(), failures));
+        } else {
+          log.warn("giving up: the TXT record " + record.name() + " must be removed manually");
+        }
       }
     }
-    Files.deleteIfExists(file);
+    if (remaining.isEmpty()) {
+      Files.deleteIfExists(file);
+    } else {
+      note(remaining);
+    }
+  }
+
+  private boolean remove(TxtRecord record, Progress log) throws IOException, InterruptedException {
+    PluginFile plugins = PluginFile.read(tree);
+    try {
+      log.line("removing the TXT record " + record.name());
+      AcmePlugin.Dns dns =
+          plugins
+              .plugin(record.plugin())
+              .dns()
+              .orElseThrow(() -> ObjectKind.ACME_PLUGIN.missing(record.plugin()));
+      provider(dns).apply(DnsProvider.Change.REMOVE, record.name(), record.value(), log);
+      return true;
+    } catch (IOException | Refused | InvalidInput failed) {
+      log.warn(
+          "cannot remove the TXT record " + record.name() + " yet: " + ErrorText.describe(failed));
+      return false;
+    }
+  }
+
+  private void note(List<TxtRecord> records) throws IOException {
+    Files.createDirectories(file.resolveSibling(""));
+    DurableFile.write(file, StoredJson.text(new Noted(records)).getBytes(UTF_8));
   }
 
   private List<TxtRecord> noted(Progress log) throws IOException {

@@ -19,6 +19,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.cluster.acme.config.PluginData;
+import org.quorate.cluster.acme.config.PluginFile;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -27,6 +28,7 @@ import org.quorate.testing.Patience;
 import org.quorate.testing.acme.LoopbackServer;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Property;
+import org.quorate.tree.Tree;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.Rcode;
@@ -75,6 +77,30 @@ class ChallengesTest implements Progress {
         .containsOnly(
             "ACME_DATA_PATH=/none", "ACME_DATA_LD_PRELOAD=/none", "ACME_DATA_Token=hunter2 $HOME");
     assertThat(log).containsExactly("hook: add name value " + Secret.MASK + " " + Secret.MASK);
+  }
+
+  @Test
+  void aRecordWhoseRemovalFailsIsRemovedLater() throws Exception {
+    Files.createDirectories(directory.resolve("priv/acme"));
+    Files.writeString(directory.resolve(PluginFile.PATH), "dns: own\n\tapi own\n");
+    Path noted =
+        Files.writeString(
+            directory.resolve("records.json"),
+            """
+            {"records":[{"plugin":"own","name":"a.test","value":"1"},
+                        {"plugin":"own","name":"a.test","value":"2"},
+                        {"plugin":"gone","name":"b.test","value":"3","failures":166}]}
+            """);
+    try (Tree tree = new Tree(directory, Tree.LIMIT)) {
+      DnsRecords records = new DnsRecords(tree, new DnsHooks(directory, Patience.LIMIT), noted);
+      hook("echo refused; exit 1", "rwx------");
+      records.removeAll(this);
+      assertThat(log).containsOnlyOnce("hook: refused");
+      hook("echo \"$*\"", "rwx------");
+      records.removeAll(this);
+      assertThat(log).contains("hook: remove a.test 1", "hook: remove a.test 2");
+      assertThat(records.exist()).isFalse();
+    }
   }
 
   @Test
