@@ -116,8 +116,12 @@ final class GuestMoves {
         errors);
   }
 
-  /** A guest that was stopped or removed meanwhile stays as it is. */
-  Result bringBack(NodeProgress node) {
+  /**
+   * A guest that was stopped or removed meanwhile stays as it is.
+   *
+   * @param down receives the containers that their migration has left stopped
+   */
+  Result bringBack(NodeProgress node, List<Message> down) {
     List<Integer> away = new ArrayList<>();
     List<Message> errors = new ArrayList<>();
     long active = node.migrated().stream().filter(facts::isPending).count();
@@ -145,8 +149,7 @@ final class GuestMoves {
         commands.add(new UpdateCommand.Migrate(vmid, guest.node(), node.node()));
       }
     }
-    var unused =
-        restarting(node, guest -> !guest.busy(), errors); // a busy one is in the list already
+    var unused = restarting(node, guest -> !guest.busy(), down); // a busy one is in the list already
     return new Result(
         node,
         waiting(

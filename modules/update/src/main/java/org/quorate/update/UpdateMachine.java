@@ -29,10 +29,11 @@ import org.quorate.update.UpdateRun.State;
  * | RECHECK  | no guest runs on it, and the cluster can still spare it | REBOOT
  * | REBOOT   | it reports another boot ID                              | VERIFY, or RECHECK if it is needed first
  * | VERIFY   | it is back in service                                   | RETURN
- * | RETURN   | its guests are back, or have failed to return           | DONE
+ * | RETURN   | its guests are back, or run where they had to stay      | DONE
  * </pre>
  *
- * <p>A failed action or an expired wait fails the run, except in RETURN, where it is a warning.
+ * <p>A failed action or an expired wait fails the run. It is only a warning if a guest keeps
+ * running on another node, or in the RETURN of an abort.
  */
 public final class UpdateMachine {
   /** Migrations take as long as the guests are large. */
@@ -353,13 +354,19 @@ public final class UpdateMachine {
       }
       return await(before, end);
     }
-    GuestMoves.Result started = warned(moves.restart(before));
-    GuestMoves.Result returned = moves.bringBack(started.progress());
+    GuestMoves.Result started = moves.restart(before);
+    List<Message> down = new ArrayList<>(started.errors());
+    GuestMoves.Result returned = moves.bringBack(started.progress(), down);
     NodeProgress node = returned.progress();
     Message awaited =
         returned.waitingFor().isEmpty() ? started.waitingFor() : returned.waitingFor();
-    if (!awaited.isEmpty() && !hasExpired(node)) {
-      return node.waiting(awaited);
+    boolean aborting = state == State.ABORTING;
+    if (!aborting && !down.isEmpty()) {
+      return fail(node, Message.joined("; ", down));
+    }
+    warnings.addAll(down);
+    if (!awaited.isEmpty() && !(aborting && hasExpired(node))) {
+      return await(node, awaited);
     }
     warnings.addAll(returned.errors());
     if (!awaited.isEmpty()) {

@@ -291,6 +291,54 @@ class UpdateMachineTest {
     assertThat(maintenance).isEmpty();
   }
 
+  /** Node a is back in service, and is to get VM 100 back from b, or to start it again. */
+  private void returning(boolean migrated) {
+    guests.add(
+        new UpdateFacts.GuestFacts(GuestType.VM, 100, migrated ? "b" : "a", migrated, false, false));
+    NodeProgress node =
+        NodeProgress.of("a", 0)
+            .withGuests(migrated ? Set.of(100) : Set.of(), migrated ? Set.of() : Set.of(100))
+            .in(NodeProgress.Step.RETURN, nowMs);
+    run =
+        new UpdateRun(
+            "1",
+            1,
+            OPTIONS,
+            UpdateRun.State.RUNNING,
+            "b",
+            0,
+            List.of(node),
+            UpdateRun.Suspended.NOTHING,
+            Message.EMPTY,
+            List.of());
+    pending.add(100);
+    steps(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aTimeoutWhileGuestsReturnFailsTheRun(boolean migrated) {
+    returning(migrated);
+    nowMs += 2 * HOUR;
+    steps(2);
+    assertThat(run.reason().text()).startsWith("node a, step return: timed out waiting for: VM 100");
+
+    guests.set(0, new UpdateFacts.GuestFacts(GuestType.VM, 100, "a", true, false, false));
+    run = run.resumed(nowMs);
+    steps(2);
+    assertThat(run.state()).isEqualTo(UpdateRun.State.DONE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, DONE", "false, FAILED"})
+  void aGuestThatDoesNotReturnFailsTheRunUnlessItRuns(boolean migrated, UpdateRun.State state) {
+    returning(migrated);
+    failures.put(100, "no memory");
+    steps(2);
+    assertThat(run.state()).isEqualTo(state);
+    assertThat(run.reason().text() + run.warnings()).contains("no memory");
+  }
+
   private void stepsUntil(NodeProgress.Step step) {
     for (int i = 0; i < 10 && run.nodes().getFirst().step() != step; i++) {
       steps(1);
