@@ -5,6 +5,7 @@ import { dayOf, endOf, hasExpired } from '../src/access/expiry';
 import { appliesTo } from '../src/access/permissions';
 import { syncOf, syncValues } from '../src/access/realms/realms';
 import { formOf, valuesOf } from '../src/access/realms/settings';
+import { edits } from '../src/api/edit';
 
 test('an account is valid until the end of its last local day', () => {
   const end = Number(endOf('2027-03-28'));
@@ -21,6 +22,13 @@ test('a job overrides the sync options of its realm, whose older names still cou
   const realm = { 'sync-defaults-options': 'groups,full=1,enable-new=0' };
   assert.deepEqual(syncValues(syncOf(realm)), { scope: 'groups', 'enable-new': '0', 'remove-vanished': 'entry;properties' });
   assert.deepEqual(syncValues(syncOf(realm, { scope: 'both', 'remove-vanished': 'none' })), { scope: 'both', 'enable-new': '0', 'remove-vanished': 'none' });
+});
+
+test('a realm without verify is shown as neither verified nor unverified, and stays so', () => {
+  assert.deepEqual([{}, { verify: 0 }, { verify: 1 }].map(stored => formOf(stored).texts.verify), ['', '0', '1']);
+  const before = valuesOf('ldap', formOf({}), {});
+  const saved = (changed: object) => edits(before, valuesOf('ldap', { ...formOf({}), texts: { ...formOf({}).texts, ...changed } }, {}));
+  assert.deepEqual([{ comment: 'a' }, { verify: '1' }, { verify: '0' }].map(saved), [{ comment: 'a' }, { verify: '1' }, { verify: '0' }]);
 });
 
 test('a realm is sent only the settings of its type, and keeps its kind of second factor', () => {

@@ -14,6 +14,12 @@
     { value: 'ldap+starttls', label: 'STARTTLS' },
     { value: 'ldap', label: t('LDAP (unencrypted)') },
   ];
+  // Only a stored realm can lack the option: removing it sets the default, which is to verify.
+  const verifications = [
+    { value: '1', label: t('Verify the certificate') },
+    ...(form.texts.verify === '' ? [{ value: '', label: t('Verify it, or else trust the first key') }] : []),
+    { value: '0', label: t('Accept any certificate') },
+  ];
   const plain = $derived(form.texts.mode === 'ldap');
 </script>
 
@@ -62,12 +68,7 @@
   />
 </div>
 <div class="pair even">
-  {#if !plain}<Check
-      name="verify"
-      label={t('Verify the certificate')}
-      bind:checked={form.flags.verify}
-      hint={t('Otherwise any server certificate is accepted.')}
-    />{/if}
+  {#if !plain}<Field name="verify" label={t('Server certificate')} bind:value={form.texts.verify} options={verifications} />{/if}
   <Check name="case-sensitive" label={t('Case-sensitive user names')} bind:checked={form.flags['case-sensitive']} />
 </div>
 {#if !plain}

@@ -24,7 +24,7 @@ const DIRECTORY = [
 const PROVIDER = ['issuer-url', 'client-id', 'client-key', 'username-claim', 'scopes', 'prompt', 'acr-values', 'audiences', 'groups-claim'];
 
 /** The flags of each type, with the server's defaults. */
-const DIRECTORY_FLAGS = { verify: true, 'case-sensitive': true };
+const DIRECTORY_FLAGS = { 'case-sensitive': true };
 const PROVIDER_FLAGS = { autocreate: false, 'query-userinfo': true, 'groups-autocreate': false, 'groups-overwrite': false };
 
 const ATTRIBUTES = ['email', 'firstname', 'lastname', 'comment'];
@@ -36,6 +36,8 @@ export function formOf(stored: Settings) {
     texts: {
       ...Object.fromEntries(['comment', 'domain', ...DIRECTORY, ...PROVIDER].map(name => [name, text(name)])),
       mode: text('mode') || (text('secure') === '' ? 'ldap+starttls' : isOn(stored.secure) ? 'ldaps' : 'ldap'),
+      // Without the option, the server trusts the first key of an untrusted certificate.
+      verify: text('verify') && flag(isOn(stored.verify)),
     } as Values,
     flags: Object.fromEntries(
       Object.entries({ default: false, ...DIRECTORY_FLAGS, ...PROVIDER_FLAGS }).map(([name, absent]) => [name, isOn(stored[name], absent)]),
@@ -65,7 +67,7 @@ export function valuesOf(type: string, form: RealmForm, stored: Settings): Value
   return {
     ...common,
     tfa,
-    ...texts([...DIRECTORY, 'mode', ...(type === 'ad' ? ['domain'] : [])]),
+    ...texts([...DIRECTORY, 'mode', 'verify', ...(type === 'ad' ? ['domain'] : [])]),
     ...flags(DIRECTORY_FLAGS),
     sync_attributes: merged('sync_attributes', form.attributes, {
       email: 'sync_attributes',
