@@ -144,12 +144,13 @@ final class GuestMoves {
       away.add(vmid);
       if (!guest.busy()
           && !facts.isPending(vmid)
-          && (!guest.managed() || nowMs - node.sinceMs() >= HA_RETURN_MS)
+          && (!guest.managed() || facts.ageMs(node.sinceMs()) >= HA_RETURN_MS)
           && active++ < AT_ONCE) {
         commands.add(new UpdateCommand.Migrate(vmid, guest.node(), node.node()));
       }
     }
-    var unused = restarting(node, guest -> !guest.busy(), down); // a busy one is in the list already
+    var unused =
+        restarting(node, guest -> !guest.busy(), down); // a busy one is in the list already
     return new Result(
         node,
         waiting(
@@ -170,7 +171,7 @@ final class GuestMoves {
           || (guest.running() && !guest.busy())) {
         continue;
       }
-      if (facts.failure(vmid).isPresent()) {
+      if (!guest.busy() && facts.failure(vmid).isPresent()) {
         errors.add(
             Message.of(
                 "update.guest.not-started",
@@ -197,7 +198,7 @@ final class GuestMoves {
     for (UpdateFacts.GuestFacts guest :
         node.stopping().isEmpty() ? List.<UpdateFacts.GuestFacts>of() : facts.guests()) {
       Long askedMs = node.stopping().get(guest.vmid());
-      if (askedMs != null && guest.running() && nowMs - askedMs < SHUTDOWN_MS) {
+      if (askedMs != null && guest.running() && facts.ageMs(askedMs) < SHUTDOWN_MS) {
         stopping.put(guest.vmid(), askedMs);
       }
     }

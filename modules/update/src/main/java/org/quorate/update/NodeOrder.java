@@ -20,7 +20,7 @@ public enum NodeOrder {
    */
   public static NodeOrder of(
       UpdateRun run, String node, String bootId, boolean idle, long reportingMs, long nowMs) {
-    if (run.state().hasEnded() || nowMs < run.startMs()) {
+    if (run.state().hasEnded() || !run.hasBegun(nowMs)) {
       return NONE;
     }
     boolean aborting = run.state() == UpdateRun.State.ABORTING;

@@ -62,6 +62,9 @@ public interface UpdateFacts {
   /** Why that action failed; empty if it has not. */
   Optional<Message> failure(int vmid);
 
+  /** For how long this leader has waited since a time in the run, by its monotonic clock. */
+  long ageMs(long storedMs);
+
   Maintenance maintenance();
 
   boolean hasCeph();

@@ -132,7 +132,7 @@ public final class UpdateMachine {
   }
 
   private void download() {
-    if (nowMs < run.startMs()) {
+    if (!run.hasBegun(nowMs)) {
       return;
     }
     SortedMap<String, AgentStatus> ready = new TreeMap<>();
@@ -395,7 +395,7 @@ public final class UpdateMachine {
     long minutes =
         (long) run.options().timeoutMinutes()
             * (node.step() == Step.EVACUATE || node.step() == Step.RETURN ? MIGRATION_FACTOR : 1);
-    return nowMs - node.sinceMs() >= minutes * 60_000;
+    return facts.ageMs(node.sinceMs()) >= minutes * 60_000;
   }
 
   private NodeProgress fail(NodeProgress node, Message why) {

@@ -129,6 +129,15 @@ public record UpdateRun(
         List.of());
   }
 
+  /** Once the leader has begun, no clock that is behind makes the run a scheduled one again. */
+  public boolean hasBegun(long nowMs) {
+    return nowMs >= startMs
+        || attempt > 1
+        || nodes.stream()
+            .anyMatch(
+                node -> node.step() != NodeProgress.Step.DOWNLOAD || !node.waitingFor().isEmpty());
+  }
+
   /** The node that is being worked on. */
   public Optional<NodeProgress> current() {
     return nodes.stream().filter(node -> node.step().isActive()).findFirst();

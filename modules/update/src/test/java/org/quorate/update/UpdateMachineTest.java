@@ -76,6 +76,11 @@ class UpdateMachineTest {
     }
 
     @Override
+    public long ageMs(long storedMs) {
+      return nowMs - storedMs;
+    }
+
+    @Override
     public Maintenance maintenance() {
       return new Maintenance(true, haSettled, maintenance);
     }
@@ -294,7 +299,8 @@ class UpdateMachineTest {
   /** Node a is back in service, and is to get VM 100 back from b, or to start it again. */
   private void returning(boolean migrated) {
     guests.add(
-        new UpdateFacts.GuestFacts(GuestType.VM, 100, migrated ? "b" : "a", migrated, false, false));
+        new UpdateFacts.GuestFacts(
+            GuestType.VM, 100, migrated ? "b" : "a", migrated, false, false));
     NodeProgress node =
         NodeProgress.of("a", 0)
             .withGuests(migrated ? Set.of(100) : Set.of(), migrated ? Set.of() : Set.of(100))
@@ -321,7 +327,8 @@ class UpdateMachineTest {
     returning(migrated);
     nowMs += 2 * HOUR;
     steps(2);
-    assertThat(run.reason().text()).startsWith("node a, step return: timed out waiting for: VM 100");
+    assertThat(run.reason().text())
+        .startsWith("node a, step return: timed out waiting for: VM 100");
 
     guests.set(0, new UpdateFacts.GuestFacts(GuestType.VM, 100, "a", true, false, false));
     run = run.resumed(nowMs);
@@ -337,6 +344,20 @@ class UpdateMachineTest {
     steps(2);
     assertThat(run.state()).isEqualTo(state);
     assertThat(run.reason().text() + run.warnings()).contains("no memory");
+  }
+
+  @Test
+  void aRunThatHasBegunContinuesOnAClockThatIsBehind() {
+    run = UpdateRun.begin("1", OPTIONS, "b", List.of("a", "b"), HOUR, Optional.empty());
+    agents.remove("b");
+    steps(1);
+    assertThat(NodeOrder.of(run, "b", "boot", true, 0, 0)).isEqualTo(NodeOrder.NONE);
+    nowMs = HOUR;
+    steps(1);
+    assertThat(NodeOrder.of(run, "b", "boot", true, 0, 0)).isEqualTo(NodeOrder.DOWNLOAD);
+    nowMs = 0;
+    answer("b", Map.of("quorate", "2"), "");
+    stepsUntil(NodeProgress.Step.INSTALL);
   }
 
   private void stepsUntil(NodeProgress.Step step) {

@@ -2,10 +2,10 @@ package org.quorate.update.leader;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import org.quorate.model.GuestType;
 import org.quorate.model.Message;
 import org.quorate.model.Upid;
@@ -23,7 +23,7 @@ final class GuestActions {
   private record Action(String node, String upid, long changedMs, Message error) {}
 
   private final NodeCalls nodes;
-  private final InstantSource clock;
+  private final LongSupplier monotonicMs;
 
   /** By VMID; emptied when the step changes. */
   private final Map<Integer, Action> actions = new HashMap<>();
@@ -31,9 +31,9 @@ final class GuestActions {
   /** The step that the actions belong to. */
   private String step = "";
 
-  GuestActions(NodeCalls nodes, InstantSource clock) {
+  GuestActions(NodeCalls nodes, LongSupplier monotonicMs) {
     this.nodes = nodes;
-    this.clock = clock;
+    this.monotonicMs = monotonicMs;
   }
 
   /** Asks for the state of the running tasks. */
@@ -54,7 +54,7 @@ final class GuestActions {
         return new Action(
             action.node(),
             "",
-            clock.millis(),
+            monotonicMs.getAsLong(),
             result.equals("OK") || result.startsWith("WARNINGS")
                 ? Message.EMPTY
                 : Message.verbatim(result));
@@ -69,7 +69,8 @@ final class GuestActions {
     Action action = actions.get(vmid);
     return action != null
         && action.error().isEmpty()
-        && (!action.upid().isEmpty() || clock.millis() - action.changedMs() < SETTLE.toMillis());
+        && (!action.upid().isEmpty()
+            || monotonicMs.getAsLong() - action.changedMs() < SETTLE.toMillis());
   }
 
   boolean isRunning(int vmid) {
@@ -85,7 +86,7 @@ final class GuestActions {
 
   /** Records that the guest's action is not attempted. */
   void refuse(int vmid, String node, Message why) {
-    actions.put(vmid, new Action(node, "", clock.millis(), why));
+    actions.put(vmid, new Action(node, "", monotonicMs.getAsLong(), why));
   }
 
   /** A VM migrates live, and a container with a restart. */
@@ -102,7 +103,7 @@ final class GuestActions {
           new Action(
               node,
               "",
-              clock.millis(),
+              monotonicMs.getAsLong(),
               Message.of(
                   "update.guest.no-effect", "the request had no effect; see the guest's tasks")));
       return;
@@ -114,10 +115,10 @@ final class GuestActions {
               node,
               String.valueOf(
                   nodes.post(node, type.apiName() + "/" + vmid + "/" + method, parameters)),
-              clock.millis(),
+              monotonicMs.getAsLong(),
               Message.EMPTY));
     } catch (IOException refused) {
-      actions.put(vmid, new Action(node, "", clock.millis(), ErrorText.message(refused)));
+      actions.put(vmid, new Action(node, "", monotonicMs.getAsLong(), ErrorText.message(refused)));
     }
   }
 }

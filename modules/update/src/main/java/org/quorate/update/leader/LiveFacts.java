@@ -17,6 +17,7 @@ import org.quorate.model.io.ErrorText;
 import org.quorate.update.AgentStatus;
 import org.quorate.update.UpdateFacts;
 import org.quorate.update.UpdateOptions;
+import org.quorate.update.WaitTimers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,6 +31,7 @@ final class LiveFacts implements UpdateFacts {
   private final Readiness readiness;
   private final Destinations destinations;
   private final GuestActions actions;
+  private final WaitTimers times;
 
   /** Read together with {@link #obstacles}, which reports it if that fails. */
   private Map<Integer, Destination> found = Map.of();
@@ -38,11 +40,13 @@ final class LiveFacts implements UpdateFacts {
       UpdateContext context,
       UpdateOptions options,
       Destinations destinations,
-      GuestActions actions) {
+      GuestActions actions,
+      WaitTimers times) {
     this.context = context;
     this.readiness = new Readiness(context, options.ignoredChecks());
     this.destinations = destinations;
     this.actions = actions;
+    this.times = times;
   }
 
   @Override
@@ -114,6 +118,11 @@ final class LiveFacts implements UpdateFacts {
   @Override
   public Optional<Message> failure(int vmid) {
     return actions.failure(vmid);
+  }
+
+  @Override
+  public long ageMs(long storedMs) {
+    return times.ageMs(storedMs);
   }
 
   @Override

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.quorate.ceph.OsdFlags;
 import org.quorate.ha.manage.live.LiveImpairments;
 import org.quorate.model.GuestType;
@@ -20,6 +21,7 @@ import org.quorate.update.UpdateCommand;
 import org.quorate.update.UpdateFacts;
 import org.quorate.update.UpdateMachine;
 import org.quorate.update.UpdateRun;
+import org.quorate.update.WaitTimers;
 import org.quorate.update.agent.RunFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,18 +40,29 @@ public final class UpdateLeader {
   private final Consumer<String> clusterLog;
   private final Destinations destinations;
   private final GuestActions actions;
+  private final WaitTimers times;
 
   public UpdateLeader(
       UpdateContext context,
       RunFile file,
       NotificationQueue notifications,
       Consumer<String> clusterLog) {
+    this(context, file, notifications, clusterLog, () -> System.nanoTime() / 1_000_000);
+  }
+
+  UpdateLeader(
+      UpdateContext context,
+      RunFile file,
+      NotificationQueue notifications,
+      Consumer<String> clusterLog,
+      LongSupplier monotonicMs) {
     this.context = context;
     this.file = file;
     this.notifications = notifications;
     this.clusterLog = clusterLog;
     this.destinations = new Destinations(context);
-    this.actions = new GuestActions(context.nodes(), context.cluster().clock());
+    this.actions = new GuestActions(context.nodes(), monotonicMs);
+    this.times = new WaitTimers(monotonicMs);
   }
 
   /** See {@link RunFile#whileActive}. */
@@ -81,8 +94,9 @@ public final class UpdateLeader {
 
   private void lead(UpdateRun run) throws IOException {
     actions.refresh(step(run));
+    times.retain(run);
     Instant now = context.cluster().clock().instant();
-    UpdateFacts facts = new LiveFacts(context, run.options(), destinations, actions);
+    UpdateFacts facts = new LiveFacts(context, run.options(), destinations, actions, times);
     UpdateMachine.Result result = UpdateMachine.step(run, facts, now.toEpochMilli());
     UpdateRun next = result.run();
     if (next.state().hasEnded()

@@ -25,7 +25,7 @@ final class UpdateStatus {
    */
   static UpdateProgress data(UpdateRun run, Instant now, boolean details) {
     Message summary = details ? title(run) : state(run);
-    if (run.state() == UpdateRun.State.RUNNING && now.toEpochMilli() < run.startMs()) {
+    if (run.state() == UpdateRun.State.RUNNING && !run.hasBegun(now.toEpochMilli())) {
       summary =
           Message.of(
               "update.summary.scheduled",

@@ -2,7 +2,6 @@ package org.quorate.update.leader;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +28,7 @@ class ContainerUpdateTest implements NodeCalls {
 
   @Test
   void aContainerMigratesWithARestartAndAVmLive() {
-    GuestActions actions = new GuestActions(this, InstantSource.system());
+    GuestActions actions = new GuestActions(this, () -> 0);
     actions.migrate(GuestType.VM, 100, "a", "b");
     actions.migrate(GuestType.CONTAINER, 200, "a", "b");
     assertThat(posted)

@@ -69,6 +69,7 @@ class UpdateLeaderTest implements NodeCalls {
   private final List<String> posted = new ArrayList<>();
   private final List<NamedCheck> checks = new ArrayList<>();
 
+  private long monotonicMs;
   private boolean noout;
   private boolean cephRefuses;
 
@@ -144,7 +145,7 @@ class UpdateLeaderTest implements NodeCalls {
             null,
             null,
             cluster.facts.clock());
-    return new UpdateLeader(context(self), cluster.file, notifications, _ -> {});
+    return new UpdateLeader(context(self), cluster.file, notifications, _ -> {}, () -> monotonicMs);
   }
 
   /** The leader after its first round of emptying node1. */
@@ -248,9 +249,21 @@ class UpdateLeaderTest implements NodeCalls {
     UpdateLeader leader = evacuate();
     posted.clear();
     answers.remove(TASK);
-    cluster.now = cluster.now.plusSeconds(120);
+    monotonicMs += 120_000;
     leader.run();
     assertWaitsFor("VM 100 and CT 200 to leave");
+  }
+
+  @Test
+  void aStepOfTheClockNeitherShortensNorExtendsAWait() throws Exception {
+    UpdateLeader leader = evacuate();
+    cluster.now = cluster.now.plus(Duration.ofDays(1));
+    leader.run();
+    assertThat(cluster.run().state()).isEqualTo(UpdateRun.State.RUNNING);
+    cluster.now = cluster.now.minus(Duration.ofDays(2));
+    monotonicMs += Duration.ofDays(1).toMillis();
+    leader.run();
+    assertThat(cluster.run().reason().text()).contains("timed out");
   }
 
   @Test
@@ -315,7 +328,8 @@ class UpdateLeaderTest implements NodeCalls {
     assertThat(noout).isTrue();
 
     cephRefuses = false;
-    cluster.now = cluster.now.plus(Duration.ofHours(1));
+    leader.run(); // the wait begins
+    monotonicMs += Duration.ofHours(1).toMillis();
     List.of("node1", "node2", "node3").forEach(node -> cluster.report(node, "1.0"));
     leader.run();
     assertThat(cluster.run().state()).isEqualTo(UpdateRun.State.FAILED);

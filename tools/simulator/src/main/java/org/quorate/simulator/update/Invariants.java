@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.quorate.update.NodeProgress;
 import org.quorate.update.UpdateCommand;
 import org.quorate.update.UpdateFacts;
@@ -30,6 +31,7 @@ final class Invariants {
   // The nodes' steps, and since when they are unchanged.
   private String steps = "";
   private long stepsSinceMs;
+  private @Nullable UpdateFacts lastLeader;
 
   /** Whether the cluster could spare no node at the leader's last step. */
   private boolean seenWithoutRedundancy;
@@ -123,7 +125,7 @@ final class Invariants {
                       || command instanceof UpdateCommand.ShutDown),
           () -> result);
     }
-    checkWait(run);
+    checkWait(run, facts);
   }
 
   private static boolean hasFailedOrder(UpdateRun run, UpdateFacts facts) {
@@ -142,12 +144,15 @@ final class Invariants {
     };
   }
 
-  private void checkWait(UpdateRun run) {
+  /** A leader that has restarted or taken over cannot trust the stored times, and waits again. */
+  private void checkWait(UpdateRun run, UpdateFacts leader) {
     String now = run.attemptId() + run.nodes().stream().map(NodeProgress::step).toList();
     if (!now.equals(steps)
+        || !leader.equals(lastLeader)
         || run.state().hasEnded()
         || (run.state() == State.PAUSED && run.current().isEmpty())) {
       steps = now;
+      lastLeader = leader;
       stepsSinceMs = world.nowMs;
     }
     require(

@@ -14,6 +14,7 @@ import org.quorate.update.UpdateCommand;
 import org.quorate.update.UpdateFacts;
 import org.quorate.update.UpdateMachine;
 import org.quorate.update.UpdateRun;
+import org.quorate.update.WaitTimers;
 
 /** One daemon's leader loop, and what it observes. It follows the package {@code update.leader}. */
 final class Leader implements UpdateFacts {
@@ -27,6 +28,7 @@ final class Leader implements UpdateFacts {
 
   private final World world;
   private final String self;
+  private final WaitTimers times;
 
   /** By VMID; emptied when the step changes. */
   private final Map<Integer, Action> actions = new HashMap<>();
@@ -36,6 +38,7 @@ final class Leader implements UpdateFacts {
   Leader(World world, String self) {
     this.world = world;
     this.self = self;
+    this.times = new WaitTimers(() -> world.nowMs);
   }
 
   void tick() {
@@ -57,6 +60,7 @@ final class Leader implements UpdateFacts {
       actions.clear();
     }
     actions.replaceAll((_, action) -> polled(action));
+    times.retain(run);
     UpdateMachine.Result result = world.machine.step(run, this, world.nowMs);
     world.invariants.afterStep(run, result, this);
     world.store(result.run());
@@ -174,6 +178,11 @@ final class Leader implements UpdateFacts {
         .map(Action::error)
         .filter(error -> !error.isEmpty())
         .map(Message::verbatim);
+  }
+
+  @Override
+  public long ageMs(long storedMs) {
+    return times.ageMs(storedMs);
   }
 
   @Override

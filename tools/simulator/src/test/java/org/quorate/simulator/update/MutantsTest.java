@@ -36,8 +36,7 @@ class MutantsTest {
 
   @Test
   void timeStandsStill() {
-    assertDetected(
-        "EveryWaitEnds", (run, facts, _) -> UpdateMachine.step(run, facts, run.startMs()));
+    assertDetected("EveryWaitEnds", believing("ageMs", 0L));
   }
 
   private static Run.Machine without(Predicate<UpdateCommand> dropped) {
