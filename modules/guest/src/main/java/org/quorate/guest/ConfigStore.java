@@ -38,6 +38,7 @@ import org.quorate.tree.Mount;
 import org.quorate.tree.ReplicatedFiles;
 import org.quorate.tree.batch.ReplicatedWrite;
 import org.quorate.tree.identity.GuestIdentities;
+import org.quorate.tree.identity.RulesOwner;
 import org.quorate.tree.remote.ReplicaIndex;
 
 /**
@@ -230,12 +231,16 @@ public class ConfigStore<C extends GuestConfig> {
         Files.createDirectories(directory);
       }
       noteSharing(vmid, config.text());
+      if (!RulesOwner.isReservation(config.text())) {
+        rules(vmid).vacate();
+      }
       Files.write(file, config.bytes(), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
       LockOwners.clear(vmid);
       config.get("lock").ifPresent(lock -> LockOwners.set(vmid, lock));
       identities.created(vmid);
       catalogs.retire(vmid); // of a guest whose file was removed by hand
       rules(vmid).removeLastValid();
+      rules(vmid).owner().record();
     } catch (FileSystemException refused) {
       throw explained(vmid, refused);
     }
@@ -265,7 +270,13 @@ public class ConfigStore<C extends GuestConfig> {
     try {
       config.get("lock").ifPresent(lock -> LockOwners.set(vmid, lock));
       String text = config.text();
-      noteSharing(vmid, text);
+      String before = text(vmid);
+      distrustCopies(new DiskSharing(nodes, vmid).atChange(before, text));
+      // Only now is it known whether a restore brings the guest back whose rules are left.
+      boolean born = RulesOwner.isReservation(before) && !RulesOwner.isReservation(text);
+      if (born) {
+        rules(vmid).vacate();
+      }
       identities.change(
           vmid,
           text,
@@ -273,6 +284,9 @@ public class ConfigStore<C extends GuestConfig> {
               catalogs.replacing(vmid, text, () -> ReplicatedWrite.replace(file, config.bytes())));
       if (config.get("lock").isEmpty()) {
         LockOwners.clear(vmid);
+      }
+      if (born) {
+        rules(vmid).owner().record();
       }
     } catch (FileSystemException refused) {
       throw explained(vmid, refused);
@@ -342,8 +356,11 @@ public class ConfigStore<C extends GuestConfig> {
 
   /** Call before the guest's file gets this text. */
   private void noteSharing(VmId vmid, String next) throws IOException {
-    String now = Mount.file(file(node, vmid)).map(FileText::text).orElse("");
-    distrustCopies(new DiskSharing(nodes, vmid).atChange(now, next));
+    distrustCopies(new DiskSharing(nodes, vmid).atChange(text(vmid), next));
+  }
+
+  private String text(VmId vmid) throws IOException {
+    return Mount.file(file(node, vmid)).map(FileText::text).orElse("");
   }
 
   /** Call before the guest starts: its disks may have been added by editing its file. */

@@ -3,6 +3,7 @@ package org.quorate.api.daemon;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import org.quorate.access.pool.GuestPools;
@@ -27,8 +28,10 @@ import org.quorate.ha.watchdog.Protection;
 import org.quorate.linux.kernel.SystemCalls;
 import org.quorate.model.GuestType;
 import org.quorate.model.ServiceId;
+import org.quorate.model.VmId;
 import org.quorate.operations.schedule.Scheduler;
 import org.quorate.storage.node.Storages;
+import org.quorate.tree.identity.RulesOwner;
 import org.quorate.tree.remote.StartGate;
 import org.quorate.vm.files.VmConfigStore;
 import org.quorate.vm.watch.AutoBallooning;
@@ -101,11 +104,16 @@ final class GuestWiring {
     return settings.nodes().resolve(node.name().value()).resolve("config");
   }
 
+  /** Records the permissions and firewall rules that guests got from 0.4.0, or in an editor. */
   private void recordGrants() throws IOException {
     if (guests.vms.runtime.ownership.isPresent()) {
       GuestPools pools = new GuestPools(node.tree(), node.lock());
-      pools.recordGrants(guests.vms.runtime.store.local());
-      pools.recordGrants(guests.containers.store.local());
+      List<VmId> local = new ArrayList<>(guests.vms.runtime.store.local());
+      local.addAll(guests.containers.store.local());
+      pools.recordGrants(local);
+      for (VmId vmid : local) {
+        new RulesOwner(node.tree().root(), vmid).record();
+      }
     }
   }
 

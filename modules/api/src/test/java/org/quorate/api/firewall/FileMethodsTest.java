@@ -12,6 +12,7 @@ import static org.quorate.api.firewall.FirewallNode.HOST;
 import static org.quorate.api.firewall.FirewallNode.VM;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -23,6 +24,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.api.Method;
 import org.quorate.firewall.config.FileKind;
 import org.quorate.firewall.config.FirewallOption;
+import org.quorate.model.VmId;
+import org.quorate.tree.identity.RulesOwner;
 
 /** Rules, options, aliases, IP sets and groups, as clients of Proxmox VE use them. */
 class FileMethodsTest {
@@ -270,5 +273,21 @@ class FileMethodsTest {
     node.call(DELETE, VM + "/rules/0");
     assertThat(node.table.find(POST, VM + "/rules").method().growth())
         .isNotEqualTo(Method.Growth.NEVER);
+  }
+
+  @Test
+  void theRulesOfAGuestThatIsGoneStayItsOwnWhenANameChanges() throws IOException {
+    RulesOwner owner = new RulesOwner(directory.resolve("pve"), new VmId(100));
+    node.call(POST, CLUSTER + "/aliases", "name=gw", "cidr=10.0.0.1");
+    node.call(POST, VM + "/rules", "type=in", "action=DROP", "source=dc/gw");
+    assertThat(owner.isFormerGuest()).isFalse();
+
+    Files.delete(directory.resolve("pve/nodes/node1/qemu-server/100.conf"));
+    node.call(PUT, CLUSTER + "/aliases/gw", "rename=router", "cidr=10.0.0.1");
+
+    assertThat(node.read("firewall/100.fw")).contains("dc/router");
+    assertThat(owner.isFormerGuest()).isTrue();
+    node.write("firewall/100.fw", "# for the next guest\n");
+    assertThat(owner.isFormerGuest()).isFalse();
   }
 }

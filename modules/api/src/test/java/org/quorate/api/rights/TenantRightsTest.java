@@ -62,6 +62,7 @@ import org.quorate.model.StorageId;
 import org.quorate.model.Upid;
 import org.quorate.model.UserId;
 import org.quorate.model.VmId;
+import org.quorate.model.config.FileText;
 import org.quorate.operations.journal.Journal;
 import org.quorate.operations.journal.OperationKind;
 import org.quorate.operations.tasks.TaskBody;
@@ -95,6 +96,8 @@ class TenantRightsTest {
 
   /** Gets the file whose lock is about to be taken. */
   private Consumer<String> beforeLock = _ -> {};
+
+  private Runnable beforeArchive = () -> {};
 
   private Instant now = Instant.parse("2026-01-02T03:04:05Z");
 
@@ -140,7 +143,13 @@ class TenantRightsTest {
             Quorum.of(() -> true));
     BackupRunner backups =
         new BackupRunner(
-            List.of(new BackupRunner.Source(guests.vms.driver, guests.backups.backups::take)),
+            List.of(
+                new BackupRunner.Source(
+                    guests.vms.driver,
+                    (vmid, options, time, log) -> {
+                      beforeArchive.run();
+                      return guests.backups.backups.take(vmid, options, time, log);
+                    })),
             storages,
             guests.shared.journal,
             NODE,
@@ -900,6 +909,38 @@ class TenantRightsTest {
     denied(USER, restore, "VM.Config.Network");
     call(ANNA, restore);
     assertThat(rules).hasContent("# then");
+  }
+
+  @Test
+  void firewallRulesEndWithTheirGuestAndThoseForAFutureGuestApply() throws IOException {
+    Path rules = Files.createDirectories(pve.resolve("firewall")).resolve("111.fw");
+    Path config = pve.resolve("nodes/node1/qemu-server/111.conf");
+    Files.writeString(pve.resolve("firewall/110.fw"), "# of the source");
+    String clone = "POST /qemu/110/clone newid=111";
+    for (String next :
+        List.of("POST /qemu vmid=111", clone, "POST /qemu vmid=111 archive=" + backUp(ROOT))) {
+      Files.writeString(rules, "# for a future guest");
+      call(ROOT, clone);
+      assertThat(rules).hasContent("# for a future guest");
+      Files.delete(config);
+
+      call(ROOT, next);
+
+      assertThat(Files.exists(rules) ? Files.readString(rules) : "")
+          .as(next)
+          .isEqualTo(next.endsWith("vmid=111") ? "" : "# of the source");
+      assertThat(pve.resolve("firewall/111.fw.former")).hasContent("# for a future guest");
+      Files.delete(config);
+    }
+  }
+
+  @Test
+  void aRestoredGuestKeepsItsRulesIfItsBackupHasNone() throws IOException {
+    String backup = backUp(ROOT);
+    guests.vms.runtime.store.rules(new VmId(110)).set(Optional.of(FileText.of(new byte[] {'#'})));
+    Files.delete(pve.resolve("nodes/node1/qemu-server/110.conf"));
+    call(ROOT, "POST /qemu vmid=110 archive=" + backup);
+    assertThat(pve.resolve("firewall/110.fw")).hasContent("#");
   }
 
   @Test

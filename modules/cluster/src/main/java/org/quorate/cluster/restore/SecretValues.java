@@ -49,7 +49,7 @@ enum SecretValues {
   WITHOUT_SECRETS(
       "pve-root-ca\\.pem|authkey\\.pub|nodes/[^/]+/(pve-ssl\\.pem|host\\.fw)"
           + "|firewall/([\\w-]+\\.fw|enforced)|replicas/[0-9]+|remote-guests/([0-9]+|ended)"
-          + "|priv/(former-guests|guest-grants|guest-identities|vmid-claims)/[0-9]+"
+          + "|priv/(former-guests|guest-grants|guest-identities|guest-rules|vmid-claims)/[0-9]+"
           + "|priv/remotes/cluster-identity",
       "^");
 

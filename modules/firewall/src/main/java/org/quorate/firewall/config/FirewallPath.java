@@ -41,6 +41,12 @@ public record FirewallPath(FileKind kind, String path) {
             .map(FirewallPath::guest);
   }
 
+  /** Empty unless it is a guest's file. */
+  public Optional<VmId> vmid() {
+    Matcher match = OTHERS.matcher(path);
+    return Optional.ofNullable(match.matches() ? match.group(2) : null).map(VmId::parse);
+  }
+
   @Override
   public String toString() {
     return path;

@@ -30,6 +30,7 @@ import org.quorate.tree.FileLock;
 import org.quorate.tree.FileReserve;
 import org.quorate.tree.StoredGuest;
 import org.quorate.tree.Tree;
+import org.quorate.tree.identity.RulesOwner;
 
 /**
  * Reads and writes the firewall files. They share one lock, because they refer to each other.
@@ -189,7 +190,13 @@ public record FirewallStore(Tree tree, FileLock lock, ToIntFunction<StoredGuest>
   private void write(List<FirewallFile> files) throws IOException {
     String first = files.getFirst().path().path();
     Batch batch = new Batch().directories(first.substring(0, first.lastIndexOf('/')));
-    files.forEach(file -> batch.replace(file.path().path(), file.bytes()));
+    for (FirewallFile file : files) {
+      batch.replace(file.path().path(), file.bytes());
+      Optional<VmId> guest = file.path().vmid();
+      if (guest.isPresent()) {
+        new RulesOwner(tree.root(), guest.get()).follow(FileText.of(file.bytes()), batch);
+      }
+    }
     tree.apply(batch);
   }
 }

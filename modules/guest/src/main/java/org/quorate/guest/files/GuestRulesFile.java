@@ -9,6 +9,9 @@ import org.quorate.model.config.FileText;
 import org.quorate.model.config.FirewallPaths;
 import org.quorate.tree.Mount;
 import org.quorate.tree.batch.ReplicatedWrite;
+import org.quorate.tree.identity.RulesOwner;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A guest's {@code firewall/VMID.fw}, which is copied byte for byte.
@@ -16,6 +19,8 @@ import org.quorate.tree.batch.ReplicatedWrite;
  * @param root normally {@code /etc/pve}
  */
 public record GuestRulesFile(Path root, VmId vmid) {
+  private static final Logger log = LoggerFactory.getLogger(GuestRulesFile.class);
+
   /** Relative to the root. */
   public String name() {
     return FirewallPaths.guest(vmid);
@@ -29,7 +34,9 @@ public record GuestRulesFile(Path root, VmId vmid) {
   public void set(Optional<FileText> rules) throws IOException {
     if (rules.isPresent()) {
       Files.createDirectories(root.resolve("firewall"));
+      owner().forget();
       ReplicatedWrite.replace(root.resolve(name()), rules.get().bytes());
+      owner().record();
     } else {
       remove();
     }
@@ -42,8 +49,24 @@ public record GuestRulesFile(Path root, VmId vmid) {
    */
   public boolean remove() throws IOException {
     boolean existed = Files.deleteIfExists(root.resolve(name()));
+    owner().forget();
     removeLastValid();
     return existed;
+  }
+
+  /** For which guest the file was written. */
+  public RulesOwner owner() {
+    return new RulesOwner(root, vmid);
+  }
+
+  /** For a new guest: a former guest's rules become {@code VMID.fw.former}, which has no effect. */
+  public void vacate() throws IOException {
+    Optional<FileText> rules = read();
+    if (rules.isPresent() && owner().isFormerGuest()) {
+      ReplicatedWrite.replace(root.resolve(name() + ".former"), rules.get().bytes());
+      remove();
+      log.info("renamed {} to {}.former: it was written for a former guest", name(), name());
+    }
   }
 
   /** For a new guest, which must not fall back to the rules of an earlier one. */

@@ -158,11 +158,15 @@ public abstract class RecordedVolumes<C extends GuestConfig>
     keepAndFree(progress);
   }
 
-  /** Gives a new guest the firewall rules of its source, unless its ID already has a file. */
+  /** Gives a new guest the firewall rules of its source, unless a file was prepared for it. */
   public void copyRules(Optional<FileText> source, Progress progress) throws IOException {
     GuestRulesFile file = store.rules(vmid);
+    if (source.isEmpty()) {
+      return;
+    }
+    file.vacate();
     Optional<FileText> present = file.read();
-    if (source.isEmpty() || source.equals(present)) {
+    if (source.equals(present)) {
       return;
     }
     if (present.isPresent()) {
