@@ -1,7 +1,6 @@
 package org.quorate.offsite.job;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -38,6 +37,8 @@ import org.quorate.offsite.visit.Visit;
 import org.quorate.operations.schedule.Scheduler;
 import org.quorate.operations.schedule.UnchangedInputs;
 import org.quorate.tree.Tree;
+import org.quorate.tree.identity.GuestIdentities;
+import org.quorate.tree.identity.GuestUid;
 import org.quorate.tree.remote.GuestOwnership;
 import org.quorate.tree.remote.RemoteName;
 import org.quorate.tree.remote.RemoteSyncs;
@@ -277,7 +278,7 @@ public final class RemoteJobs {
           && !running.isRunning(guest)
           && (!nodes.containsKey(guest) || (node.equals(nodes.get(guest)) && !isOwned(guest)))) {
         tree.remove(SyncRecord.path(guest));
-        Files.deleteIfExists(logs.resolve(name));
+        JobLog.remove(logs.resolve(name));
       }
     }
   }
@@ -298,7 +299,10 @@ public final class RemoteJobs {
         job.isPresent()
             && SyncRecord.read(tree, guest, subject(guest, job.get().remote()))
                 .equals(SyncRecord.NEW);
-    return ofAnotherGuest ? List.of() : JobLog.read(logs.resolve(guest.toString()));
+    return ofAnotherGuest
+        ? List.of()
+        : JobLog.read(
+            logs.resolve(guest.toString()), new GuestIdentities(tree.root()).owners(guest));
   }
 
   /** As {@link RemoteSyncs#sync}, for a guest of this node. */
@@ -349,11 +353,12 @@ public final class RemoteJobs {
       Progress observer)
       throws IOException, InterruptedException {
     long began = clock.millis();
+    GuestUid uid = new GuestIdentities(tree.root()).require(guest);
     SyncRecord record = SyncRecord.read(tree, guest, subject(guest, remote)).begun(began / 1000);
     record.write(tree, guest, subject(guest, remote));
     var request = new RemoteSyncSource.Request(guest, remote, job, turn(guest, record), goOn);
     SyncRecord outcome = record.ended(JobState::passed);
-    try (JobLog log = new JobLog(logs.resolve(guest.toString()), clock, observer)) {
+    try (JobLog log = new JobLog(logs.resolve(guest.toString()), uid, clock, observer)) {
       log.line("replicating %s to remote '%s'".formatted(source.guests().label(guest), remote));
       try {
         Optional<RemoteSyncSource.Sent> sent = source.sync(request, log);

@@ -15,8 +15,11 @@ import java.util.List;
 import java.util.Locale;
 import org.quorate.model.Message;
 import org.quorate.model.Progress;
+import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.io.ReadLimit;
+import org.quorate.tree.identity.GuestUid;
+import org.quorate.tree.identity.VmidOwners;
 
 /** The log of a job's last run: timestamped lines, with a size limit. */
 public final class JobLog implements Progress, Closeable {
@@ -35,22 +38,47 @@ public final class JobLog implements Progress, Closeable {
   /**
    * Replaces the file.
    *
+   * @param guest the one that the run is about
    * @param observer gets a copy of each line
    */
-  public JobLog(Path file, InstantSource clock, Progress observer) throws IOException {
+  public JobLog(Path file, GuestUid guest, InstantSource clock, Progress observer)
+      throws IOException {
     Files.createDirectories(file.resolveSibling(""));
+    Files.deleteIfExists(file);
+    DurableFile.writeUnsynced(owner(file), guest.toString());
     this.log = new PrintWriter(Files.newBufferedWriter(file, StandardCharsets.UTF_8));
     this.clock = clock;
     this.observer = observer;
   }
 
-  /** Empty if the job has not run on this node. */
-  public static List<String> read(Path file) throws IOException {
+  /** Empty if the job has not run on this node for the guest that has the VMID now. */
+  public static List<String> read(Path file, VmidOwners owners) throws IOException {
     try {
-      return ReadLimit.DEFAULT.readLines(file);
+      return isOfPresentGuest(file, owners) ? ReadLimit.DEFAULT.readLines(file) : List.of();
     } catch (NoSuchFileException none) {
       return List.of();
     }
+  }
+
+  private static boolean isOfPresentGuest(Path file, VmidOwners owners) throws IOException {
+    try {
+      return GuestUid.parse(ReadLimit.DEFAULT.readString(owner(file)))
+          .filter(owners::continues)
+          .isPresent();
+    } catch (NoSuchFileException unnamed) { // a log of 0.4.0
+      long seconds = Files.getLastModifiedTime(file).toInstant().getEpochSecond();
+      return owners.presentSince(seconds).isPresent();
+    }
+  }
+
+  /** The log may be missing. */
+  public static void remove(Path file) throws IOException {
+    Files.deleteIfExists(file);
+    Files.deleteIfExists(owner(file));
+  }
+
+  private static Path owner(Path file) {
+    return file.resolveSibling(file.getFileName() + ".owner");
   }
 
   /** A failure as a job's state has it. */

@@ -33,6 +33,8 @@ import org.quorate.operations.schedule.UnchangedInputs;
 import org.quorate.storage.process.BoundedQueries;
 import org.quorate.tree.SectionFile;
 import org.quorate.tree.Tree;
+import org.quorate.tree.identity.GuestIdentities;
+import org.quorate.tree.identity.GuestUid;
 import org.quorate.tree.replication.GuestReplicas;
 import org.quorate.tree.replication.LocalData;
 import org.quorate.tree.replication.ReplicaCatalog;
@@ -304,7 +306,8 @@ public final class ReplicationJobs {
 
   /** The log of the job's last run. */
   public List<String> log(String id) throws IOException {
-    return JobLog.read(logs.resolve(id));
+    return JobLog.read(
+        logs.resolve(id), new GuestIdentities(tree.root()).owners(ReplicationJob.guest(id)));
   }
 
   /** Runs one job and records the outcome in its state. */
@@ -347,7 +350,8 @@ public final class ReplicationJobs {
       job = options.apply(follow(job));
       subject = identify(job);
       change(job, subject, state -> state.begun(began / 1000));
-      try (JobLog progress = new JobLog(logs.resolve(id), clock, observer)) {
+      GuestUid guest = new GuestIdentities(tree.root()).require(ReplicationJob.guest(id));
+      try (JobLog progress = new JobLog(logs.resolve(id), guest, clock, observer)) {
         progress.line(id + ": start replication job");
         if (setBack) {
           progress.warn("the last run is dated in the future: the system clock was set back");

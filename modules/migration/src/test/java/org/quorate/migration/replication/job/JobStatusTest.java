@@ -272,4 +272,17 @@ class JobStatusTest {
     assertThat(jobs.startDue(cleanups::incrementAndGet)).isFalse();
     assertThat(cleanups).hasValue(1);
   }
+
+  @Test
+  void theNextGuestWithTheVmidGetsNeitherLogNorState() throws Exception {
+    tick();
+    assertThat(jobs.log("100-0")).isNotEmpty();
+
+    store.delete(VM);
+    assertThat(jobs.log("100-0")).isEmpty();
+    store.create(VM, config(DISK));
+
+    assertThat(jobs.log("100-0")).isEmpty();
+    assertThat(status()).containsEntry("last_try", 0L);
+  }
 }
