@@ -944,6 +944,24 @@ class TenantRightsTest {
   }
 
   @Test
+  void aVolumeOnADisabledStorageStaysWithItsGuest() {
+    call(ROOT, "POST /storage type=dir storage=nas content=images path=" + dir.resolve("nas"));
+    String backup = backUp(ROOT);
+    call(ROOT, "PUT /qemu/110/config scsi0=nas:0.01");
+    call(ROOT, "PUT /storage/nas disable=1");
+    String volume = "nas:110/vm-110-disk-0.raw";
+
+    call(ROOT, "POST /qemu vmid=110 force=1 storage=local archive=" + backup);
+    assertThat(pve.resolve("nodes/node1/qemu-server/110.conf")).content().contains(volume);
+    assertThatThrownBy(() -> call(ROOT, "DELETE /qemu/110"))
+        .hasMessageContainingAll(volume, "is disabled");
+
+    call(ROOT, "PUT /storage/nas disable=0");
+    call(ROOT, "DELETE /qemu/110");
+    assertThat(volumes(ROOT, "GET /storage/nas/content")).isEmpty();
+  }
+
+  @Test
   void aDatastoresBackupsHaveTheRightsOfArchives() {
     call(ROOT, "POST /storage type=datastore storage=ds path=" + dir.resolve("ds"));
     call(ROOT, "PUT /access/acl path=/storage/ds users=anna@pve,bert@pve roles=PVEDatastoreUser");

@@ -16,6 +16,7 @@ import org.quorate.guest.volume.ProtectionOption;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.Progress;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
 import org.quorate.operations.journal.Journal;
@@ -70,7 +71,25 @@ public abstract class GuestRemoval<C extends EditableConfig<C>> {
     ConfigLock.requireNoLock(vmid, config, ignoreLock || isBeingDestroyed(config));
     ProtectionOption.requireOff(vmid, config, Message.of("guest.protected.destroy", "destroy it"));
     requireStopped(vmid, force);
-    guests.requireNoClones(guests.owned(vmid, config));
+    SortedSet<VolumeId> volumes = guests.owned(vmid, config);
+    for (VolumeId volume : volumes) {
+      requireNotSuspended(vmid, volume);
+    }
+    guests.requireNoClones(volumes);
+  }
+
+  private void requireNotSuspended(VmId vmid, VolumeId volume) throws IOException {
+    Optional<Message> why = guests.storages().suspension(volume);
+    if (why.isPresent()) {
+      throw new Refused(
+          Message.of(
+              "guest.destroy-storage-unusable",
+              "cannot destroy {guest}, because '{volume}' would remain: {cause}. Make the storage available. If it is lost, run 'pvesm remove {storage}'",
+              guests.label(vmid),
+              volume,
+              why.get(),
+              volume.storage()));
+    }
   }
 
   /**
@@ -179,6 +198,7 @@ public abstract class GuestRemoval<C extends EditableConfig<C>> {
         guests.storages().freeWithGuest(volume, vmid);
         progress.line("freed '" + volume + "'");
       } catch (InvalidInput unusable) {
+        requireNotSuspended(vmid, volume);
         progress.warn("cannot free '" + volume + "': " + ErrorText.describe(unusable));
       }
       volumes.remove(volume);

@@ -407,6 +407,8 @@ public abstract class GuestSnapshots<C extends EditableConfig<C>> {
           gone.keepAndFree(progress);
         } catch (IOException nowAnUnusedDisk) {
           memoryKept = Optional.of(nowAnUnusedDisk);
+        }
+        if (gone.hasKeptAsUnused()) {
           config = store.require(vmid).without(LOCK);
         }
         deleteFrom(vmid, volumes(SnapshotTree.require(vmid, config, name)), name, force, progress);

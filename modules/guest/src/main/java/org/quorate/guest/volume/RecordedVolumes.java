@@ -87,6 +87,9 @@ public abstract class RecordedVolumes<C extends GuestConfig>
   /** Set by {@link #copyRules}: only then does {@link #undo} remove the firewall file. */
   private boolean copiedRules;
 
+  /** Set when a volume that cannot be freed is added to the configuration again. */
+  private boolean keptAsUnused;
+
   /** What all operations on one type of guest share. */
   public record Context<C extends GuestConfig>(
       OperationKind kind,
@@ -342,9 +345,15 @@ public abstract class RecordedVolumes<C extends GuestConfig>
                     + volume
                     + "' is being zeroed in the background; its space is released afterwards");
       } catch (InvalidInput unusable) {
-        progress.warn("cannot free '" + volume + "': " + ErrorText.describe(unusable));
+        String why = "cannot free '" + volume + "': " + ErrorText.describe(unusable);
+        if (storages.suspension(volume).isPresent()) {
+          // No failure: a guest must be restorable while its former storage is out of service.
+          keepAsUnused(volume);
+          why += ". It is kept as unused";
+        }
+        progress.warn(why);
       } catch (IOException resists) {
-        store.write(vmid, withUnused(store.require(vmid), volume));
+        keepAsUnused(volume);
         throw new IOException(
             "'"
                 + volume
@@ -353,6 +362,16 @@ public abstract class RecordedVolumes<C extends GuestConfig>
             resists);
       }
     }
+  }
+
+  private void keepAsUnused(VolumeId volume) throws IOException {
+    keptAsUnused = true;
+    store.write(vmid, withUnused(store.require(vmid), volume));
+  }
+
+  /** Whether {@link #keepAndFree} has changed the configuration, which must then be read again. */
+  public boolean hasKeptAsUnused() {
+    return keptAsUnused;
   }
 
   /** After any later failure, recovery decides which disks are freed. */

@@ -48,7 +48,8 @@ public final class StrandedDisks {
   }
 
   private boolean isStranded(VmId vmid, VolumeId volume) throws IOException {
-    if (storages.config().storage(volume.storage()).filter(one -> !one.shared()).isEmpty()) {
+    if (storages.config().storage(volume.storage()).filter(one -> !one.shared()).isEmpty()
+        || storages.suspension(volume).isPresent()) {
       return false;
     }
     try { // After an incomplete failover this node has only a replica.

@@ -542,6 +542,17 @@ public final class Storages {
     free(volume, reference -> reference.guest().equals(guest));
   }
 
+  /**
+   * Why a volume cannot be freed until its storage's definition is changed back. A guest keeps such
+   * a volume, or nothing would lead to its data any more.
+   */
+  public Optional<Message> suspension(VolumeId volume) throws IOException {
+    return config()
+        .storage(volume.storage())
+        .filter(storage -> storage.disabled() || (storage.shared() && storage.isSupported()))
+        .flatMap(storage -> storage.refusal(node));
+  }
+
   private void free(VolumeId volume, Predicate<Reference> exempt) throws IOException {
     guard().require(VolumeAction.FREE, volume, exempt);
     storage(volume.storage()).free(volume);
