@@ -221,9 +221,12 @@ class VolumeRulesTest {
     node.storages.grow(VolumeId.parse(DATA), DiskSize.parse("2M"), false);
     node.configure(OTHER, "lock: backup\n");
 
-    node.disks.rescan(Optional.empty(), _ -> true, true, node);
+    assertThatThrownBy(() -> node.disks.rescan(Optional.empty(), _ -> true, true, node))
+        .hasMessageContaining("cannot rescan CT " + OTHER);
     assertThat(node.config(CT).text()).isEqualTo(CONFIG);
-    node.disks.rescan(Optional.empty(), _ -> true, false, node);
+    assertThatThrownBy(() -> node.disks.rescan(Optional.empty(), _ -> true, false, node))
+        .hasMessageContaining("cannot rescan CT " + OTHER);
+    assertThat(node.volume(CT, "unused0")).isEqualTo(directory);
     node.disks.rescan(Optional.of(CT), _ -> true, false, node);
 
     assertThat(node.volume(CT, "unused0")).isEqualTo(directory);

@@ -10,10 +10,12 @@ import org.quorate.guest.GuestConfig;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.volume.GuestVolumes;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.io.ExplainedIOException;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
@@ -36,14 +38,23 @@ record VolumeRescan<C extends GuestConfig>(
   private static final Pattern OF_MIGRATION =
       Pattern.compile("(.*/)?(vm|subvol)-[0-9]+-arriving-[^/]+");
 
-  /** A guest that is refused only causes a warning. */
+  /** A guest that is refused does not stop the others, but fails the rescan. */
   void all(boolean dryRun, Progress progress) throws IOException, InterruptedException {
+    List<String> failed = new ArrayList<>();
     for (VmId vmid : guests.store().local()) {
       try {
         one(vmid, dryRun, progress);
       } catch (InvalidInput | Refused skipped) {
         progress.warn(guests.label(vmid) + ": " + ErrorText.describe(skipped));
+        failed.add(guests.label(vmid));
       }
+    }
+    if (!failed.isEmpty()) {
+      throw new ExplainedIOException(
+          Message.of(
+              "guest.rescan-incomplete",
+              "cannot rescan {guests}: the warnings say why. All other guests were rescanned",
+              String.join(", ", failed)));
     }
   }
 
