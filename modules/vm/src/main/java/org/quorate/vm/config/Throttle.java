@@ -71,6 +71,35 @@ public record Throttle(SortedMap<String, Long> values) {
     return new Throttle(values);
   }
 
+  /**
+   * Refuses the combinations that QEMU rejects, which it would do only after a disk is plugged in.
+   *
+   * @param key the drive's option
+   */
+  public void requireValid(String key) {
+    for (String limit : REQUIRED) {
+      long average = values.getOrDefault(limit, 0L);
+      long burst = values.getOrDefault(limit + "_max", 0L);
+      long seconds = values.getOrDefault(limit + "_max_length", 1L);
+      String total = limit.replaceFirst("_.*", "");
+      if (average > 0 && !limit.equals(total) && values.getOrDefault(total, 0L) > 0) {
+        throw new InvalidInput(
+            Message.of(
+                "drive.throttle-total",
+                "{key}: invalid I/O limits: set either a total limit, or limits for reading and writing",
+                key));
+      }
+      long longest = burst == 0 ? 1 : MOST.longValue() / burst;
+      if ((burst > 0 && (average == 0 || burst < average)) || seconds < 1 || seconds > longest) {
+        throw new InvalidInput(
+            Message.of(
+                "drive.throttle-burst",
+                "{key}: invalid I/O limits: a burst limit (_max) needs a base limit that is not higher, and its length (_max_length) needs a burst limit and must be at least 1, with a product of at most 10^15",
+                key));
+      }
+    }
+  }
+
   /** Whether anything is limited. */
   public boolean limits() {
     return values.values().stream().anyMatch(value -> value > 0);

@@ -27,6 +27,7 @@ import org.quorate.storage.node.Storages;
 import org.quorate.vm.config.DeviceFormat;
 import org.quorate.vm.config.Drive;
 import org.quorate.vm.config.OptionValidator;
+import org.quorate.vm.config.Throttle;
 import org.quorate.vm.config.VmConfig;
 import org.quorate.vm.config.VmOption;
 import org.quorate.vm.files.VmConfigStore;
@@ -118,6 +119,7 @@ public final class GuestEdit {
   }
 
   private void check(VmId vmid, Drive drive) throws IOException {
+    Throttle.of(drive.properties()).requireValid(drive.key());
     Optional<Drive.NewDisk> fresh = drive.newDisk();
     if (fresh.isPresent()) {
       storages.requireImages(fresh.get().storage());

@@ -186,6 +186,9 @@ public final class HotPlug {
       boolean repeated)
       throws IOException, InterruptedException {
     if (!new DeviceInventory(qmp).devices().contains(key)) {
+      // 0.4.0 accepted any limits, also as pending changes.
+      Drive.of(key, then.getOrDefault(key, ""))
+          .ifPresent(drive -> Throttle.of(drive.properties()).requireValid(key));
       release(vmid, then, key, false, qmp);
       add(plan(vmid, key, now, then), qmp);
     } else if (!repeated) {

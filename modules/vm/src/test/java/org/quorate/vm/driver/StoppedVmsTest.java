@@ -254,6 +254,25 @@ class StoppedVmsTest {
   }
 
   @Test
+  void ioLimitsThatQemuRejectsAreRefused() throws Exception {
+    create(Map.of());
+    for (String limits :
+        List.of(
+            "mbps=1,mbps_rd=1",
+            "iops_max=9",
+            "iops_wr=9,iops_wr_max=8",
+            "iops=9,iops_max_length=2",
+            "iops=1,iops_max=9,iops_max_length=0",
+            "iops=1,iops_max=999999999999999,iops_max_length=2")) {
+      assertThatThrownBy(() -> set(ConfigChange.set(Map.of("scsi1", "store:0.01," + limits))))
+          .as(limits)
+          .isInstanceOf(InvalidInput.class)
+          .hasMessageContaining("scsi1: invalid I/O limits");
+    }
+    set(ConfigChange.set(Map.of("scsi1", "store:0.01,mbps=1,iops_rd=9,iops_rd_max=9")));
+  }
+
+  @Test
   void noDiskIsLostWithTheOptionThatNamedIt() throws Exception {
     create(Map.of());
     Files.writeString(
