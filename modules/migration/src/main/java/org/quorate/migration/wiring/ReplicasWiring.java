@@ -12,11 +12,10 @@ import org.quorate.migration.disks.VmReceiver;
 import org.quorate.migration.nodes.ClusterPeers;
 import org.quorate.migration.replication.container.ContainerSync;
 import org.quorate.migration.replication.container.SyncViews;
-import org.quorate.migration.replication.files.ArrivingReplicas;
-import org.quorate.migration.replication.files.ReplicaRecords;
 import org.quorate.migration.replication.files.ReplicatedGuests;
 import org.quorate.migration.replication.files.SourceTokens;
 import org.quorate.migration.replication.loss.LostDisks;
+import org.quorate.migration.replication.replica.ArrivingReplicas;
 import org.quorate.migration.replication.replica.LocalReplicas;
 import org.quorate.migration.replication.source.ReplicaCleanup;
 import org.quorate.migration.replication.source.ReplicaHandOver;
@@ -69,10 +68,7 @@ public final class ReplicasWiring {
             volumes.diskCopy,
             new ReceivedDisks(runtime.settings, runtime.storages),
             new CurrentDisks(runtime.settings, runtime.storages));
-    runtime
-        .storages
-        .reservations()
-        .include(new ArrivingReplicas(new ReplicaRecords(runtime.settings.replicas())));
+    runtime.storages.reservations().include(new ArrivingReplicas(replicas));
     containerReceiver =
         new ContainerReceiver(
             new MigrationContext(

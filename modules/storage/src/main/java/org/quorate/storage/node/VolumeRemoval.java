@@ -73,6 +73,7 @@ public final class VolumeRemoval {
       storages.stored(volume.storage()).delete(volume);
     } else {
       try (VolumeReservations.Hold announced = storages.reservations().announceRemoval(volume)) {
+        storages.reservations().abandon(volume);
         storages.reservations().requireNoActiveWriter(volume);
         storages.free(volume);
       }

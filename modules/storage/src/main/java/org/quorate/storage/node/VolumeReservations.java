@@ -61,11 +61,20 @@ public final class VolumeReservations {
   }
 
   /** Writes only to local storages, and has a record of its own that says what it writes. */
-  @FunctionalInterface
   public interface LocalWriter {
-    /** The operation that is writing the volume, as a noun phrase. */
-    Optional<Message> writing(VolumeId volume) throws IOException;
+    Optional<Writing> writing(VolumeId volume) throws IOException;
+
+    /** Ends the writing of a volume whose source is offline, so that it can never complete. */
+    void abandon(VolumeId volume) throws IOException, InterruptedException;
   }
+
+  /**
+   * The work of a {@link LocalWriter}.
+   *
+   * @param operation as a noun phrase
+   * @param source the node without which it cannot go on
+   */
+  public record Writing(Message operation, NodeName source) {}
 
   /**
    * The operation that uses a volume.
@@ -238,12 +247,31 @@ public final class VolumeReservations {
   /** The operation that writes the volume, under any of its names. */
   public Optional<User> writer(VolumeId volume) throws IOException {
     for (LocalWriter writer : localWriters) {
-      Optional<Message> operation = writer.writing(volume);
-      if (operation.isPresent()) {
-        return Optional.of(new User(operation.get(), node, true, true));
+      Optional<User> user = user(writer, volume);
+      if (user.isPresent()) {
+        return user;
       }
     }
     return user(volume, entry -> !entry.removal());
+  }
+
+  private Optional<User> user(LocalWriter writer, VolumeId volume) throws IOException {
+    Writing writing = writer.writing(volume).orElse(null);
+    if (writing == null) {
+      return Optional.empty();
+    }
+    String source = writing.source().value();
+    boolean online = source.equals(node) || files.presence(source) == Presence.ONLINE;
+    return Optional.of(new User(writing.operation(), source, online, true));
+  }
+
+  /** Before a removal: ends what this node writes to the volume for an offline node. */
+  void abandon(VolumeId volume) throws IOException, InterruptedException {
+    for (LocalWriter writer : localWriters) {
+      if (user(writer, volume).filter(user -> !user.online()).isPresent()) {
+        writer.abandon(volume);
+      }
+    }
   }
 
   /** Whether a new volume must not get this name, because its removal could hit the new one. */

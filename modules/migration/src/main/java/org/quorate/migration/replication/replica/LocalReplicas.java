@@ -359,6 +359,27 @@ public final class LocalReplicas implements NodeReplicas {
     }
   }
 
+  ReplicaInventory record(VmId guest) throws IOException {
+    return replicaRecords.read(guest);
+  }
+
+  /** The node that a sync in this phase depends on: the guest's, until all data has arrived. */
+  NodeName writer(VmId guest, Phase phase) throws IOException {
+    return phase == Phase.WRITING
+        ? store.vms().everywhere().getOrDefault(guest, settings.node())
+        : settings.node();
+  }
+
+  /** Discards the sync of a source that is offline. If it returns, it is told of the loss. */
+  void abandon(VmId guest) throws IOException, InterruptedException {
+    ReentrantLock turn = turn(guest);
+    try {
+      syncs.drop(guest);
+    } finally {
+      turn.unlock();
+    }
+  }
+
   /** Removes a replica; a guest that is this node's keeps its disks. */
   public void remove(VmId guest) throws IOException, InterruptedException {
     ReentrantLock turn = turn(guest);

@@ -24,7 +24,9 @@ import org.quorate.migration.replication.nodes.SyncRequest;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
+import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
+import org.quorate.storage.node.VolumeRemoval;
 import org.quorate.vm.files.VmConfigStore;
 
 /** A rollback that an unavailable storage missed stays due, on every type of storage. */
@@ -148,5 +150,33 @@ class MissedRollbackTest {
   private static ReplicaInventory atRest(List<ReplicaDisk> disks) {
     return new ReplicaInventory(
         0, new Replica(WHOLE, Optional.empty(), Phase.NOTHING), disks, List.of());
+  }
+
+  @Test
+  void aReplicaWhoseSourceDiedDuringASyncIsFreedByForce() throws Exception {
+    storages("");
+    VolumeId volume = interrupted(FILE, SyncBase.REPLICA).getFirst().volume();
+    Path images = Files.createDirectories(dir.resolve("own/images/100"));
+    Path disk = Files.write(images.resolve("vm-100-disk-0.raw"), new byte[4096]);
+    Path changes = Files.createFile(images.resolve(".vm-100-disk-0.raw.changes"));
+    Path guests = Files.createDirectories(dir.resolve("pve/nodes/node1/qemu-server"));
+    Files.writeString(guests.resolve("100.conf"), "memory: 64\n");
+    Storages storages = new Storages(dir.resolve("pve/storage.cfg"), NODE);
+    storages.reservations().include(new ArrivingReplicas(replicas));
+    VolumeRemoval removal = new VolumeRemoval(storages, _ -> Optional.empty());
+    String members = "{\"nodelist\": {\"node1\": {\"online\": %d}}}";
+
+    Files.writeString(dir.resolve("pve/.members"), members.formatted(1));
+    assertThatThrownBy(() -> removal.check(volume, true)).hasMessageContaining("a sync");
+    Files.writeString(dir.resolve("pve/.members"), members.formatted(0));
+    assertThatThrownBy(() -> removal.check(volume, false)).hasMessageContaining("a sync");
+    removal.check(volume, true);
+    removal.remove(volume, Progress.SILENT);
+
+    assertThat(disk).doesNotExist();
+    assertThat(changes).doesNotExist();
+    assertThatThrownBy(() -> replicas.complete(VM, NEXT.orElseThrow()))
+        .hasMessageContaining("lost the data");
+    assertThat(replicas.holding(VM).disks()).isEmpty();
   }
 }

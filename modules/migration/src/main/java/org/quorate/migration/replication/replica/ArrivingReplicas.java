@@ -1,4 +1,4 @@
-package org.quorate.migration.replication.files;
+package org.quorate.migration.replication.replica;
 
 import java.io.IOException;
 import java.util.Optional;
@@ -10,16 +10,17 @@ import org.quorate.model.Message;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.VolumeReservations;
+import org.quorate.storage.node.VolumeReservations.Writing;
 
 /** The volumes that syncs are writing on this node, until their recovery points are applied. */
-public record ArrivingReplicas(ReplicaRecords records) implements VolumeReservations.LocalWriter {
+public record ArrivingReplicas(LocalReplicas replicas) implements VolumeReservations.LocalWriter {
   @Override
-  public Optional<Message> writing(VolumeId volume) throws IOException {
+  public Optional<Writing> writing(VolumeId volume) throws IOException {
     VmId guest = volume.owner().orElse(null);
-    if (guest == null || !records.has(guest)) {
+    if (guest == null || !replicas.has(guest)) {
       return Optional.empty();
     }
-    ReplicaInventory record = records.read(guest);
+    ReplicaInventory record = replicas.record(guest);
     Phase phase = record.replica().phase();
     return (phase == Phase.WRITING || phase == Phase.COMPLETE)
             && record.arriving().stream()
@@ -27,7 +28,15 @@ public record ArrivingReplicas(ReplicaRecords records) implements VolumeReservat
                 .anyMatch(
                     disk -> disk.isSameAs(volume) || ReplicaNames.arriving(disk).isSameAs(volume))
         ? Optional.of(
-            Message.of("volume.user.replication", "a sync of the replica of guest {vmid}", guest))
+            new Writing(
+                Message.of(
+                    "volume.user.replication", "a sync of the replica of guest {vmid}", guest),
+                replicas.writer(guest, phase)))
         : Optional.empty();
+  }
+
+  @Override
+  public void abandon(VolumeId volume) throws IOException, InterruptedException {
+    replicas.abandon(volume.owner().orElseThrow());
   }
 }
