@@ -3,7 +3,6 @@ package org.quorate.backup;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.function.LongConsumer;
 import org.quorate.guest.StartOptions;
 import org.quorate.linux.process.Uninterruptible;
 import org.quorate.model.Progress;
@@ -19,7 +18,6 @@ import org.quorate.storage.node.Storages;
  * @param bytesPerSecond the bandwidth limit; 0 for none
  * @param dumpDirectory where the archive goes instead of the storage
  * @param restart present if the guest was shut down for this backup
- * @param addedBytes is told the size of the chunks that a backup has added to a datastore
  * @param fullRead whether to read everything, and to reset the guest's change tracking
  */
 public record BackupOptions(
@@ -31,7 +29,6 @@ public record BackupOptions(
     PointInTime pointInTime,
     ArchiveFormat format,
     Optional<Restart> restart,
-    LongConsumer addedBytes,
     boolean fullRead) {
   /** Starts the guest while the backup has locked its configuration. */
   @FunctionalInterface
@@ -70,7 +67,6 @@ public record BackupOptions(
         pointInTime,
         format,
         restart,
-        _ -> {},
         false);
   }
 

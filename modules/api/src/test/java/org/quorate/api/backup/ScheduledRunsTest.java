@@ -188,7 +188,6 @@ class ScheduledRunsTest {
       log.line("copying");
       options.files().temporaryDirectory().ifPresent(path -> log.line("spooling to " + path));
       if (storages.datastores().isDatastore(options.storage())) {
-        options.addedBytes().accept(3 << 20);
         return store(options.storage(), BackupId.VM, vmid.toString());
       }
       if (vmid.value() >= slowFrom && copying.compareAndSet(false, true)) {
@@ -669,16 +668,6 @@ class ScheduledRunsTest {
     finish(one, two);
 
     assertThat(saved).containsExactly("demo node2");
-  }
-
-  @Test
-  void onlyTheNewChunksCountAsTransferred() throws Exception {
-    datastore("shared 0");
-    due("storage ds;vmid 100", one);
-    finish(one);
-
-    assertThat(one.reports.getLast().log())
-        .anyMatch(line -> line.startsWith("INFO: transferred 3.0 MiB in "));
   }
 
   @Test

@@ -962,6 +962,31 @@ class TenantRightsTest {
   }
 
   @Test
+  void aBackupsLogDoesNotTellWhetherTheDatastoreHadTheData() throws IOException {
+    call(ROOT, "POST /storage type=datastore storage=ds path=" + dir.resolve("ds"));
+    byte[] data = new byte[11 << 20];
+    new Random(1).nextBytes(data);
+    Files.write(dir.resolve("store/images/110/vm-110-disk-0.raw"), data);
+    call(ROOT, "POST /qemu/110/clone newid=111");
+
+    assertThat(sizesInBackupLog(110)).isNotEmpty().isEqualTo(sizesInBackupLog(111));
+  }
+
+  private List<String> sizesInBackupLog(int vmid) {
+    List<String> log = new ArrayList<>();
+    var unused =
+        table.answer(
+            table.find(Verb.POST, "/nodes/node1/vzdump"),
+            new Caller(UserId.parse(ROOT), "192.0.2.9", null, null, false),
+            Map.of("vmid", String.valueOf(vmid), "storage", "ds"),
+            new TasksAtOnce(NODE, log));
+    return log.stream()
+        .filter(line -> line.matches(".*(: read|transferred) .*"))
+        .map(line -> line.replaceFirst(" in [0-9]+ seconds.*", ""))
+        .toList();
+  }
+
+  @Test
   void aDatastoresBackupsHaveTheRightsOfArchives() {
     call(ROOT, "POST /storage type=datastore storage=ds path=" + dir.resolve("ds"));
     call(ROOT, "PUT /access/acl path=/storage/ds users=anna@pve,bert@pve roles=PVEDatastoreUser");

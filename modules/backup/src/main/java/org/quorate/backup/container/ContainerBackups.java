@@ -177,8 +177,6 @@ public record ContainerBackups(
       owner.attributes().forEach(writer::attribute);
       VolumeId volume =
           VolumeId.of(options.storage(), tree.commit(ContainerBackup::requireRestorable));
-      options.addedBytes().accept(writer.storedBytes());
-      progress.line("added to the datastore: " + ByteSize.text(writer.storedBytes()));
       return volume;
     }
   }

@@ -81,9 +81,6 @@ final class GuestBackup {
   /** Set when the archive is complete; a later failure does not remove it. */
   private @Nullable Archive archive;
 
-  /** Set by a backup to a datastore, which writes less than its size. */
-  private OptionalLong addedBytes = OptionalLong.empty();
-
   /** Set by a failure of the script that must not keep the guest down or end the copy. */
   private @Nullable IOException restartFailure;
 
@@ -121,7 +118,7 @@ final class GuestBackup {
               .orElseThrow(() -> new NoSuchFileException(made.files().label(made.id())))
               .bytes();
       hook.run(Phase.BACKUP_END);
-      VzdumpLines.finished(vmid, addedBytes.orElse(bytes), report.seconds(), run.clock().instant())
+      VzdumpLines.finished(vmid, bytes, report.seconds(), run.clock().instant())
           .forEach(log::line);
       report.succeeded(vmid, name, made.files().label(made.id()), bytes);
     } catch (IOException | InvalidInput | Refused reason) {
@@ -272,7 +269,6 @@ final class GuestBackup {
             pointInTime,
             request.format(),
             restart,
-            bytes -> addedBytes = OptionalLong.of(bytes),
             request.fullRead());
     VolumeId id = source.archiver().take(vmid, how, now.withNano(0), progress);
     Archive made = new Archive(files, id);

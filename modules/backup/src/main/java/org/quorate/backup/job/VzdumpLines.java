@@ -31,7 +31,7 @@ final class VzdumpLines {
   }
 
   /**
-   * @param bytes the size of the archive, or what was added to a datastore
+   * @param bytes the size of the backup, before any deduplication
    */
   static List<String> finished(VmId vmid, long bytes, long seconds, Instant now) {
     long divisor = Math.max(1, seconds); // readers compute the rate themselves

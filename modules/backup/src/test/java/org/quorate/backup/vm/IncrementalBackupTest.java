@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.LocalDateTime;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -56,7 +55,6 @@ import org.quorate.model.ByteSize;
 import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
-import org.quorate.model.WatchedProgress;
 import org.quorate.storage.Content;
 import org.quorate.storage.DiskFormat;
 import org.quorate.testing.Suite;
@@ -248,7 +246,6 @@ class IncrementalBackupTest {
                 BackupOptions.PointInTime.PLAIN,
                 ArchiveFormat.TAR,
                 restart,
-                bytes -> log.line("added " + bytes + " bytes"),
                 fullRead),
             LocalDateTime.of(2026, 12, 19, 18, 0, 8),
             log);
@@ -261,9 +258,6 @@ class IncrementalBackupTest {
     stop();
     assertThat(backUp()).contains(changed(1), "scsi1: reading the whole disk");
     assertThat(backUp()).contains(changed(0), "scsi1: incremental: 0 of");
-    List<String> lines = new ArrayList<>();
-    take(0, Optional.empty(), new WatchedProgress(Progress.SILENT, lines::add));
-    assertThat(lines).contains("added 0 bytes");
     node.io(VM, "scsi0", "write -P 3 30M 4k");
     node.io(VM, "scsi1", "write -P 3 30M 4k");
     assertThat(backUp()).contains(changed(1), "scsi1: reading the whole disk");

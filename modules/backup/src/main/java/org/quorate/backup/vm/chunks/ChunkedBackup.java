@@ -231,7 +231,6 @@ public final class ChunkedBackup implements AutoCloseable {
   private void write(Disk disk) throws IOException, InterruptedException {
     Plan plan = plan(disk);
     DiskBackup backup = backup(disk, plan);
-    long storedBefore = to().writer().storedBytes();
     Optional<String> whyAll = plan.whyAll();
     read(
         disk, backup, whyAll.isEmpty() ? backup::readChanges : () -> backup.readRest(whyAll.get()));
@@ -245,13 +244,10 @@ public final class ChunkedBackup implements AutoCloseable {
     }
     workers.submit(() -> to().writer().addIndex(disk.indexName(), backup.index()));
     workers.awaitBacklog(0);
+    // The size of the new chunks would tell whether other guests' backups have the same data.
     progress.line(
-        "%s: read %s of %s, added %s to the datastore"
-            .formatted(
-                disk.key(),
-                ByteSize.text(backup.readBytes()),
-                ByteSize.text(disk.bytes()),
-                ByteSize.text(to().writer().storedBytes() - storedBefore)));
+        "%s: read %s of %s"
+            .formatted(disk.key(), ByteSize.text(backup.readBytes()), ByteSize.text(disk.bytes())));
   }
 
   private DiskBackup backup(Disk disk, Plan plan) {
@@ -353,7 +349,6 @@ public final class ChunkedBackup implements AutoCloseable {
             options.storage(),
             Uninterruptible.get(
                 Thread.ofPlatform().daemon(), () -> to().writer().commit(name, check)));
-    options.addedBytes().accept(to().writer().storedBytes());
     progress.line("created backup '" + id + "'");
     return id;
   }
