@@ -210,9 +210,9 @@ public abstract class VolumeReceiver<C extends EditableConfig<C>> {
     for (Copy copy : incoming.copies()) {
       Optional<WrittenVolume> known = incoming.written(copy);
       if (known.isPresent()) {
-        // The lookup would add to the downtime, and a device that QEMU has open cannot be removed.
-        if (!incoming.live()
-            || node.storages().definition(copy.temporary().storage()).isDirectory()) {
+        if (incoming.live()) {
+          known.get().requireWhileOpen(node.storages());
+        } else {
           known.get().require(node.storages(), copy.temporary());
         }
         written.add(known.get());

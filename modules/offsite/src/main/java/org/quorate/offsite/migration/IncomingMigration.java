@@ -269,7 +269,11 @@ final class IncomingMigration<C extends EditableConfig<C>> {
       }
       open.requireComplete();
       for (WrittenVolume volume : written) {
-        volume.require(guests.volumes.storages(), volume.id());
+        if (receiver instanceof OfflineTransfer) {
+          volume.require(guests.volumes.storages(), volume.id());
+        } else {
+          volume.requireWhileOpen(guests.volumes.storages());
+        }
       }
       advance(RemoteMigrationRecords.ACCEPTING);
       var claim = services.claims().accept(identity, from, generation);

@@ -33,6 +33,16 @@ public record WrittenVolume(VolumeId id, String fingerprint) {
     }
   }
 
+  /**
+   * As {@link #require}, while a migrating guest is paused and its QEMU has the volume open. Only a
+   * file can be removed then, and the lookup of a device would add to the downtime.
+   */
+  public void requireWhileOpen(Storages storages) throws IOException {
+    if (storages.definition(id.storage()).isDirectory()) {
+      require(storages, id);
+    }
+  }
+
   /** Whether its name is another volume's by now. */
   public boolean isReplaced(Storages storages) throws IOException {
     return storages.fingerprint(id).filter(found -> !found.equals(fingerprint)).isPresent();
