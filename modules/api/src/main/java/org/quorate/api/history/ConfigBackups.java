@@ -21,10 +21,12 @@ import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
+import org.quorate.operations.tasks.CurrentTask;
 import org.quorate.storage.BackupOwner;
 import org.quorate.storage.StoredFiles;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
+import org.quorate.storage.node.VolumeReservations.Hold;
 import org.quorate.tree.identity.ClusterIdentity;
 
 /** Writes and reads the cluster's configuration as a backup in a datastore. */
@@ -33,7 +35,8 @@ public record ConfigBackups(ConfigCopies copies, Storages storages) {
   private static final String CA = "pve-root-ca.pem";
 
   public VolumeId take(StorageId storage, Progress log) throws IOException {
-    try (DatastoreWorkers workers = new DatastoreWorkers(storage)) {
+    try (Hold held = storages.reservations().holdFiles(CurrentTask.upid(), storage);
+        DatastoreWorkers workers = new DatastoreWorkers(storage)) {
       return take(storage, workers, log);
     }
   }

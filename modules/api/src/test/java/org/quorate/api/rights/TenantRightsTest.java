@@ -2,8 +2,10 @@ package org.quorate.api.rights;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,9 +70,12 @@ import org.quorate.operations.journal.OperationKind;
 import org.quorate.operations.tasks.TaskBody;
 import org.quorate.operations.tasks.Tasks;
 import org.quorate.storage.BackupOwner;
+import org.quorate.storage.Content;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.key.ConfigurationTargets;
 import org.quorate.storage.node.Storages;
+import org.quorate.storage.transfer.Checksum;
+import org.quorate.storage.transfer.FileTransfers;
 import org.quorate.testing.VmaSample;
 import org.quorate.tree.FileLock;
 import org.quorate.tree.Quorum;
@@ -941,6 +946,31 @@ class TenantRightsTest {
     Files.delete(pve.resolve("nodes/node1/qemu-server/110.conf"));
     call(ROOT, "POST /qemu vmid=110 archive=" + backup);
     assertThat(pve.resolve("firewall/110.fw")).hasContent("#");
+  }
+
+  @Test
+  void aStorageIsNotRemovedWhileAFileIsWrittenToIt() throws IOException {
+    call(ROOT, "POST /storage type=dir storage=nas content=backup,iso path=" + dir.resolve("nas"));
+    List<Throwable> refusals = new ArrayList<>();
+    Runnable removal = () -> refusals.add(catchThrowable(() -> call(ROOT, "DELETE /storage/nas")));
+    beforeArchive = removal;
+    call(ROOT, "POST /vzdump vmid=110 storage=nas");
+    new FileTransfers(guests.vms.runtime.storages)
+        .upload(
+            new InputStream() {
+              @Override
+              public int read() {
+                removal.run();
+                return -1;
+              }
+            },
+            new FileTransfers.Target(new StorageId("nas"), Content.ISO, "a.iso"),
+            Checksum.of("", ""));
+
+    assertThat(refusals)
+        .hasSize(2)
+        .allSatisfy(one -> assertThat(one).hasMessageContaining("storage 'nas' is in use"));
+    call(ROOT, "DELETE /storage/nas");
   }
 
   @Test

@@ -9,7 +9,6 @@ import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.quorate.backup.BackupOptions;
@@ -28,9 +27,11 @@ import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.io.ExplainedIOException;
 import org.quorate.operations.journal.Journal;
+import org.quorate.operations.tasks.CurrentTask;
 import org.quorate.storage.StoredFiles;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
+import org.quorate.storage.node.VolumeReservations.Hold;
 
 /** One guest's part of a run of vzdump: its hook phases, archive, notes and pruning. Used once. */
 final class GuestBackup {
@@ -109,7 +110,10 @@ final class GuestBackup {
     report.begin();
     VzdumpLines.started(vmid, driver.type(), run.clock().instant()).forEach(log::line);
     String name = "";
-    try {
+    try (Hold held =
+        request.dumpDirectory().isPresent()
+            ? () -> {}
+            : run.storages().reservations().holdFiles(CurrentTask.upid(), request.storage())) {
       name = name().orElse("");
       Archive made = save();
       long bytes =
@@ -118,8 +122,7 @@ final class GuestBackup {
               .orElseThrow(() -> new NoSuchFileException(made.files().label(made.id())))
               .bytes();
       hook.run(Phase.BACKUP_END);
-      VzdumpLines.finished(vmid, bytes, report.seconds(), run.clock().instant())
-          .forEach(log::line);
+      VzdumpLines.finished(vmid, bytes, report.seconds(), run.clock().instant()).forEach(log::line);
       report.succeeded(vmid, name, made.files().label(made.id()), bytes);
     } catch (IOException | InvalidInput | Refused reason) {
       if (archive == null && waits.explains(reason, driver, vmid)) {

@@ -23,6 +23,7 @@ import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.io.ExplainedIOException;
+import org.quorate.operations.tasks.CurrentTask;
 import org.quorate.storage.Attribution;
 import org.quorate.storage.BackupOwner;
 import org.quorate.storage.Retention;
@@ -32,6 +33,7 @@ import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.BackupOwners;
 import org.quorate.storage.node.BackupPruning;
 import org.quorate.storage.node.Storages;
+import org.quorate.storage.node.VolumeReservations.Hold;
 import org.quorate.tree.identity.GuestUid;
 
 /**
@@ -53,6 +55,12 @@ public record DatastoreSync(StorageId source, StorageId target, boolean again, b
   }
 
   void run(Storages storages, Progress log) throws IOException {
+    try (Hold held = storages.reservations().holdFiles(CurrentTask.upid(), target)) {
+      copy(storages, log);
+    }
+  }
+
+  private void copy(Storages storages, Progress log) throws IOException {
     Datastore from = storages.datastores().open(source);
     Datastore to = storages.datastores().openForWriting(target);
     List<Message> unaccounted = from.unaccounted();

@@ -41,6 +41,9 @@ import org.slf4j.LoggerFactory;
 public final class VolumeReservations {
   private static final Logger log = LoggerFactory.getLogger(VolumeReservations.class);
 
+  /** The name that {@link #holdFiles} reserves; no volume has it. */
+  private static final String FILES = "any-file";
+
   private final Storages storages;
   private final String node;
   private final ReservationFiles files;
@@ -160,6 +163,15 @@ public final class VolumeReservations {
     }
   }
 
+  /**
+   * Keeps a storage from being removed while a backup or another file is written to it. This needs
+   * no quorum: the nodes that have it count this one as offline.
+   */
+  public Hold holdFiles(Optional<Upid> task, StorageId storage) throws IOException {
+    List<VolumeId> any = List.of(new VolumeId(storage, FILES));
+    return open(entry("write/" + UUID.randomUUID(), task, false, any));
+  }
+
   /** Keeps writers away from a name until the result is closed. */
   Hold announceRemoval(VolumeId volume) throws IOException {
     return open(entry("removal/" + UUID.randomUUID(), Optional.empty(), true, List.of(volume)));
@@ -172,7 +184,7 @@ public final class VolumeReservations {
       publish(entry);
     } catch (IOException unpublished) {
       // Freeing a local volume may be what gives /etc/pve room again.
-      if (entry.ids().stream().anyMatch(this::mayBeShared)) {
+      if (entry.ids().stream().anyMatch(id -> !id.name().equals(FILES) && mayBeShared(id))) {
         holds.remove(name);
         throw unpublished;
       }
@@ -308,9 +320,20 @@ public final class VolumeReservations {
   public void requireIdle(StorageId storage) throws IOException {
     for (Entry entry : entries()) {
       for (VolumeId volume : entry.ids()) {
-        if (volume.storage().equals(storage)) {
-          refuse(volume, user(entry, volume, volume).filter(User::online));
+        if (!volume.storage().equals(storage)) {
+          continue;
         }
+        Optional<User> user = user(entry, volume, volume).filter(User::online);
+        if (user.isPresent() && volume.name().equals(FILES)) {
+          throw new Refused(
+              Message.of(
+                  "storage.being-written",
+                  "storage '{storage}' is in use by {operation} on node '{node}', which writes a backup or another file to it: try again when that has finished",
+                  storage,
+                  user.get().operation(),
+                  user.get().node()));
+        }
+        refuse(volume, user);
       }
     }
   }

@@ -19,6 +19,7 @@ import org.quorate.storage.VolumeId;
 import org.quorate.storage.directory.PartialFile;
 import org.quorate.storage.download.Download;
 import org.quorate.storage.node.Storages;
+import org.quorate.storage.node.VolumeReservations.Hold;
 
 /** Writes files to a storage. A file appears under its name only when it is complete and synced. */
 public final class FileTransfers {
@@ -42,7 +43,8 @@ public final class FileTransfers {
 
   /** Stores the stream, replacing a file of the same name. */
   public Stored upload(InputStream file, Target target, Checksum checksum) throws IOException {
-    try (PartialFile receiving = receive(target)) {
+    try (Hold held = hold(target.storage());
+        PartialFile receiving = receive(target)) {
       long bytes = copy(file, receiving, checksum, room(target.storage()), -1, Optional.empty());
       checksum.require();
       receiving.keep();
@@ -69,6 +71,7 @@ public final class FileTransfers {
     Download.File file = download.open("GET", uri);
     try (InputStream in = file.content();
         InputStream plain = gzip ? new GZIPInputStream(in) : in;
+        Hold held = hold(target.storage());
         PartialFile receiving = receive(target)) {
       long length = gzip ? -1 : file.length();
       long bytes =
@@ -84,7 +87,8 @@ public final class FileTransfers {
   public void copyFile(VolumeId from, Content content, VolumeId to, Progress log)
       throws IOException {
     String name = to.name().substring(to.name().indexOf('/') + 1);
-    try (PartialFile receiving = storages.files(to.storage()).receive(content, name)) {
+    try (Hold held = hold(to.storage());
+        PartialFile receiving = storages.files(to.storage()).receive(content, name)) {
       try (OutputStream out = receiving.out()) {
         Files.copy(Path.of(storages.address(from)), out);
         out.flush();
@@ -93,6 +97,10 @@ public final class FileTransfers {
       receiving.keep();
       log.line("copied '" + from + "' to '" + receiving.id() + "'");
     }
+  }
+
+  private Hold hold(StorageId storage) throws IOException {
+    return storages.reservations().holdFiles(Optional.empty(), storage);
   }
 
   private PartialFile receive(Target target) throws IOException {
