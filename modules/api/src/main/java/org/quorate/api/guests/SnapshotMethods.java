@@ -16,6 +16,7 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.api.disclosure.GuestView;
 import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestDriver;
 import org.quorate.guest.config.EditableConfig;
@@ -109,7 +110,9 @@ public record SnapshotMethods<C extends EditableConfig<C>>(
             Permission.anyOn("/vms/{vmid}", "VM.Snapshot", "VM.Snapshot.Rollback", "VM.Audit"),
             Answering.with(
                 ConfigParameters.OPTIONS,
-                call -> json.apply(configs.require(call.vmid()), call.path(NAME)))),
+                call ->
+                    GuestView.options(
+                        call, json.apply(configs.require(call.vmid()), call.path(NAME))))),
         new Method(
                 Verb.PUT,
                 one + "/config",

@@ -20,6 +20,7 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.api.disclosure.GuestView;
 import org.quorate.api.guests.ConfigParameters;
 import org.quorate.api.guests.GuestRegistrations;
 import org.quorate.api.guests.PendingOption;
@@ -210,17 +211,19 @@ public final class ContainerMethods implements MethodSet {
 
   private Map<String, OptionValue> config(Call call) throws IOException {
     ContainerConfig config = configs.require(call.vmid());
-    return call.optional("snapshot")
-        .map(name -> ContainerParameters.snapshot(config, name))
-        .orElseGet(() -> ContainerParameters.json(config, !call.flag("current", false)));
+    return GuestView.options(
+        call,
+        call.optional("snapshot")
+            .map(name -> ContainerParameters.snapshot(config, name))
+            .orElseGet(() -> ContainerParameters.json(config, !call.flag("current", false))));
   }
 
   private List<PendingOption> pending(Call call) throws IOException {
     ContainerConfig config = configs.require(call.vmid());
     return ConfigParameters.pending(
-        ContainerParameters.json(config, false),
+        GuestView.options(call, ContainerParameters.json(config, false)),
         ContainerParameters.pending(config),
-        ContainerParameters::json);
+        (key, value) -> GuestView.option(call, key, ContainerParameters.json(key, value)));
   }
 
   private static ConfigChange wanted(Call call) {

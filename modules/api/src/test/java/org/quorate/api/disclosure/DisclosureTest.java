@@ -401,6 +401,22 @@ class DisclosureTest {
   }
 
   @Test
+  void aContainersVariablesAreShownOnlyToThoseWhoMayChangeThem() throws IOException {
+    String variables = "lxc.environment.runtime: A=CANARY\nlxc.environment.runtime: B=x=CANARY\n";
+    Files.delete(pve.resolve(GUEST_FILE));
+    write(
+        "nodes/node1/lxc/100.conf",
+        "hostname: web\n%slxc.environment: C=CANARY\n\n[pve:pending]\n%s\n[one]\n%s"
+            .formatted(variables, variables, variables));
+
+    for (String view : List.of("config", "pending", "snapshot/one/config")) {
+      String path = "/nodes/node1/lxc/100/" + view;
+      shows(get(TENANT, path), "B=" + Secret.MASK);
+      assertThat(get(ADMIN, path)).contains("B=x=CANARY");
+    }
+  }
+
+  @Test
   void aBackupsConfigurationHasNoPasswordHash() throws IOException {
     call(ROOT, Verb.POST, "/nodes/node1/vzdump", "vmid", "100", "storage", "local");
     String volume;
