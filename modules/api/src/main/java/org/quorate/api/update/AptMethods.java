@@ -91,7 +91,9 @@ public final class AptMethods implements MethodSet {
             "List the APT repositories.",
             Parameters.none(),
             MAY_AUDIT,
-            Answering.with(AptRepositories.class, call -> repositories.data())),
+            Answering.with(
+                AptRepositories.class,
+                call -> repositories.data(call.may("/nodes/" + call.node(), "Sys.Modify")))),
         new Method(
             Verb.POST,
             APT + "/repositories",

@@ -62,8 +62,13 @@ public record Repositories(Path directory) {
     return path.toString().endsWith(".sources");
   }
 
-  /** The answer of {@code GET /nodes/{node}/apt/repositories}. Credentials in URLs are masked. */
-  public AptRepositories data() throws IOException {
+  /**
+   * The answer of {@code GET /nodes/{node}/apt/repositories}. Credentials in URLs are masked.
+   *
+   * @param withPaths whether the URLs' paths are shown, in which some vendors put a customer's
+   *     token
+   */
+  public AptRepositories data(boolean withPaths) throws IOException {
     SortedMap<Path, String> files = files();
     List<AptFile> rows = new ArrayList<>();
     files.forEach((path, text) ->
@@ -72,11 +77,11 @@ public record Repositories(Path directory) {
                 path.toString(),
                 isDeb822(path) ? "sources" : "list",
                 isDeb822(path)
-                    ? Stanzas.parse(text).stream().map(Repositories::stanza).toList()
+                    ? Stanzas.parse(text).stream().map(one -> stanza(one, withPaths)).toList()
                     : text.lines()
                         .map(ONE_LINE::matcher)
                         .filter(Matcher::matches)
-                        .map(Repositories::line)
+                        .map(one -> line(one, withPaths))
                         .toList())));
     return new AptRepositories(
         TextDigest.of(files.toString()), rows, List.of(), List.of(), List.of());
@@ -88,12 +93,18 @@ public record Repositories(Path directory) {
         : List.of(text.strip().replaceAll("://[^/\\s]*@", "://" + Secret.MASK + "@").split("\\s+"));
   }
 
-  private static AptRepository line(Matcher line) {
+  private static List<String> uris(@Nullable String text, boolean withPaths) {
+    return words(text).stream()
+        .map(uri -> withPaths ? uri : uri.replaceFirst("(://[^/?]+[/?]).+", "$1" + Secret.MASK))
+        .toList();
+  }
+
+  private static AptRepository line(Matcher line, boolean withPaths) {
     return new AptRepository(
         "list",
         line.group(1) == null,
         words(line.group(2)),
-        words(line.group(4)),
+        uris(line.group(4), withPaths),
         words(line.group(5)),
         words(line.group(6)),
         words(line.group(3)).stream()
@@ -102,12 +113,12 @@ public record Repositories(Path directory) {
             .toList());
   }
 
-  private static AptRepository stanza(Map<String, String> fields) {
+  private static AptRepository stanza(Map<String, String> fields, boolean withPaths) {
     return new AptRepository(
         "sources",
         !Flag.isOff(fields.getOrDefault("Enabled", "yes")),
         words(fields.get("Types")),
-        words(fields.get("URIs")),
+        uris(fields.get("URIs"), withPaths),
         words(fields.get("Suites")),
         words(fields.get("Components")),
         fields.entrySet().stream()

@@ -58,9 +58,12 @@ class AptTest {
             Files.createDirectory(directory.resolve("sources.list.d")).resolve("more.sources"),
             stanzas);
     Repositories repositories = new Repositories(directory);
-    assertThat(repositories.data().toString())
+    assertThat(repositories.data(true).toString())
         .contains("example.org/debian", "example.org/b")
         .doesNotContain("hunter2");
+    assertThat(repositories.data(false).toString())
+        .contains("example.org/**", "bookworm")
+        .doesNotContain("hunter2", "example.org/debian", "example.org/b");
 
     repositories.enable(list.toString(), 0, false, Optional.empty());
     repositories.enable(sources.toString(), 1, false, Optional.empty());
