@@ -16,6 +16,8 @@ import org.quorate.guest.restore.GuestConfigRestore;
 import org.quorate.model.GuestType;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
+import org.quorate.tree.identity.GuestIdentities;
+import org.quorate.tree.identity.GuestUid;
 import org.quorate.tree.restore.RestoreMode;
 import org.quorate.tree.restore.SavedGuest;
 import org.quorate.vm.StoppedGuests;
@@ -97,6 +99,27 @@ class GuestConfigRestoreTest {
     Files.writeString(file, "smbios1: uuid=aa\n");
     assertThatThrownBy(() -> restore("smbios1: uuid=bb\n", false))
         .hasMessageContaining("another guest");
+  }
+
+  @Test
+  void aSuccessorWithTheSameHostNameIsAnotherGuest() throws Exception {
+    given(GuestType.CONTAINER);
+    GuestIdentities identities = new GuestIdentities(dir.resolve("pve"));
+    String web = "hostname: web\nmemory: %d\nnet0: name=eth0,hwaddr=BC:24:11:00:00:0%d\n";
+    Files.createDirectories(file.resolveSibling(""));
+    Files.writeString(file, web.formatted(32, 1));
+    GuestUid former = identities.require(ID);
+    identities.remove(ID, () -> Files.delete(file));
+    Files.writeString(file, web.formatted(64, 2));
+    identities.created(ID);
+
+    assertThatThrownBy(() -> restore(web.formatted(32, 1), false))
+        .hasMessageContaining("another guest");
+    restore(web.formatted(128, 3), false); // an address that no other guest has had
+    assertThat(file).hasContent(web.formatted(128, 3));
+
+    restore(web.formatted(32, 1), true);
+    assertThat(identities.require(ID)).isEqualTo(former);
   }
 
   @ParameterizedTest

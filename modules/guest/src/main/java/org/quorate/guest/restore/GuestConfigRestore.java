@@ -25,6 +25,7 @@ import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.VolumeProbe;
 import org.quorate.storage.usage.UnfinishedVolumes;
 import org.quorate.storage.usage.VolumeUsage;
+import org.quorate.tree.identity.GuestMarks;
 import org.quorate.tree.restore.GuestTraces;
 import org.quorate.tree.restore.RestoreMode;
 import org.quorate.tree.restore.RestoredText;
@@ -112,7 +113,7 @@ public final class GuestConfigRestore<C extends GuestConfig> {
         // Not as a new guest, which would make its replicas obsolete. /etc/pve refuses a second
         // file.
         store.makeDirectory();
-        if (exists && !next.isOtherGuestThan(present)) {
+        if (exists && !isOtherGuest(vmid, next, present)) {
           store.write(vmid, config);
         } else {
           store.identities().revive(vmid, config.text(), () -> store.write(vmid, config));
@@ -120,6 +121,13 @@ public final class GuestConfigRestore<C extends GuestConfig> {
       }
       return new RestoredText(config.text(), notes);
     }
+  }
+
+  /** A container may have the host name of its predecessor, so the record is asked too. */
+  private boolean isOtherGuest(VmId vmid, ConfigLines saved, ConfigLines present)
+      throws IOException {
+    return saved.isOtherGuestThan(present)
+        || guests.store().identities().owners(vmid).isPredecessor(GuestMarks.of(saved.text()));
   }
 
   private static boolean isEquivalent(ConfigLines one, ConfigLines other) {
@@ -151,7 +159,7 @@ public final class GuestConfigRestore<C extends GuestConfig> {
                     "restore.saved-during-operation",
                     "it was saved during an operation ({lock})",
                     lock)));
-    if (original.isOtherGuestThan(present)) {
+    if (isOtherGuest(guest.vmid(), original, present)) {
       doubts.add(Message.of("restore.vmid-reused", "the VMID belongs to another guest now"));
     }
     ConfigLines saved = ConfigMerge.withoutRunTime(original, notes);

@@ -43,6 +43,15 @@ public final class VmidOwners {
     return guest.filter(one -> one.uid().equals(uid) || one.replaced().contains(uid)).isPresent();
   }
 
+  /** Whether a configuration with these marks was an earlier guest's, and not the present one's. */
+  public boolean isPredecessor(GuestMarks saved) {
+    GuestMarks unique = saved.unique();
+    return guest
+            .filter(one -> !one.marks().overlaps(unique) && !one.first().overlaps(unique))
+            .isPresent()
+        && history.find(one -> one.marks().overlaps(unique)).isPresent();
+  }
+
   /** As {@link #present}, unless it began after that time, in seconds since 1970. */
   public Optional<GuestUid> presentSince(long seconds) {
     return guest.filter(one -> one.sinceSeconds() <= seconds).map(RecordedGuest::uid);
