@@ -48,7 +48,7 @@ class OutsideProgramsTest {
   /** Keywords, built-in commands and the scripts' own functions. */
   private static final List<String> SHELL_WORDS =
       List.of(
-          "case command do echo elif exit for kill masked read say set then trap wait while"
+          "case command do echo elif exit for kill masked read return say set then trap wait while"
               .split(" "));
 
   private static final List<String> ROWS =

@@ -23,6 +23,7 @@ import org.quorate.api.tasks.TaskMethods;
 import org.quorate.datastore.BackupId;
 import org.quorate.datastore.BackupWriter;
 import org.quorate.datastore.Datastore;
+import org.quorate.datastore.format.Manifest;
 import org.quorate.health.datastore.DatastoreMaintenance;
 import org.quorate.health.datastore.DatastoreStates;
 import org.quorate.model.NodeName;
@@ -54,6 +55,7 @@ class MaintenanceCommandsTest {
     for (String type : List.of("vm", "host")) {
       try (BackupWriter writer = store("main").begin()) {
         writer.addBlob(type.equals("vm") ? "qemu-server.conf.blob" : "a.blob", new byte[1]);
+        writer.attribute(Manifest.WITHOUT_SECRETS, "1");
         writer.commit(new BackupId(type, "100", Instant.EPOCH));
       }
     }

@@ -82,9 +82,15 @@ class PvesmTest {
     assertThat(terminal.run("pvesm", "path", "nothing")).isEqualTo(255);
   }
 
+  private static Terminal withTwoGuests() {
+    var guests =
+        List.of(Map.of("vmid", 100, "node", "node1"), Map.of("vmid", 101, "node", "node1"));
+    return new Terminal(TABLE, (_, path, _) -> path.equals("/cluster/resources") ? guests : null);
+  }
+
   @Test
   void guestsAreSavedByTheirNumbersOrAll() {
-    Terminal terminal = new Terminal(TABLE, (verb, path, parameters) -> null);
+    Terminal terminal = withTwoGuests();
     int done = terminal.run("vzdump", "100", "101", "--storage", "local");
     assertThat(done).as(terminal.complained()).isZero();
     assertThat(terminal.run("vzdump", "--storage", "local", "100"))
@@ -110,7 +116,7 @@ class PvesmTest {
 
   @Test
   void anExcludedPathCanBeRepeated() {
-    Terminal terminal = new Terminal(TABLE, (verb, path, parameters) -> null);
+    Terminal terminal = withTwoGuests();
     assertThat(terminal.run("vzdump", "--exclude-path", "/a,b", "--exclude-path", "*.log", "100"))
         .as(terminal.complained())
         .isZero();

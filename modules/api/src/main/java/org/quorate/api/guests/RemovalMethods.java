@@ -11,6 +11,7 @@ import org.quorate.linux.process.Uninterruptible;
 import org.quorate.model.GuestType;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
+import org.quorate.model.config.Flag;
 import org.quorate.operations.journal.Operation;
 
 /** The handler that destroys a guest, and removes it from HA, its pool and its jobs. */
@@ -65,11 +66,11 @@ public record RemovalMethods(
     if (!isBeingDestroyed(vmid)) {
       return;
     }
-    boolean purge = Boolean.parseBoolean(record.detail(PURGE));
+    boolean purge = Flag.isOn(record.detail(PURGE));
     GuestRemoval.BeforeRemoval rest =
         deregistration(ha, registrations, configs.type(), vmid, purge, log);
     removal.destroy(
-        Boolean.parseBoolean(record.detail(UNREFERENCED)),
+        Flag.isOn(record.detail(UNREFERENCED)),
         new GuestRemoval.BeforeRemoval() {
           @Override
           public void run() throws IOException, InterruptedException {

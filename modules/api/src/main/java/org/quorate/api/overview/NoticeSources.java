@@ -72,7 +72,7 @@ final class NoticeSources {
   /** Files that only Quorate writes. */
   static final Pattern STATE =
       Pattern.compile(
-          "ha/quorate-(acted|held)\\.cfg|priv/quorate-(early-disks|tfa-overrides)\\.cfg");
+          "ha/quorate-(acted|held)\\.cfg|priv/quorate-(early-disks|ldap-servers|tfa-overrides)\\.cfg");
 
   private static final String JOBS = "jobs.cfg";
 

@@ -23,8 +23,11 @@ import org.quorate.api.MethodTable;
 import org.quorate.api.TasksAtOnce;
 import org.quorate.api.Verb;
 import org.quorate.model.ServiceId;
+import org.quorate.model.VmId;
 import org.quorate.operations.tasks.Tasks;
+import org.quorate.storage.BackupOwner;
 import org.quorate.testing.Seeds;
+import org.quorate.tree.identity.GuestIdentities;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -280,9 +283,16 @@ unprivileged: 1
     Files.writeString(node.pve.resolve("datacenter.cfg"), "registered-tags: prod\n");
     String plain = "rootfs: local:100/vm-100-disk-0.raw,size=1G\nunprivileged: 1\n";
     String tagged = "tags: prod\n" + plain;
-    String backup = "ostemplate=" + node.backup(tagged);
     String tenant = ContainerNode.TENANT;
     node.write(100, plain + "\n[pve:pending]\ntags: prod\n\n[old]\n" + tagged);
+    String archive = node.backup(tagged);
+    GuestIdentities identities = new GuestIdentities(node.pve);
+    Files.writeString(
+        node.store.resolve(archive.replace("local:backup", "dump") + ".owner"),
+        new BackupOwner(
+                identities.cluster().require(), Optional.of(identities.require(new VmId(100))), 1)
+            .text());
+    String backup = "ostemplate=" + archive;
     List<String> refusals = new ArrayList<>();
     refusals.add(node.refusal(tenant, "PUT /100/config", "tags=prod"));
     refusals.add(node.refusal(tenant, "PUT /100/config", "revert=tags"));

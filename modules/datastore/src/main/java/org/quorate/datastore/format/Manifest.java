@@ -111,9 +111,15 @@ public record Manifest(
     return !fingerprint.isEmpty();
   }
 
-  /** Whether it is a cluster's configuration with keys and passwords in clear text. */
+  /**
+   * Whether it is a cluster's configuration with keys and passwords in clear text. Proxmox Backup
+   * Server's backups of hosts are none.
+   */
   public boolean exposesSecrets() {
-    return backup.startsWith("host/") && !encrypted() && !attributes.containsKey(WITHOUT_SECRETS);
+    return quorate != 0
+        && backup.startsWith("host/")
+        && !encrypted()
+        && !attributes.containsKey(WITHOUT_SECRETS);
   }
 
   public Manifest signed(DatastoreKey key) {
