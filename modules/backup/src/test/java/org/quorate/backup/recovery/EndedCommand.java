@@ -274,8 +274,10 @@ record EndedCommand(String name, Work before, Work work) {
       } else {
         assertThat(files("run"))
             .as(when)
-            .allMatch(
-                file -> file.getFileName().toString().endsWith(".lock") || cancelsOnboot(file));
+            .allMatch(file ->
+                file.getFileName().toString().endsWith(".lock")
+                    || cancelsOnboot(file)
+                    || file.getParent().endsWith("current-disks")); // persistent on a real node
       }
     }
 
