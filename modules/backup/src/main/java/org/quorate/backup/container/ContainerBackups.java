@@ -21,6 +21,7 @@ import org.quorate.container.config.ContainerConfig;
 import org.quorate.container.config.MountPoint;
 import org.quorate.container.files.ContainerStore;
 import org.quorate.container.lifecycle.ContainerProcesses;
+import org.quorate.container.rootfs.NestedSubvolumes;
 import org.quorate.container.rootfs.RootCopy;
 import org.quorate.container.snapshot.SnapshotSections;
 import org.quorate.container.snapshot.SnapshotVolumes;
@@ -42,9 +43,11 @@ import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.Progress;
+import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.config.FileText;
+import org.quorate.model.config.StorageTrait;
 import org.quorate.model.io.ErrorText;
 import org.quorate.operations.journal.Journal;
 import org.quorate.operations.journal.RunningOperation;
@@ -299,7 +302,7 @@ public record ContainerBackups(
       progress.line("backup mode: stop");
       Optional<BackupOptions.Restart> restart = archive.options().restart();
       Access access = Access.READ;
-      if (restart.isPresent() && snapshotForRestart(vmid, volumes, progress)) {
+      if (restart.isPresent() && snapshotForRestart(vmid, archive, volumes, progress)) {
         restart.get().start(() -> {});
         access = Access.snapshot(SnapshotSections.BACKUP);
       }
@@ -309,8 +312,15 @@ public record ContainerBackups(
     if (!archive.options().files().suspend()) {
       Optional<String> obstacle = snapshots.obstacle(volumes);
       if (obstacle.isEmpty()) {
+        obstacle = missedBySnapshot(archive);
+      }
+      if (obstacle.isEmpty()) {
         progress.line("backup mode: snapshot");
         archive.options().pointInTime().take(() -> snapshot(vmid, volumes));
+        Optional<String> meanwhile = missedBySnapshot(archive);
+        if (meanwhile.isPresent()) {
+          throw new IOException(meanwhile.get() + ", which was filled meanwhile: try again");
+        }
         pack(vmid, archive, Access.snapshot(SnapshotSections.BACKUP), progress);
         return;
       }
@@ -337,7 +347,7 @@ public record ContainerBackups(
 
   /** Returns false if the container has to stay stopped. */
   private boolean snapshotForRestart(
-      VmId vmid, SortedMap<String, VolumeId> volumes, Progress progress)
+      VmId vmid, ContainerOutput archive, SortedMap<String, VolumeId> volumes, Progress progress)
       throws IOException, InterruptedException {
     Optional<String> pending =
         volumes.keySet().stream().filter(store.require(vmid).pending()::concerns).findFirst();
@@ -345,6 +355,9 @@ public record ContainerBackups(
         snapshots
             .obstacle(volumes)
             .or(() -> pending.map(key -> "its start applies a pending change of " + key));
+    if (obstacle.isEmpty()) {
+      obstacle = missedBySnapshot(archive);
+    }
     if (obstacle.isEmpty()) {
       try {
         snapshot(vmid, volumes);
@@ -368,6 +381,24 @@ public record ContainerBackups(
               .toList();
       archive.write(tree.root(), below, progress);
     }
+  }
+
+  /** What the backup would lack if it were read from a snapshot. An image's snapshot is whole. */
+  private Optional<String> missedBySnapshot(ContainerOutput archive)
+      throws IOException, InterruptedException {
+    for (MountPoint mount : archive.included()) {
+      VolumeId id = mount.volume().orElseThrow();
+      if (id.isSubvolume() && !storages.definition(id.storage()).has(StorageTrait.DATASETS)) {
+        Optional<String> path =
+            NestedSubvolumes.withFiles(
+                storages.path(id), mount.isRoot() ? "" : mount.path(), archive.excludes());
+        if (path.isPresent()) {
+          return Optional.of(
+              "a snapshot lacks the nested btrfs subvolume '" + Quoted.of(path.get()) + "'");
+        }
+      }
+    }
+    return Optional.empty();
   }
 
   private StandIns standIns(VmId vmid, ContainerOutput archive) {

@@ -20,10 +20,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.quorate.backup.ArchiveFormat;
+import org.quorate.backup.BackupOptions;
 import org.quorate.backup.job.BackupDefaults;
 import org.quorate.backup.job.BackupReport;
 import org.quorate.backup.job.BackupRequest;
@@ -36,6 +39,7 @@ import org.quorate.guest.BackupLog;
 import org.quorate.guest.StartOptions;
 import org.quorate.linux.process.Uninterruptible;
 import org.quorate.model.Progress;
+import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.storage.archive.BackupArchive.Verification;
 import org.quorate.testing.Suite;
@@ -149,26 +153,66 @@ class ContainerBackupsTest extends WithCopyNode {
 
   @ParameterizedTest
   @CsvSource({"stop", "snapshot", "suspend"})
-  void nestedSubvolumesAreArchivedOrNamed(String mode) throws Exception {
+  void nestedSubvolumesAreArchived(String mode) throws Exception {
     node.container("pool", "0T", "");
     node.inTree(
         CT,
-        "for v in one data/two unwanted; do btrfs subvolume create $v; touch $v/file; chown -R 100000:100000 $v; done");
+        "for v in one one/inner data/two unwanted; do btrfs subvolume create $v; touch $v/file; chown -R 100000:100000 $v; done");
     if (!mode.equals("stop")) {
       node.start();
     }
     Path archive = node.backUp(Map.of("mode", mode, "exclude-path", "/unwanted"));
-    List<String> named =
-        node.log.stream()
-            .filter(line -> line.startsWith("WARN"))
-            .map(line -> line.split("'", -1)[1])
-            .toList();
-    if (mode.equals("suspend")) {
-      assertThat(entries(archive)).contains("./one/file", "./data/two/file");
-      assertThat(named).isEmpty();
-    } else {
-      assertThat(named).containsExactly("/one", "/data/two");
-    }
+
+    assertThat(entries(archive))
+        .map(entry -> entry.substring(1))
+        .containsOnlyOnce("/one/file", "/one/inner/file", "/data/two/file")
+        .doesNotContain("/unwanted/file");
+    assertThat(node.log).noneMatch(line -> line.startsWith("WARN"));
+    node.restore(archive, OTHER, false, Map.of());
+    assertThat(node.inTree(OTHER, "ls one/inner")).isEqualTo("file");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"/data/layers,true", "*/one,true", "/layers,false"})
+  void nestedSubvolumesWithFilesPreventAnEarlyRestart(String excluded, boolean early)
+      throws Exception {
+    node.container("pool", "0T", "");
+    node.inTree(
+        CT,
+        "mkdir data/layers; for v in empty data/layers/one data/layers/one/in; do btrfs subvolume create $v; done; touch data/layers/one/in/file; chown -R 100000:100000 empty data/layers");
+    AtomicBoolean restarted = new AtomicBoolean();
+    BackupOptions options =
+        new BackupOptions(
+            new StorageId("store"),
+            "",
+            0,
+            BackupRequest.of(Map.of("all", "1", "exclude-path", excluded)).files(),
+            Optional.empty(),
+            BackupOptions.PointInTime.PLAIN,
+            ArchiveFormat.TAR,
+            Optional.of(_ -> restarted.compareAndSet(false, true)));
+
+    Path archive =
+        node.storages.path(node.containers.backups().take(CT, options, CopyNode.NOW, node));
+
+    assertThat(restarted.get()).isEqualTo(early);
+    List<String> paths = entries(archive).stream().map(entry -> entry.substring(1)).toList();
+    assertThat(paths).containsOnlyOnce("/empty/", "/note", "/data/note");
+    assertThat(paths.contains("/data/layers/one/in/file")).isEqualTo(!early);
+    assertThat(node.log).noneMatch(line -> line.startsWith("WARN"));
+    node.assertClean();
+  }
+
+  @Test
+  void nestedSubvolumesThatAreEmptyOrExcludedAllowASnapshot() throws Exception {
+    node.container("pool", "0T", "");
+    node.inTree(
+        CT,
+        "mkdir data/layers; for v in empty data/layers/one; do btrfs subvolume create $v; done; touch data/layers/one/file; chown -R 100000:100000 empty data/layers");
+    node.start();
+    node.backUp(Map.of("mode", "snapshot", "exclude-path", "/data/layers"));
+
+    assertThat(node.log).anyMatch(line -> line.endsWith("backup mode: snapshot"));
   }
 
   @Test

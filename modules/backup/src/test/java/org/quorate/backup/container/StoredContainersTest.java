@@ -148,14 +148,14 @@ setfacl -m u:100055:r,g:104242:rw acl; setfacl -dm g:100004:rx .
   }
 
   @Test
-  void nestedSubvolumesAreStoredOrNamed() throws Exception {
+  void nestedSubvolumesAreStored() throws Exception {
     node.container("pool", "0T", "");
     node.inTree(CT, "btrfs subvolume create one; echo kept >one/file; chown -R 100000:100000 one");
     node.restore(backUp("stop"), OTHER, false, Map.of());
     assertThat(node.inTree(OTHER, "cat one/file")).isEqualTo("kept");
     node.start();
-    backUp("snapshot");
-    assertThat(node.log).anyMatch(line -> line.startsWith("WARN: skipping '/one/*'"));
+    node.restore(backUp("snapshot"), OTHER, true, Map.of());
+    assertThat(node.inTree(OTHER, "cat one/file")).isEqualTo("kept");
   }
 
   @Test

@@ -33,6 +33,16 @@ final class Exclusions {
     return relative.startsWith("./") ? relative : "*/" + relative;
   }
 
+  /** Whether the path, or a directory above it, matches. */
+  boolean cover(String path) {
+    for (int end = 1; end <= Math.min(path.length(), TreeFile.MAX_PATH); end++) {
+      if ((end == path.length() || path.charAt(end) == '/') && match(path.substring(0, end))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   boolean match(String path) {
     subject.setString(0, "." + path, ISO_8859_1);
     try {

@@ -1,19 +1,29 @@
 package org.quorate.container.rootfs;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
+import java.lang.foreign.Arena;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.quorate.container.config.IdMap;
 import org.quorate.model.Progress;
 import org.quorate.model.Quoted;
 
-/** The btrfs subvolumes that a container has created, which neither tar nor a snapshot enters. */
+/** The btrfs subvolumes that a container has created, which a snapshot lacks. */
 public final class NestedSubvolumes {
   /** A subvolume has inode 256, and its empty stub in a snapshot 2 (btrfs-subvolume(8)). */
-  private static final String FIND = "-xdev -type d ( -inum 256 -o -inum 2 ) -print0";
+  private static final String WITH_STUBS = "( -inum 256 -o -inum 2 )";
+
+  /** systemd creates empty ones in most containers, such as {@code /var/lib/machines}. */
+  private static final String WITH_FILES = "-inum 256 ! -empty";
 
   /** Docker creates one for each layer. */
   private static final int MAX_WARNINGS = 100;
@@ -23,27 +33,74 @@ public final class NestedSubvolumes {
   /** Warns of each one that the mounted snapshot of a volume lacks. */
   public static void warn(Path snapshot, Progress progress)
       throws IOException, InterruptedException {
-    warn(
-        snapshot,
-        IdMap.PRIVILEGED,
+    warn(snapshot, IdMap.PRIVILEGED, "copy the stopped container instead of a snapshot", progress);
+  }
+
+  /** Warns of each one in a volume that is mounted by itself. */
+  public static void warn(Path root, IdMap ids, String remedy, Progress progress)
+      throws IOException, InterruptedException {
+    AtomicLong count = new AtomicLong();
+    find(
+        root,
+        ids,
         List.of("./"),
         List.of(),
-        "copy the stopped container instead of a snapshot",
-        progress);
+        WITH_STUBS,
+        path -> {
+          if (count.incrementAndGet() <= MAX_WARNINGS) {
+            progress.warn(
+                "skipping the content of the nested btrfs subvolume '%s': %s"
+                    .formatted(Quoted.of(TreeFile.text(path)), remedy));
+          }
+        });
+    if (count.get() > MAX_WARNINGS) {
+      progress.warn("further nested btrfs subvolumes: " + (count.get() - MAX_WARNINGS));
+    }
   }
 
   /**
-   * Warns of each one that is not excluded.
+   * The container's path of one that is neither empty nor excluded. The volume may be in use.
    *
-   * @param tops where the volumes are mounted, such as {@code ./} and {@code ./PATH/}
+   * @param mountPath where the container has the volume; empty for its root
    */
-  static void warn(
+  public static Optional<String> withFiles(Path volume, String mountPath, List<String> excludes)
+      throws IOException, InterruptedException {
+    Exclusions exclusions = new Exclusions(excludes, Arena.ofAuto());
+    String prefix = new String(mountPath.getBytes(UTF_8), ISO_8859_1);
+    AtomicReference<String> last = new AtomicReference<>();
+    find(
+        volume,
+        IdMap.PRIVILEGED,
+        List.of("./"),
+        List.of(),
+        WITH_FILES,
+        path -> {
+          if (!exclusions.cover(prefix + path)) {
+            last.set(prefix + path);
+          }
+        });
+    return Optional.ofNullable(last.get()).map(TreeFile::text);
+  }
+
+  /** Whether a mounted tree has one that is neither empty nor excluded. */
+  static boolean anyWithFiles(Path root, IdMap ids, List<String> tops, List<String> excludes)
+      throws IOException, InterruptedException {
+    AtomicBoolean any = new AtomicBoolean();
+    find(root, ids, tops, excludes, WITH_FILES, _ -> any.set(true));
+    return any.get();
+  }
+
+  /**
+   * @param tops where the volumes are mounted, such as {@code ./} and {@code ./PATH/}
+   * @param found gets absolute paths, with a character for each byte, on another thread
+   */
+  private static void find(
       Path root,
       IdMap ids,
       List<String> tops,
       List<String> excludes,
-      String remedy,
-      Progress progress)
+      String test,
+      Consumer<String> found)
       throws IOException, InterruptedException {
     TreeCommand tree =
         new TreeCommand(
@@ -57,22 +114,15 @@ public final class NestedSubvolumes {
     stat.addAll(tops);
     List<String> types = new ArrayList<>();
     tree.run(stat, TreeCommand.SURVEYED, line -> types.add(TreeFile.text(line)));
-    AtomicLong count = new AtomicLong();
     for (String top : tops.stream().filter(top -> types.contains("btrfs " + top)).toList()) {
       tree.run(
-          TreeCommand.find(top, excludes, FIND),
+          TreeCommand.find(top, excludes, "-xdev -type d " + test + " -print0"),
           TreeCommand.SURVEYED,
-          found -> {
-            String path = TreeFile.text(found);
-            if (!tops.contains(path + "/") && count.incrementAndGet() <= MAX_WARNINGS) {
-              progress.warn(
-                  "skipping the content of the nested btrfs subvolume '%s': %s"
-                      .formatted(Quoted.of(path.substring(1)), remedy));
+          record -> {
+            if (!tops.contains(TreeFile.text(record) + "/")) {
+              found.accept(record.substring(1));
             }
           });
-    }
-    if (count.get() > MAX_WARNINGS) {
-      progress.warn("further nested btrfs subvolumes: " + (count.get() - MAX_WARNINGS));
     }
   }
 }

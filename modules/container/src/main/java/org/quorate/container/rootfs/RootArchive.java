@@ -142,11 +142,12 @@ public final class RootArchive {
   }
 
   /**
-   * Writes an uncompressed archive of {@code ./}, and leaves {@code out} open.
+   * Writes an uncompressed archive of {@code ./}, and leaves {@code out} open. Nested btrfs
+   * subvolumes become directories.
    *
    * @param mountPaths the absolute paths of the mount points to include
    * @param excludes tar's patterns: one that begins with {@code /} or {@code ./} is anchored at the
-   *     root. They must name bind mounts, which tar cannot recognize on the root's file system.
+   *     root. They must name all other mounts, which tar cannot always recognize.
    */
   public static void pack(
       Path root,
@@ -158,23 +159,16 @@ public final class RootArchive {
       throws IOException, InterruptedException {
     List<String> arguments =
         new ArrayList<>(
-            List.of(
-                "--create",
-                "--one-file-system",
-                "--warning=no-file-ignored",
-                "--warning=no-xdev",
-                "--no-unquote"));
+            List.of("--create", "--warning=no-file-ignored", "--warning=no-xdev", "--no-unquote"));
     List<String> tops = new ArrayList<>(List.of("./"));
     mountPaths.stream()
         .sorted()
         .forEach(path -> tops.add("./" + path.replaceAll("^[.]?/+|/+$", "") + "/"));
-    NestedSubvolumes.warn(
-        root,
-        ids,
-        tops,
-        excludes,
-        "back up the running container in mode suspend, or exclude the path",
-        progress);
+    // To tar, a subvolume is another file system.
+    boolean nested = NestedSubvolumes.anyWithFiles(root, ids, tops, excludes);
+    if (!nested) {
+      arguments.add("--one-file-system");
+    }
     arguments.addAll(ExtendedAttributes.packOptions());
     arguments.addAll(List.of("--anchored", "--no-wildcards"));
     tops.forEach(top -> arguments.add("--exclude=" + top + "lost+found"));
@@ -184,7 +178,7 @@ public final class RootArchive {
       arguments.add(relative.startsWith("./") ? "--anchored" : "--no-anchored");
       arguments.add("--exclude=" + relative);
     }
-    arguments.addAll(tops);
+    arguments.addAll(nested ? List.of("./") : tops);
     try (StreamProcess tar = ConfinedTar.start(root, ids, arguments)) {
       byte[] buffer = new byte[BUFFER_BYTES];
       for (int count = tar.output().read(buffer); count >= 0; count = tar.output().read(buffer)) {

@@ -196,11 +196,6 @@ public final class TreeWalk {
   private void enter(Descriptor directory, Status status, String path) throws IOException {
     Level parent = levels.peekFirst();
     boolean top = parent == null || parent.mountId() != status.mountId();
-    if (!top && status.inode() == 2 && status.links() == 1) { // the stub of btrfs-subvolume(8)
-      skip(
-          path + "/*",
-          "a snapshot lacks nested btrfs subvolumes. Use mode suspend, or exclude the path");
-    }
     int room = parent == null ? MAX_NAMES : parent.room() - parent.names().held();
     levels.addFirst(
         new Level(

@@ -17,6 +17,7 @@ import org.quorate.blocks.stream.Transfer;
 import org.quorate.container.config.ContainerConfig;
 import org.quorate.container.config.MountPoint;
 import org.quorate.container.edit.LxcVolumes;
+import org.quorate.container.rootfs.NestedSubvolumes;
 import org.quorate.container.rootfs.RootArchive;
 import org.quorate.container.volume.Access;
 import org.quorate.container.volume.ContainerVolumes;
@@ -130,10 +131,12 @@ record TreeTransport(LxcVolumes containers, ContainerVolumes volumes)
       OutputStream out = ByteStreams.output(connection);
       Losses losses = new Losses(progress, _ -> true);
       try (MountedTree tree = mount(vmid, config, key, volume.id(), Access.READ)) {
+        // They would arrive as directories, and the original is removed.
+        NestedSubvolumes.warn(tree.root(), config.idMap(), "it cannot be migrated", losses);
         RootArchive.pack(
             tree.root(), config.idMap(), List.of(), List.of(), counted(out, key, progress), losses);
       }
-      losses.requireNone("Back the container up in mode suspend, and restore it there");
+      losses.requireNone("Back the container up, and restore it there");
       out.close();
     };
   }
