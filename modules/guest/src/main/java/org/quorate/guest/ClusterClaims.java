@@ -54,7 +54,16 @@ public final class ClusterClaims {
   }
 
   public void requireMayResume(VmId vmid) throws IOException {
-    require(vmid, Message.of("ownership.cannot-resume", "cannot resume guest {vmid}", vmid));
+    require(vmid, notResumed(vmid));
+  }
+
+  /** Why a paused guest must stay paused, even for a shutdown; empty if it may run. */
+  public Optional<String> whyNotResumed(VmId vmid) throws IOException {
+    return gate.check(vmid).map(closed -> notResumed(vmid).then(": ", closed.why()).text());
+  }
+
+  private static Message notResumed(VmId vmid) {
+    return Message.of("ownership.cannot-resume", "cannot resume guest {vmid}", vmid);
   }
 
   /**

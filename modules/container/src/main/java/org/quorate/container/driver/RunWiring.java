@@ -85,7 +85,8 @@ public final class RunWiring {
             node.locker(GuestType.CONTAINER, node.replicas::takeOver),
             node.bootQueue,
             processes,
-            cleanup);
+            cleanup,
+            ownership.claims());
     status = new ContainerStatusReader(node.settings, store, processes, veths, node.bootQueue);
     live = new LiveChanges(store, processes, launcher);
     ExitCleanup exits =

@@ -7,6 +7,7 @@ import java.util.Optional;
 import org.quorate.container.files.ContainerStore;
 import org.quorate.containment.container.ContainerCgroup;
 import org.quorate.guest.BootQueue;
+import org.quorate.guest.ClusterClaims;
 import org.quorate.guest.ConfigLock;
 import org.quorate.guest.GuardedStop;
 import org.quorate.guest.GuestLocker;
@@ -24,7 +25,8 @@ public record ContainerStop(
     GuestLocker locker,
     BootQueue bootQueue,
     ContainerProcesses processes,
-    ContainerCleanup cleanup)
+    ContainerCleanup cleanup,
+    ClusterClaims claims)
     implements GuardedStop.Steps {
   /** An init that has just started ignores the signal, so it is sent again after this time. */
   private static final Duration REPEAT = Duration.ofSeconds(3);
@@ -75,11 +77,16 @@ public record ContainerStop(
       return Optional.empty();
     }
     cleanup.runHook(vmid, HookScript.Phase.PRE_STOP, progress);
-    cgroup.thaw();
+    Optional<GuardedStop.Failure> frozen =
+        (cgroup.isFrozen() ? claims.whyNotResumed(vmid) : Optional.<String>empty())
+            .map(why -> new GuardedStop.Failure("cannot shut down", why));
+    if (frozen.isEmpty()) {
+      cgroup.thaw();
+    }
     String run = processes.files(vmid).identity();
     return Optional.of(
         new GuardedStop.Shutdown(
-            limit -> awaitShutdown(vmid, run, limit),
+            limit -> frozen.isPresent() ? frozen : awaitShutdown(vmid, run, limit),
             () -> {
               if (!cgroup.isRunning() || isSameRun(vmid, run)) {
                 cleanup.end(vmid, progress);

@@ -22,9 +22,11 @@ import org.quorate.container.config.ContainerConfig;
 import org.quorate.containment.container.ContainerCgroup;
 import org.quorate.guest.StartOptions;
 import org.quorate.linux.kernel.ChangeWatch;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.testing.Suite;
+import org.quorate.tree.remote.StartGate;
 
 /** The life of a real container, from its start to the cleanup. */
 @Tag(Suite.CONTAINERS)
@@ -177,6 +179,21 @@ class RunningContainerTest {
 
     host.driver.pause(CT);
     assertThat(host.driver.shutdown(CT, LIMIT, false, false, host)).isTrue();
+    host.assertStopped();
+  }
+
+  @Test
+  void aShutdownDoesNotThawAContainerThatAnotherClusterOwns() throws Exception {
+    host.start("unprivileged: 1");
+    host.driver.pause(CT);
+    host.containers.guards.claims =
+        _ -> Optional.of(new StartGate.Closed(true, Message.verbatim("away")));
+
+    assertThatThrownBy(() -> host.driver.shutdown(CT, LIMIT, false, false, host))
+        .hasMessageEndingWith("cannot shut down: cannot resume guest " + CT + ": away");
+    assertThat(host.driver.status(CT).run().orElseThrow().runState()).isEqualTo("paused");
+
+    assertThat(host.driver.shutdown(CT, LIMIT, true, false, host)).isFalse();
     host.assertStopped();
   }
 

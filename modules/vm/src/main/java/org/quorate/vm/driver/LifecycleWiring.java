@@ -47,7 +47,8 @@ public final class LifecycleWiring {
             runtime.cleanup,
             runtime.bootQueue,
             runtime.migrationRecords,
-            runtime.node.replicas.savedBitmaps());
+            runtime.node.replicas.savedBitmaps(),
+            runtime.ownership.claims());
     hibernation =
         new Hibernation(
             runtime.settings,

@@ -7,6 +7,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.quorate.blocks.changes.SavedBitmaps;
 import org.quorate.blocks.qmp.QmpClient;
 import org.quorate.guest.BootQueue;
+import org.quorate.guest.ClusterClaims;
 import org.quorate.guest.GuardedStop;
 import org.quorate.guest.GuestLocker;
 import org.quorate.guest.HookScript;
@@ -42,6 +43,7 @@ public final class GuestStop implements GuardedStop.Steps {
   private final BootQueue bootQueue;
   private final MigrationRecords migrationRecords;
   private final SavedBitmaps savedBitmaps;
+  private final ClusterClaims claims;
 
   public GuestStop(
       GuestSettings settings,
@@ -54,7 +56,8 @@ public final class GuestStop implements GuardedStop.Steps {
       RuntimeCleanup cleanup,
       BootQueue bootQueue,
       MigrationRecords migrationRecords,
-      SavedBitmaps savedBitmaps) {
+      SavedBitmaps savedBitmaps,
+      ClusterClaims claims) {
     this.settings = settings;
     this.store = store;
     this.storages = storages;
@@ -66,6 +69,7 @@ public final class GuestStop implements GuardedStop.Steps {
     this.bootQueue = bootQueue;
     this.migrationRecords = migrationRecords;
     this.savedBitmaps = savedBitmaps;
+    this.claims = claims;
   }
 
   /** For a stop or shutdown that takes the guest's lock itself. */
@@ -249,7 +253,8 @@ public final class GuestStop implements GuardedStop.Steps {
   private Optional<String> request(VmId vmid, QemuProcess process, boolean force, Progress progress)
       throws IOException, InterruptedException {
     try {
-      return new ShutdownRequest(store, runFiles, processes, migrationRecords, vmid, progress)
+      return new ShutdownRequest(
+              store, runFiles, processes, migrationRecords, claims, vmid, progress)
           .send();
     } catch (IOException failed) {
       if (!force && process.alive()) {

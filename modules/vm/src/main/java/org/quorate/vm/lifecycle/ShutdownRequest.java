@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import org.quorate.blocks.qmp.QmpClient;
+import org.quorate.guest.ClusterClaims;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
@@ -29,6 +30,7 @@ record ShutdownRequest(
     RunFiles runFiles,
     QemuProcesses processes,
     MigrationRecords migrationRecords,
+    ClusterClaims claims,
     VmId vmid,
     Progress progress) {
   /** The timeout for the agent to respond or refuse; success has no response. */
@@ -37,7 +39,7 @@ record ShutdownRequest(
   /**
    * Call with the guest's lock held.
    *
-   * @return why the guest can never react; empty if it was asked
+   * @return why the guest cannot react; empty if it was asked
    * @throws IOException if QEMU does not take commands
    */
   Optional<String> send() throws IOException, InterruptedException {
@@ -52,6 +54,10 @@ record ShutdownRequest(
       boolean ours =
           config.filter(c -> c.get("lock").isEmpty()).isPresent() && !migrationRecords.has(vmid);
       if (state.equals("suspended") || (state.equals("paused") && ours)) {
+        Optional<String> refusal = claims.whyNotResumed(vmid);
+        if (refusal.isPresent()) {
+          return refusal;
+        }
         progress.line("VM " + vmid + " is " + state + ": resuming it, so that it can shut down");
         qmp.execute(state.equals("paused") ? "cont" : "system_wakeup", QemuProcesses.QMP_LIMIT);
         Files.deleteIfExists(processes.pauseMark(vmid));

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,8 +19,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.guest.StartOptions;
 import org.quorate.linux.process.Program;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
+import org.quorate.tree.remote.StartGate;
 import org.quorate.vm.BootSector;
 import org.quorate.vm.ScriptedAgent;
 import org.quorate.vm.StoppedGuests;
@@ -105,6 +108,21 @@ class ShutdownRequestTest {
     start(OBEYS_BUTTON, agent);
     node.guests.machines().pause(VM, true, false);
     assertThat(shutdown()).isTrue();
+  }
+
+  @Test
+  void aPausedGuestThatAnotherClusterOwnsIsNotResumed() throws Exception {
+    start(OBEYS_BUTTON, "0");
+    node.guests.machines().pause(VM, true, false);
+    node.guests.guards.claims =
+        _ -> Optional.of(new StartGate.Closed(true, Message.verbatim("away")));
+
+    assertThatThrownBy(this::shutdown)
+        .hasMessage("VM 100 cannot shut down: cannot resume guest 100: away");
+    assertThat(node.guests.machines().monitor(VM, "info status")).contains("paused");
+
+    assertThat(node.guests.driver().shutdown(VM, LIMIT, true, false, Progress.SILENT)).isFalse();
+    assertThat(node.guests.driver().running(VM)).isFalse();
   }
 
   @Test
