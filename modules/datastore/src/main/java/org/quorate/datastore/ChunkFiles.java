@@ -170,6 +170,23 @@ final class ChunkFiles {
     return marked;
   }
 
+  /** Notes that the other backups with this damaged chunk have yet to be marked. */
+  void markPending(ContentDigest digest) throws IOException {
+    Directories.mark(pendingMarker(digest));
+  }
+
+  void clearPending(ContentDigest digest) throws IOException {
+    Files.deleteIfExists(pendingMarker(digest));
+  }
+
+  boolean isPending(ContentDigest digest) throws IOException {
+    return Directories.exists(pendingMarker(digest));
+  }
+
+  private Path pendingMarker(ContentDigest digest) {
+    return marker(digest).resolveSibling(digest + ".pending");
+  }
+
   boolean isMarked(ContentDigest digest) throws IOException {
     return Directories.exists(marker(digest));
   }
@@ -184,6 +201,7 @@ final class ChunkFiles {
   }
 
   void clearDamaged(ContentDigest digest) throws IOException {
+    clearPending(digest);
     Files.deleteIfExists(marker(digest));
   }
 

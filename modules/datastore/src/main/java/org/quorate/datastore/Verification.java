@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -191,7 +192,7 @@ public final class Verification {
 
   /**
    * Marks a chunk that a reader found damaged, and its backup, if the datastore is writable. The
-   * chunk's other users are left to the next verification, because a guest may be waiting for the
+   * chunk's other users are left to {@link #markOtherUsers}, because a guest may be waiting for the
    * read.
    */
   static void recordDamage(Datastore store, BackupId id, ContentDigest chunk, DamagedData damage) {
@@ -202,10 +203,45 @@ public final class Verification {
       if (!store.chunks().isMarked(chunk)) {
         store.chunks().markDamaged(chunk);
       }
-      if (status(store, id).filter(known -> known.state() == State.DAMAGED).isEmpty()) {
+      if (!isDamaged(store, id)) {
         saveStatus(store, id, ANNOTATION, State.DAMAGED, damage.message());
       }
+      store.chunks().markPending(chunk);
     });
+  }
+
+  /**
+   * Marks the backups that share a chunk which a reader has found damaged since the last call. It
+   * reads only indexes, and needs no key.
+   */
+  public static void markOtherUsers(Datastore store) throws IOException {
+    List<ContentDigest> found = new ArrayList<>();
+    for (ContentDigest chunk : store.chunks().damaged()) {
+      if (store.chunks().isPending(chunk)) {
+        found.add(chunk);
+      }
+    }
+    if (found.isEmpty()) {
+      return;
+    }
+    try (BlobCodec codec = new BlobCodec(store.key())) {
+      Verification run = new Verification(store, _ -> {}, new Progress(_ -> {}), codec);
+      found.forEach(run.bad::add);
+      for (BackupId id : store.list()) {
+        if (!isDamaged(store, id)) {
+          run.examine(id, () -> run.requireNoBadChunk(StoredBackup.read(store, id)));
+        }
+      }
+      if (run.unreadable.isEmpty()) {
+        for (ContentDigest chunk : found) {
+          store.chunks().clearPending(chunk);
+        }
+      }
+    }
+  }
+
+  private static boolean isDamaged(Datastore store, BackupId id) throws IOException {
+    return status(store, id).filter(known -> known.state() == State.DAMAGED).isPresent();
   }
 
   /** Skips the backups that are removed meanwhile. */

@@ -160,6 +160,7 @@ public record DatastoreSurvey(
       store.clearDeadWriters();
       try {
         suspects.mark(listed);
+        Verification.markOtherUsers(store);
       } catch (IOException nextTime) {
         store.requirePresent(); // a full datastore is still surveyed
       }

@@ -32,8 +32,11 @@ import org.quorate.datastore.BackupId;
 import org.quorate.datastore.BackupWriter;
 import org.quorate.datastore.BootTest;
 import org.quorate.datastore.Datastore;
+import org.quorate.datastore.IndexReader;
 import org.quorate.datastore.StoredBackup;
+import org.quorate.datastore.Verification;
 import org.quorate.datastore.format.ChunkIndex;
+import org.quorate.datastore.format.DamagedData;
 import org.quorate.datastore.format.DatastoreKey;
 import org.quorate.datastore.format.Manifest;
 import org.quorate.health.Words;
@@ -495,6 +498,27 @@ class DatastoreMaintenanceTest {
     store(MAIN).remove(first);
     after(Duration.ofHours(1));
     assertThat(findings()).isEmpty();
+  }
+
+  @Test
+  void aSurveyMarksTheOtherUsersOfAChunkThatARestoreFoundDamaged() throws Exception {
+    define(NO_JOBS, NO_JOBS);
+    StoredBackup restored = store(MAIN).backup(backUp(MAIN, "vm", "100"));
+    changes--; // the same content
+    BackupId other = backUp(MAIN, "vm", "101");
+    BackupId intact = backUp(MAIN, "vm", "102");
+    ChunkIndex index = restored.index("data.didx");
+    Files.writeString(store(MAIN).chunkFile(index.digest(0)), "rot");
+    try (IndexReader reader = restored.reader(index)) {
+      assertThatThrownBy(() -> reader.chunk(0)).isInstanceOf(DamagedData.class);
+    }
+
+    after(Duration.ofHours(1));
+
+    assertThat(Verification.status(store(MAIN), other).map(Verification.Status::state))
+        .contains(Verification.State.DAMAGED);
+    assertThat(Verification.status(store(MAIN), intact)).isEmpty();
+    assertThat(store(MAIN).root().resolve(".damaged").toFile().list()).hasSize(1);
   }
 
   @Test
