@@ -45,6 +45,11 @@ public interface StoredFiles {
   /** Refuses if no further backup of the guest may be protected. */
   default void requireProtectable(GuestType type, VmId vmid) throws IOException {}
 
+  /** Whether backups are encrypted, so that their logs, which name files, must not be stored. */
+  default boolean isEncrypted() {
+    return false;
+  }
+
   /** Stores the log of a backup, which is removed with it, and returns the log's path. */
   Path log(VolumeId id, String text) throws IOException;
 

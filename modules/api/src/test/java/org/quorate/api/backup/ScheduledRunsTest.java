@@ -50,6 +50,7 @@ import org.quorate.clusterfs.View;
 import org.quorate.datastore.BackupId;
 import org.quorate.datastore.BackupWriter;
 import org.quorate.datastore.Datastore;
+import org.quorate.datastore.format.DatastoreKey;
 import org.quorate.guest.ConfigLock;
 import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestConfig;
@@ -71,6 +72,8 @@ import org.quorate.storage.Content;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.config.DatastoreKeys;
 import org.quorate.storage.directory.PartialFile;
+import org.quorate.storage.key.KeyRing;
+import org.quorate.storage.key.KeyText;
 import org.quorate.storage.mount.ExpectedMounts;
 import org.quorate.storage.node.Storages;
 import org.quorate.testing.Suite;
@@ -740,6 +743,25 @@ class ScheduledRunsTest {
         .doesNotContain("tmpdir");
     assertThat(one.result(one.vzdump(options))).contains("1 of 1");
     assertThat(store.list()).hasSize(1);
+  }
+
+  @Test
+  void anEncryptedDatastoreGetsNoLogButAHookDoes() throws Exception {
+    proceed.countDown();
+    DatastoreKey key = DatastoreKey.generate();
+    Files.createDirectories(dir.resolve("pve/" + KeyRing.DIRECTORY));
+    Files.writeString(
+        dir.resolve("pve/" + KeyRing.keyFile(key.fingerprint())), KeyText.format(key).reveal());
+    Files.writeString(dir.resolve("pve/" + KeyRing.exportFile(key.fingerprint())), "1");
+    Datastore store = datastore("encryption-key " + key.fingerprint());
+    Path script =
+        Files.writeString(dir.resolve("hook"), "test -s \"$LOGFILE\" && echo \"$1 has it\"; true");
+
+    Upid task = one.vzdump(Map.of("storage", "ds", "vmid", "100", "script", "/bin/sh " + script));
+
+    assertThat(one.result(task)).isEqualTo("OK");
+    assertThat(one.tasks.log(task)).content().contains("log-end has it");
+    assertThat(store.annotation(store.list().getFirst(), "log")).isEmpty();
   }
 
   private void nightly(String options) throws IOException {

@@ -156,7 +156,7 @@ final class GuestBackup {
 
   private void endLog() throws InterruptedException {
     try {
-      if (archive == null) {
+      if (archive == null || archive.files().isEncrypted()) {
         log.showTo(hook);
       } else {
         Path file = archive.files().log(archive.id(), log.text());

@@ -48,7 +48,7 @@ final class GuestLog implements Progress {
     return String.join("", lines);
   }
 
-  /** Passes the log to the script in a temporary file, for a backup that left no archive. */
+  /** Passes the log to the script in a temporary file, if it is not stored with an archive. */
   void showTo(BackupHook hook) throws IOException, InterruptedException {
     Path directory = Files.createTempDirectory("vzdump-log-");
     Path file = directory.resolve("vzdump.log");

@@ -27,6 +27,7 @@ import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.StoredFile;
 import org.quorate.storage.StoredFiles;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.key.KeyRing;
 
 /** The backups of a datastore as a storage's content. Nothing here needs the key. */
 final class DatastoreFiles implements StoredFiles {
@@ -198,6 +199,11 @@ final class DatastoreFiles implements StoredFiles {
   @Override
   public void requireNewBackups() throws IOException {
     var usable = datastores.openForWriting(definition.id());
+  }
+
+  @Override
+  public boolean isEncrypted() {
+    return KeyRing.isEncrypted(definition);
   }
 
   @Override
