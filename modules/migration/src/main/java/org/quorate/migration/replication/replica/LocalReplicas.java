@@ -265,6 +265,7 @@ public final class LocalReplicas implements NodeReplicas {
     SourceTokens.requireNone(storages, settings.node(), volumes(arrival.disks()));
     followNotes(guest);
     promotion.abandon(guest);
+    losses.remove(guest); // the source of the last sync may have given up before it was recorded
     syncs.begin(arrival, type);
   }
 
