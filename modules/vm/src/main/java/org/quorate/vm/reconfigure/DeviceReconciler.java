@@ -57,6 +57,24 @@ public record DeviceReconciler(
   private static final Duration CHECK_LIMIT = Duration.ofSeconds(2);
 
   /**
+   * Records that these options are about to be applied. Call it before they are written as pending
+   * changes, or a daemon that dies in between leaves them to the VM's next start.
+   */
+  void announce(VmId vmid, QemuProcess process, Collection<String> keys) throws IOException {
+    if (!keys.isEmpty()) {
+      journal.write(
+          KIND.of(vmid.toString())
+              .with("pid", process.pid())
+              .with("options", String.join(",", keys)));
+    }
+  }
+
+  /** Takes {@link #announce} back, because nothing was written. */
+  void withdraw(VmId vmid) throws IOException {
+    journal.remove(KIND, vmid.toString());
+  }
+
+  /**
    * Applies the pending changes of these options; those that are refused stay pending.
    *
    * @throws IOException if QEMU has exited, or if the outcome is unknown until {@link
@@ -128,10 +146,7 @@ public record DeviceReconciler(
       throws IOException, InterruptedException {
     List<String> left = new ArrayList<>(keys);
     while (!left.isEmpty()) {
-      journal.write(
-          KIND.of(vmid.toString())
-              .with("pid", process.pid())
-              .with("options", String.join(",", left)));
+      announce(vmid, process, left);
       String key = left.removeFirst();
       VmConfig config = store.require(vmid);
       Optional<String> wanted = wanted(config, key);

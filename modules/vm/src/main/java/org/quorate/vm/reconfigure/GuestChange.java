@@ -166,6 +166,9 @@ public final class GuestChange {
       changed = keepDroppedDisks(vmid, before, changed, freed);
       disks.requireFreeable(freed);
       fresh.replace(freed);
+      if (running) {
+        devices.announce(vmid, process.orElseThrow(), live);
+      }
       edit.write(vmid, values, changed, fresh);
       written = true;
     } finally {
@@ -173,6 +176,9 @@ public final class GuestChange {
         fresh.undo();
         for (VolumeId disk : fresh.isInDoubt() ? List.<VolumeId>of() : ordinary) {
           storages.toBase(disk);
+        }
+        if (running && !fresh.isInDoubt()) {
+          devices.withdraw(vmid);
         }
       }
     }
