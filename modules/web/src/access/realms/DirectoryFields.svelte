@@ -15,6 +15,7 @@
     { value: 'ldap', label: t('LDAP (unencrypted)') },
   ];
   // Only a stored realm can lack the option: removing it sets the default, which is to verify.
+  // svelte-ignore state_referenced_locally
   const verifications = [
     { value: '1', label: t('Verify the certificate') },
     ...(form.texts.verify === '' ? [{ value: '', label: t('Verify it, or else trust the first key') }] : []),
