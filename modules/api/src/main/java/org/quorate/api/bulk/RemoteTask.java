@@ -15,6 +15,7 @@ import org.quorate.api.Verb;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Upid;
+import org.quorate.operations.tasks.TaskEnd;
 
 /**
  * One node's part of a cluster-wide action: a remote task whose log is streamed into the local one.
@@ -80,7 +81,7 @@ public record RemoteTask(
           seen = copy(task, seen);
         } while (seen - before == LINES);
         if ("stopped".equals(state.get("status"))) {
-          return isSuccess(String.valueOf(state.get("exitstatus")));
+          return TaskEnd.isSuccess(String.valueOf(state.get("exitstatus")));
         }
         silentSince = OptionalLong.empty();
       } catch (ApiException away) {
@@ -95,11 +96,6 @@ public record RemoteTask(
       }
       Thread.sleep(EVERY);
     }
-  }
-
-  /** Whether a task with this {@code exitstatus} has reached its goal. */
-  static boolean isSuccess(String status) {
-    return status.equals("OK") || status.startsWith("WARNINGS:");
   }
 
   /** Copies the new log lines and returns the number of lines seen so far. */

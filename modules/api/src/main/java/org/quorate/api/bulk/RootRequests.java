@@ -15,6 +15,7 @@ import org.quorate.model.Progress;
 import org.quorate.model.Upid;
 import org.quorate.model.io.ExplainedIOException;
 import org.quorate.model.json.JsonData;
+import org.quorate.operations.tasks.TaskEnd;
 
 /**
  * Sends requests to the nodes of this cluster, as root@pam.
@@ -55,7 +56,7 @@ public record RootRequests(Function<Request, @Nullable Object> api) {
             .exitstatus()
             .orElseGet(() ->
                 Message.of("remote.task-unknown", "the result of task {upid} is unknown", upid));
-    if (!RemoteTask.isSuccess(status.text())) {
+    if (!TaskEnd.isSuccess(status.text())) {
       throw new ExplainedIOException(status);
     }
   }

@@ -31,6 +31,7 @@ import org.quorate.model.VmId;
 import org.quorate.model.config.Flag;
 import org.quorate.model.io.ExplainedIOException;
 import org.quorate.model.json.CodedText;
+import org.quorate.operations.tasks.TaskEnd;
 
 /** The client for another node's {@link ContainerTargetMethods}, called as root. */
 public record RemoteContainerTarget(NodeName node, NodeForwarder others)
@@ -94,7 +95,7 @@ public record RemoteContainerTarget(NodeName node, NodeForwarder others)
           map(call(Verb.GET, "/tasks/" + Upid.pathSegment(task) + "/status", Map.of()));
       if ("stopped".equals(status.get("status"))) {
         String result = String.valueOf(status.get("exitstatus"));
-        if (!result.equals("OK") && !result.startsWith("WARNINGS")) {
+        if (!TaskEnd.isSuccess(result)) {
           throw new Refused(
               CodedText.read(status.get("exitstatus" + CodedText.SUFFIX)) instanceof Message why
                   ? why

@@ -52,6 +52,11 @@ public sealed interface TaskEnd {
         : Optional.empty();
   }
 
+  /** Whether a task with this status text has reached its goal, perhaps with warnings. */
+  static boolean isSuccess(String status) {
+    return status.equals("OK") || status.startsWith(WARNINGS);
+  }
+
   /** The word that {@code statusfilter} uses for a status text. */
   static String kind(String status) {
     if (status.equals("OK")) {

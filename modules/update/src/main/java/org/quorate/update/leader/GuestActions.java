@@ -10,6 +10,7 @@ import org.quorate.model.GuestType;
 import org.quorate.model.Message;
 import org.quorate.model.Upid;
 import org.quorate.model.io.ErrorText;
+import org.quorate.operations.tasks.TaskEnd;
 
 /** Starts the guests' tasks for one step of a run, and follows them. A new leader starts again. */
 final class GuestActions {
@@ -55,9 +56,7 @@ final class GuestActions {
             action.node(),
             "",
             monotonicMs.getAsLong(),
-            result.equals("OK") || result.startsWith("WARNINGS")
-                ? Message.EMPTY
-                : Message.verbatim(result));
+            TaskEnd.isSuccess(result) ? Message.EMPTY : Message.verbatim(result));
       }
     } catch (IOException unreachable) {
       // The step's time limit applies.
