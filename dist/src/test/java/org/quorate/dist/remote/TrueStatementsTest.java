@@ -159,6 +159,11 @@ class TrueStatementsTest {
     }
     assertThat(site.refusal("vzdump 120 122 --storage local")).contains("incomplete", "guest 120");
     site.run("vzdump 120 122 --storage local --node east1");
+    for (String node : List.of("", " --node east1")) {
+      assertThat(site.refusal("vzdump 122 999 --storage local" + node))
+          .contains("incomplete", "guest 999 does not exist")
+          .doesNotContain("add --node");
+    }
     for (String action : List.of("startall", "stopall", "suspendall")) {
       assertThat(site.refusal("pvesh create /nodes/east1/" + action + " --vms 120,999"))
           .contains("failed for guest 120, 999");

@@ -1,5 +1,6 @@
 package org.quorate.cli.backup;
 
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -66,12 +67,14 @@ public final class Vzdump implements ToolDefinition {
               "--node restricts the backup to node '{node}': run vzdump there",
               Quoted.of(given.getOrDefault("node", ""))));
     }
-    Map<String, Message> skipped =
-        path.equals("/nodes/" + self + "/vzdump") ? skipped(session, given) : Map.of();
-    if (given.containsKey("node") && !skipped.isEmpty()) {
+    Skipped skipped =
+        path.equals("/nodes/" + self + "/vzdump") ? skipped(session, given) : Skipped.NONE;
+    if (given.containsKey("node") && !skipped.elsewhere().isEmpty()) {
       // The method cannot tell this option from the node in its path.
       parameters.merge(
-          "exclude", String.join(",", skipped.keySet()), (own, more) -> own + "," + more);
+          "exclude",
+          String.join(",", skipped.elsewhere().keySet()),
+          (own, more) -> own + "," + more);
     }
     Object answer = session.calls().call(Verb.POST, path, parameters);
     int code;
@@ -83,28 +86,47 @@ public final class Vzdump implements ToolDefinition {
               ? TaskFollower.quietly(session, Upid.parse(task))
               : 0;
     }
-    if (code == 0
-        && !skipped.isEmpty()
-        && !given.containsKey("node")
-        && !given.containsKey("job-id")) {
-      throw new Refused(
+    if (code != 0 || given.containsKey("job-id")) {
+      return code;
+    }
+    List<Message> gaps = new ArrayList<>();
+    for (String id : skipped.missing()) {
+      gaps.add(
           Message.of(
-              "backup.incomplete",
-              "the backup is incomplete: {reasons}. To back up only this node's guests, add --node {node}",
-              Message.joined("; ", List.copyOf(skipped.values())),
+              "backup.guest-unknown",
+              "guest {vmid} does not exist. Correct its ID, or remove it from the command",
+              id));
+    }
+    if (!skipped.elsewhere().isEmpty() && !given.containsKey("node")) {
+      gaps.add(
+          Message.of(
+              "backup.guests-elsewhere",
+              "{reasons}. To back up only this node's guests, add --node {node}",
+              Message.joined("; ", List.copyOf(skipped.elsewhere().values())),
               self));
     }
-    return code;
+    if (!gaps.isEmpty()) {
+      throw new Refused(
+          Message.of(
+              "backup.incomplete", "the backup is incomplete: {gaps}", Message.joined("; ", gaps)));
+    }
+    return 0;
   }
 
   /**
-   * Why the method will skip guests that the command selects, by their IDs.
+   * The guests that the command selects and the method will skip.
    *
-   * @throws Refused if the command would back up nothing
+   * @param elsewhere where the guests of other nodes are, by their IDs
+   * @param missing the IDs that no guest has
    */
-  private static Map<String, Message> skipped(CommandSession session, Map<String, String> given) {
+  private record Skipped(Map<String, Message> elsewhere, Set<String> missing) {
+    static final Skipped NONE = new Skipped(Map.of(), Set.of());
+  }
+
+  /** Refuses a command that would back up nothing. */
+  private static Skipped skipped(CommandSession session, Map<String, String> given) {
     if (!given.containsKey("vmid") && !given.containsKey("pool")) {
-      return Map.of();
+      return Skipped.NONE;
     }
     Set<String> named = ids(given, "vmid");
     Set<String> missing = ids(given, "vmid");
@@ -141,9 +163,7 @@ public final class Vzdump implements ToolDefinition {
               Quoted.of(given.getOrDefault("pool", ""))));
     }
     missing.removeAll(excluded);
-    missing.forEach(id ->
-        skipped.put(id, Message.of("backup.guest-unknown", "guest {vmid} does not exist", id)));
-    return skipped;
+    return new Skipped(skipped, missing);
   }
 
   private static Set<String> ids(Map<String, String> given, String option) {
