@@ -269,7 +269,7 @@ public final class ClusterBulkMethods implements MethodSet {
       }
     }
     SortedMap<VmId, NodeName> now = places.get();
-    failed.removeIf(node -> !moved.lacksResult(node, now));
+    failed.removeIf(node -> moved.excuse(node, now));
     return failed;
   }
 }

@@ -1,8 +1,12 @@
 package org.quorate.guest.bulk.action;
 
+import java.util.List;
 import java.util.SortedSet;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -13,6 +17,9 @@ import org.quorate.model.VmId;
  * end, so that no script reboots a node which {@code migrateall} has not emptied.
  */
 final class BulkOutcome {
+  private static final Pattern FAILURE =
+      Pattern.compile("the action failed for guest ([0-9, ]+): see the warnings$");
+
   private final Progress log;
   private final SortedSet<VmId> failed = new ConcurrentSkipListSet<>();
 
@@ -28,6 +35,17 @@ final class BulkOutcome {
   /** For a guest that the caller has named. */
   void notHere(VmId guest) {
     fail(guest, "VM " + guest + " is not on this node");
+  }
+
+  /** The guests that a log line names, if it is the error of {@link #requireSuccess}. */
+  static List<VmId> failedIn(String line) {
+    Matcher failure = FAILURE.matcher(line);
+    return failure.find()
+        ? Stream.of(failure.group(1).split(", ", -1))
+            .filter(VmId::isValid)
+            .map(VmId::parse)
+            .toList()
+        : List.of();
   }
 
   void requireSuccess() {

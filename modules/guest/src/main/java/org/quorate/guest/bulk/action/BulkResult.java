@@ -16,7 +16,7 @@ enum BulkResult {
   STARTED(": started"),
   ALREADY_RUNNING(GuestDriver.ALREADY_RUNNING),
   SHUT_DOWN(": shut down"),
-  FORCED_OFF(" did not shut down"),
+  FORCED_OFF(" did not shut down", " within [0-9]+ s: stopped by force"),
   PAUSED(": paused"),
   HIBERNATED(": suspended to disk"),
   MIGRATED(": migrated to node"),
@@ -25,13 +25,21 @@ enum BulkResult {
   private static final Pattern ANY =
       Pattern.compile(
           Stream.of(values())
-              .map(result -> Pattern.quote(result.text))
+              .map(result -> Pattern.quote(result.text) + result.details)
               .collect(Collectors.joining("|", "(?:VM|CT) ([1-9][0-9]{2,8})(?:", ")")));
 
   private final String text;
 
+  /** A pattern for what must follow the text, if a failure begins with the same words. */
+  private final String details;
+
   BulkResult(String text) {
+    this(text, "");
+  }
+
+  BulkResult(String text, String details) {
     this.text = text;
+    this.details = details;
   }
 
   /** The log line, to which details may be appended. */

@@ -1,6 +1,8 @@
 package org.quorate.guest.bulk.action;
 
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -13,32 +15,39 @@ import org.quorate.model.VmId;
  */
 public final class MovedGuests {
 
-  /** The guests without a result, each with the node that was last asked to handle it. */
-  private final Map<VmId, NodeName> expected;
+  /** Each guest, with the node that was last asked to handle it. */
+  private final Map<VmId, NodeName> asked;
+
+  /** The guests for which that node has reported a result, and no failure since. */
+  private final Set<VmId> handled = ConcurrentHashMap.newKeySet();
 
   public MovedGuests(Map<VmId, NodeName> selected) {
-    expected = new ConcurrentHashMap<>(selected);
+    asked = new ConcurrentHashMap<>(selected);
   }
 
   /** Reads a line of a node's task. */
   public void read(String line) {
-    BulkResult.guestOf(line).ifPresent(expected::remove);
+    BulkResult.guestOf(line).ifPresent(handled::add);
+    BulkOutcome.failedIn(line).forEach(handled::remove);
   }
 
-  /** Whether a guest that the node was asked to handle has no result, and has not moved. */
-  public boolean lacksResult(NodeName node, Map<VmId, NodeName> places) {
-    return expected.entrySet().stream()
-        .anyMatch(one -> one.getValue().equals(node) && node.equals(places.get(one.getKey())));
+  /** Whether the node's task has failed only because guests have left the node. */
+  public boolean excuse(NodeName node, Map<VmId, NodeName> places) {
+    List<VmId> open =
+        asked.keySet().stream()
+            .filter(vmid -> node.equals(asked.get(vmid)) && !handled.contains(vmid))
+            .toList();
+    return !open.isEmpty() && open.stream().noneMatch(vmid -> node.equals(places.get(vmid)));
   }
 
   /** Those that are on another node now, which the caller asks next. */
   public SortedMap<VmId, NodeName> missed(Map<VmId, NodeName> places) {
     SortedMap<VmId, NodeName> missed = new TreeMap<>(places);
+    missed.keySet().removeAll(handled);
     missed
         .entrySet()
-        .removeIf(
-            now -> expected.getOrDefault(now.getKey(), now.getValue()).equals(now.getValue()));
-    expected.putAll(missed);
+        .removeIf(now -> asked.getOrDefault(now.getKey(), now.getValue()).equals(now.getValue()));
+    asked.putAll(missed);
     return missed;
   }
 }
