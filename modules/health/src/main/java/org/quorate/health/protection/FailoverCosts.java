@@ -61,7 +61,7 @@ final class FailoverCosts {
     return cost.shownBy(lastIncident(guest, lost.size()));
   }
 
-  private static Map<String, RecoveryCost> costs(Forecast forecast) {
+  static Map<String, RecoveryCost> costs(Forecast forecast) {
     Map<String, RecoveryCost> costs = new HashMap<>();
     for (Forecast.Restart restart : forecast.restarts()) {
       costs.put(
@@ -75,10 +75,7 @@ final class FailoverCosts {
                       restart.to())
                   : Message.of("protection.ha", "HA restarts it on node '{node}'", restart.to()),
               Optional.of(Math.ceilDiv(restart.runsMs(), 1000)),
-              restart
-                  .replica()
-                  .map(replica -> replica.minutes().map(minutes -> minutes * 60))
-                  .orElse(Optional.of(0L)),
+              restart.replica().map(FailoverCosts::lostSeconds).orElse(Optional.of(0L)),
               Optional.empty()));
     }
     forecast
@@ -87,6 +84,11 @@ final class FailoverCosts {
             costs.put(
                 guest.sid().name(), RecoveryCost.without(RecoveryCost.Recovery.NONE, guest.why())));
     return costs;
+  }
+
+  /** The forecast has the age in completed minutes, so the next one is the upper bound. */
+  private static Optional<Long> lostSeconds(Forecast.Replica replica) {
+    return replica.minutes().map(minutes -> (minutes + 1) * 60);
   }
 
   /** The name tells the guest from an earlier one with its ID. */
