@@ -373,8 +373,14 @@ public final class MigrationSource {
               + "' will automatically stop the QEMU process that it started for this migration: "
               + ErrorText.describe(byItself));
     }
-    disks.release();
-    bitmaps.reattach();
+    try {
+      disks.release();
+    } catch (IOException later) {
+      progress.warn("cannot cancel the disk mirrors, will retry: " + ErrorText.describe(later));
+      return new StageResult(StageOutcome.NOT_DONE, ErrorText.describe(later));
+    } finally {
+      bitmaps.reattach();
+    }
     try {
       if (handover.isPresent()) {
         handover.get().keep();

@@ -274,8 +274,8 @@ public final class OutgoingDisks {
     }
   }
 
-  /** Cancels the copies, because the guest stays. */
-  void release() throws InterruptedException {
+  /** Cancels the copies, because the guest stays. After a failure it must be repeated. */
+  void release() throws IOException, InterruptedException {
     if (confirmation != null) {
       confirmation.cancel();
     }
@@ -284,11 +284,10 @@ public final class OutgoingDisks {
       if (processes.find(vmid).isPresent()) {
         new Mirrors(blocks).release();
       }
+    } finally {
       if (replica.isPresent()) {
         replica.get().release();
       }
-    } catch (IOException left) {
-      progress.warn("a disk mirror job is still running: " + ErrorText.describe(left));
     }
   }
 

@@ -21,11 +21,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.blocks.BlockLayer;
 import org.quorate.guest.ConfigChange;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.clone.GuestClones;
 import org.quorate.guest.moving.Migration;
 import org.quorate.linux.process.Program;
+import org.quorate.linux.process.Uninterruptible;
 import org.quorate.migration.MigrationOptions;
 import org.quorate.migration.TargetStorages;
 import org.quorate.migration.TwoNodes;
@@ -37,6 +39,7 @@ import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.VolumeRemoval;
 import org.quorate.testing.Suite;
 import org.quorate.vm.DiskWriter;
+import org.quorate.vm.recovery.NextDaemon;
 
 /** Tests live migration with local disks. */
 @Tag(Suite.GUESTS)
@@ -355,6 +358,31 @@ class LocalDisksTest extends TwoNodes {
     assertThatThrownBy(() ->
             source.liveMigration().migrate(VM, NODE2, TERMS.withLocalDisks(), false, progress))
         .hasMessageContaining("not a qcow2 file");
+  }
+
+  @Test
+  void aMirrorThatCannotBeRemovedIsLeftToTheRecovery() throws Exception {
+    withOwnDisks();
+    BlockLayer blocks = source.runtime.processes.blocks(VM);
+    way.set(
+        new Disturbed(way.get(), () -> {}, () -> {}) {
+          @Override
+          public void confirmDisks(Migration migration) throws IOException {
+            Uninterruptible.run(() ->
+                blocks.add(
+                    Map.of("driver", "raw", "node-name", "holder", "file", "leaving-scsi0")));
+            throw new IOException("the target's storage has failed");
+          }
+        });
+    assertThatThrownBy(() -> migrate(true)).hasMessageContaining("storage has failed");
+    assertThat(state(source)).isEqualTo("running");
+
+    blocks.remove("holder");
+    NextDaemon.recoverOnce(source.recovery(), (_, _) -> {});
+
+    assertThat(blocks.nodes()).noneMatch(node -> node.startsWith("leaving-"));
+    assertThat(source.config(VM).get("lock")).isEmpty();
+    assertThat(state(source)).isEqualTo("running");
   }
 
   @Test
