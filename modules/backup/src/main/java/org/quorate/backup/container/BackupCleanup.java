@@ -46,7 +46,7 @@ public record BackupCleanup(
   /** Recovers {@link #KIND}. The storage's own recovery removes the partial archive. */
   public Outcome recover(Operation operation, Progress progress)
       throws IOException, InterruptedException {
-    if (!cleanUp(operation, progress)) {
+    if (!cleanUp(operation)) {
       return Outcome.RETRY;
     }
     progress.line("the interrupted backup of CT " + operation.subject() + " is cleaned up");
@@ -54,17 +54,39 @@ public record BackupCleanup(
   }
 
   /**
+   * As {@link #recover}, before a new backup. That takes over a snapshot which cannot be deleted,
+   * so that backups without one remain possible.
+   */
+  Outcome recoverForNextBackup(Operation operation, Progress progress)
+      throws IOException, InterruptedException {
+    try {
+      return recover(operation, progress);
+    } catch (SnapshotRemains takenOver) {
+      return Outcome.DONE;
+    }
+  }
+
+  /** Everything else is cleaned up. */
+  private static final class SnapshotRemains extends IOException {
+    private static final long serialVersionUID = 1;
+
+    SnapshotRemains(Exception cause) {
+      super("cannot delete the backup's snapshot: " + ErrorText.describe(cause), cause);
+    }
+  }
+
+  /**
    * Can be repeated.
    *
    * @return false without quorum: the container may be another node's by now
    */
-  boolean cleanUp(Operation operation, Progress progress) throws IOException, InterruptedException {
+  boolean cleanUp(Operation operation) throws IOException, InterruptedException {
     VmId vmid = VmId.parse(operation.subject());
     mounts.release(vmid, USE);
     boolean quorate = hasQuorum.getAsBoolean();
     try {
       if (quorate) {
-        unlock(vmid, progress);
+        unlock(vmid);
       }
     } finally {
       for (String directory : operation.allocated()) {
@@ -74,7 +96,7 @@ public record BackupCleanup(
     return quorate;
   }
 
-  private void unlock(VmId vmid, Progress progress) throws IOException, InterruptedException {
+  private void unlock(VmId vmid) throws IOException, InterruptedException {
     try (GuestLocks.Held held = locker.lock(vmid)) {
       Optional<ContainerConfig> found =
           store
@@ -88,12 +110,11 @@ public record BackupCleanup(
       try {
         unlocked = withoutSnapshot(vmid, unlocked);
       } catch (IOException | Refused | InvalidInput stays) {
-        progress.warn(
-            "cannot delete the backup's snapshot: %s. The next backup deletes it, or run 'pct delsnapshot %s %s'"
-                .formatted(ErrorText.describe(stays), vmid, SnapshotSections.BACKUP));
-      }
-      if (!unlocked.text().equals(found.get().text())) {
-        store.writeWithRetry(vmid, unlocked);
+        throw new SnapshotRemains(stays);
+      } finally {
+        if (!unlocked.text().equals(found.get().text())) {
+          store.writeWithRetry(vmid, unlocked);
+        }
       }
     }
   }

@@ -221,6 +221,7 @@ public record ContainerBackups(
   private record Locked(ContainerConfig config, RunningOperation running) {}
 
   private Locked lock(VmId vmid) throws IOException, InterruptedException {
+    journal.recoverFirst(BackupCleanup.KIND, vmid.toString(), cleanup::recoverForNextBackup);
     try (GuestLocks.Held held = locker.lock(vmid)) {
       ContainerConfig config = store.require(vmid);
       ConfigLock.requireUnlocked(vmid, config, false);
@@ -241,7 +242,7 @@ public record ContainerBackups(
   /** What is left over is the recovery's, and does not make the archive useless. */
   private void end(RunningOperation running, Progress progress) {
     try {
-      if (Uninterruptible.get(() -> cleanup.cleanUp(running.operation(), progress))) {
+      if (Uninterruptible.get(() -> cleanup.cleanUp(running.operation()))) {
         running.finish();
       } else {
         progress.warn("the container stays locked until this node has quorum");

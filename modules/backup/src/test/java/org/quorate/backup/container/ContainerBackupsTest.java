@@ -416,6 +416,41 @@ class ContainerBackupsTest extends WithCopyNode {
     node.assertClean();
   }
 
+  @ParameterizedTest
+  @CsvSource({"the recovery", "the next backup"})
+  void aSnapshotThatCannotBeDeletedIsDeletedLater(String by) throws Exception {
+    node.container("pool", "0T", "");
+    String volumes = " pool/images/" + CT;
+    BackupOptions options =
+        new BackupOptions(
+            new StorageId("store"),
+            "",
+            0,
+            BackupRequest.of(Map.of("all", "1")).files(),
+            Optional.empty(),
+            snapshot -> {
+              snapshot.run();
+              CopyNode.sh(directory, "chattr +i" + volumes);
+            },
+            ArchiveFormat.TAR,
+            Optional.empty());
+    node.start();
+    var made = node.containers.backups().take(CT, options, CopyNode.NOW, node);
+    assertThat(node.log).anyMatch(line -> line.matches("WARN: .*cannot delete the backup's.*"));
+    assertThat(node.config(CT).get("lock")).isEmpty();
+    assertThat(node.backUp(Map.of("mode", "suspend"))).as("another mode still works").exists();
+
+    CopyNode.sh(directory, "chattr -i" + volumes);
+    if (by.equals("the recovery")) {
+      node.recover();
+    } else {
+      assertThat(node.backUp(Map.of())).exists();
+    }
+
+    assertThat(node.config(CT).snapshots()).isEmpty();
+    node.assertClean();
+  }
+
   @Test
   void aFullStorageFailsTheBackupAndLeavesNothing() throws Exception {
     node.container("store", "0T", "");
