@@ -18,6 +18,7 @@ import org.quorate.storage.config.DatastoreKeys;
 import org.quorate.storage.config.StorageFile;
 import org.quorate.storage.key.KeyStatus;
 import org.quorate.storage.key.KeyText;
+import org.quorate.storage.node.StorageStatus;
 import org.quorate.storage.node.Storages;
 
 /**
@@ -39,10 +40,12 @@ public final class DatastoreSetupMethods implements MethodSet {
   }
 
   private final Storages storages;
+  private final StorageStatus status;
   private final DatastoreKeys keys;
 
-  DatastoreSetupMethods(Storages storages, StorageFile file) {
+  DatastoreSetupMethods(Storages storages, StorageFile file, StorageStatus status) {
     this.storages = storages;
+    this.status = status;
     this.keys = new DatastoreKeys(storages, file);
   }
 
@@ -132,6 +135,7 @@ public final class DatastoreSetupMethods implements MethodSet {
     } else {
       storages.datastores().initialize(storages.definition(id(call)));
     }
+    status.repaired(id(call));
     return null;
   }
 }

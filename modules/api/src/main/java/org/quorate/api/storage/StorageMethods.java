@@ -140,7 +140,7 @@ public final class StorageMethods implements MethodSet {
               return Map.of("id", storage.id().value(), "type", storage.type());
             }));
     methods.addAll(new DefinitionMethods(storages, file, status, tree).methods());
-    methods.addAll(new DatastoreSetupMethods(storages, file).methods());
+    methods.addAll(new DatastoreSetupMethods(storages, file, status).methods());
     methods.addAll(new ContentMethods(storages, tree, uses, earlyDisks, unrecorded).methods());
     methods.addAll(new TransferMethods(storages, file).methods());
     methods.addAll(new PruneMethods(storages).methods());

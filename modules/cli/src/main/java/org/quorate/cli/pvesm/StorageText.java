@@ -10,7 +10,6 @@ import org.quorate.api.local.CommandSession;
 import org.quorate.api.storage.StorageVolume;
 import org.quorate.cli.output.Rows;
 import org.quorate.cli.schema.ApiCommand;
-import org.quorate.model.config.StorageTrait;
 import org.quorate.model.json.JsonData;
 import org.quorate.storage.node.StorageStatusRow;
 import picocli.CommandLine.ParseResult;
@@ -64,10 +63,7 @@ final class StorageText {
                     + "' has been unavailable on this node for "
                     + storage.absent()
                     + " s"
-                    + (storage.reason() != null
-                            && StorageTrait.DEDUPLICATED.appliesTo(storage.type())
-                        ? ": " + storage.reason()
-                        : ""));
+                    + (storage.reason() == null ? "" : ": " + storage.reason()));
       }
     }
     return 0;
@@ -98,6 +94,8 @@ final class StorageText {
         session
             .err()
             .println("backup '" + row.volid() + "' is never pruned: " + NEVER_PRUNED.get(owner));
+      } else if ("former-guest".equals(owner)) {
+        session.err().println("backup '" + row.volid() + "' is of a former guest with this VMID");
       }
       row.suspect()
           .ifPresent(

@@ -7,7 +7,7 @@ public enum GuestOperation {
   CLONE("cl", Message.of("guest-operation.clone", "a clone")),
   TEMPLATE("te", Message.of("guest-operation.template", "the conversion to a template")),
   ROLLBACK("rb", Message.of("guest-operation.rollback", "a snapshot with its rollback")),
-  RESTORE("re", Message.of("guest-operation.restore", "a backup with its restore under a free ID")),
+  RESTORE("re", Message.of("guest-operation.restore", "a restore under a free ID")),
   RESTORE_OVER(
       "ro", Message.of("guest-operation.restore-over", "a restore that replaces the guest")),
   DISK_MOVE("mv", Message.of("guest-operation.disk-move", "a disk move")),

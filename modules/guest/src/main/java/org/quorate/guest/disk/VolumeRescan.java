@@ -45,8 +45,10 @@ record VolumeRescan<C extends GuestConfig>(
       try {
         one(vmid, dryRun, progress);
       } catch (InvalidInput | Refused skipped) {
-        progress.warn(guests.label(vmid) + ": " + ErrorText.describe(skipped));
-        failed.add(guests.label(vmid));
+        if (guests.store().local().contains(vmid)) { // or it was destroyed or moved meanwhile
+          progress.warn(guests.label(vmid) + ": " + ErrorText.describe(skipped));
+          failed.add(guests.label(vmid));
+        }
       }
     }
     if (!failed.isEmpty()) {

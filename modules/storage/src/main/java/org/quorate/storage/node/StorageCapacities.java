@@ -96,6 +96,11 @@ public final class StorageCapacities {
     }
   }
 
+  /** Makes the next call query the storage again, unless a query is still running. */
+  void expire(StorageId storage) {
+    readings.computeIfPresent(storage, (_, last) -> last.space().isDone() ? null : last);
+  }
+
   private long freshNanos(StorageId storage) {
     return Math.clamp(SHARE * tookNanos.getOrDefault(storage, 0L), FRESH_NANOS, FRESH_MAX_NANOS);
   }

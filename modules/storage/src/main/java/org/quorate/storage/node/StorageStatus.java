@@ -69,6 +69,11 @@ public final class StorageStatus {
     }
   }
 
+  /** An administrator has repaired the storage on this node, so its last status is outdated. */
+  public void repaired(StorageId storage) {
+    spaces.expire(storage);
+  }
+
   /** Whether the target node has the same volumes on this storage as this node. */
   public boolean isSharedWith(StorageDefinition storage, NodeName target) {
     return target.equals(node) || (storage.shared() && storage.refusal(target).isEmpty());

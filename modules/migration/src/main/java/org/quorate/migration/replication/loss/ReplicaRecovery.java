@@ -73,6 +73,14 @@ public record ReplicaRecovery(
           guest,
           Message.of("replica.recover.no-quorum", "this node has no quorum: see 'pvecm status'"));
     }
+    if (request.target().equals(Optional.of(owner))) {
+      throw refusal(
+          guest,
+          Message.of(
+              "replica.recover.on-target",
+              "it is on node '{node}' already: name a node that has its replica, or omit --target",
+              owner));
+    }
     ReplicaState replica = replica(request, owner);
     boolean here = owner.equals(settings.node());
     if (here) {
@@ -195,6 +203,10 @@ public record ReplicaRecovery(
                   target,
                   Instant.ofEpochSecond(plan.replica().seconds()),
                   plan.replica().current() ? "" : ": later writes are lost"));
+      if (!plan.replica().canStart()) {
+        log.warn(
+            "that replica is suspect, and may lack earlier writes too: check the guest's data");
+      }
       if (store.read(target, guest).flatMap(config -> config.get("lock")).isPresent()) {
         log.warn(
             "it still has the lock of an interrupted operation: run '"
