@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -80,6 +81,33 @@ class TrueStatementsTest {
     var unused = restore(tool, former, vmid);
     site.run(backUp);
     assertThat(backups(storage, vmid)).hasSize(2).doesNotContain(former);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"qm,local,140", "qm,chunks,142", "pct,local,144", "pct,chunks,146"})
+  void aBackupIsKeptWhileItIsRestored(String tool, String storage, int vmid) throws Exception {
+    create(tool, vmid, "");
+    if (tool.equals("qm")) {
+      String disk = site.run("pvesm path local:%d/vm-%1$d-disk-0.qcow2".formatted(vmid)).strip();
+      ObservedGuest.program("qemu-io", "-c", "write -P 7 0 2M", disk);
+    }
+    String backUp = "vzdump %d --storage %s --prune-backups keep-last=1".formatted(vmid, storage);
+    site.run(backUp);
+    String backup = backups(storage, vmid).getFirst();
+    await().until(() -> isPast(storage, vmid));
+    String command = tool.equals("qm") ? "qmrestore %1$s %2$d" : "pct restore %2$d %1$s";
+    FutureTask<String> restore =
+        new FutureTask<>(() -> site.run(command.formatted(backup, vmid + 1) + " --bwlimit 200"));
+    Thread.startVirtualThread(restore);
+    await().until(() -> Files.isDirectory(site.storage().resolve("images/" + (vmid + 1))));
+
+    assertThat(site.refusal("pvesm free " + backup)).contains("is in use by");
+    site.run(backUp);
+    site.run("pvesm prune-backups " + storage + " --keep-last 1 --vmid " + vmid);
+
+    var log = restore.get();
+    assertThat(backups(storage, vmid)).contains(backup);
+    site.run("pvesm free " + backup);
   }
 
   @ParameterizedTest

@@ -3,6 +3,7 @@ package org.quorate.api.storage;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.Answering;
@@ -56,6 +57,7 @@ final class ContentMethods implements MethodSet {
   private final VolumeUses uses;
   private final PreallocatedDisks earlyDisks;
   private final NameClaim unrecorded;
+  private final VolumeActivations activations;
 
   ContentMethods(
       Storages storages,
@@ -68,6 +70,7 @@ final class ContentMethods implements MethodSet {
     this.uses = uses;
     this.unrecorded = unrecorded;
     this.earlyDisks = earlyDisks;
+    this.activations = new VolumeActivations(storages);
   }
 
   @Override
@@ -143,6 +146,10 @@ final class ContentMethods implements MethodSet {
             Parameters.builder()
                 .required("volume", Type.text(300), "STORAGE:NAME")
                 .required("active", Type.BOOLEAN, "1 activates the volume, 0 deactivates it")
+                .optional(
+                    "use",
+                    Type.oneOf("read", "write"),
+                    "Reserve the volume for this use, until a deactivation that names it too")
                 .build(),
             Permission.rootOnly(),
             this::activation));
@@ -150,10 +157,13 @@ final class ContentMethods implements MethodSet {
 
   private @Nullable Object activation(Call call) throws IOException {
     VolumeId volume = volume(call, call.string("volume"));
+    Optional<VolumeActivations.Use> use =
+        call.optional("use")
+            .map(word -> VolumeActivations.Use.valueOf(word.toUpperCase(Locale.ROOT)));
     if (call.flag("active", true)) {
-      storages.activate(volume);
+      activations.activate(volume, use);
     } else {
-      storages.deactivate(volume);
+      activations.deactivate(volume, use);
     }
     return null;
   }

@@ -169,6 +169,24 @@ class StorageMethodsTest {
   }
 
   @Test
+  void aDiskThatIsImportedOrExportedIsInUse() {
+    Object volume = client.send("POST", LOCAL + "/content", "vmid=101&filename=&size=1024").data();
+    String url = LOCAL + "/content/" + volume.toString().replace("/", "%2F");
+    Function<String, String> activation =
+        more -> client.send("POST", LOCAL + "/activation", "volume=" + volume + more).reason();
+
+    var writing = activation.apply("&active=1&use=write");
+    assertThat(activation.apply("&active=1&use=read")).contains("is in use by");
+    assertThat(client.send("DELETE", url, null).reason()).contains("is in use by");
+    var written = activation.apply("&active=0&use=write");
+
+    var reading = activation.apply("&active=1&use=read");
+    assertThat(client.send("DELETE", url, null).reason()).contains("is in use by");
+    var read = activation.apply("&active=0&use=read");
+    assertThat(client.send("DELETE", url, null).status()).isEqualTo(200);
+  }
+
+  @Test
   void aFileIsSentToTheOtherNode() {
     var reply = upload(form("a.iso", "abc", sum(SHA1_OF_ABC).split("\0")));
     assertThat(reply.body()).contains(":imgcopy::root@pam:");

@@ -13,6 +13,7 @@ import org.quorate.storage.StoredFile;
 import org.quorate.storage.StoredFiles;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.BackupOwners;
+import org.quorate.storage.node.BackupsInUse;
 
 /** Prunes the backups of a guest, or of the cluster configuration, after a new one was made. */
 final class RunRetention {
@@ -46,7 +47,9 @@ final class RunRetention {
     Optional<String> stored = storageRules(run);
     Retention retention =
         run.request().retention().or(() -> stored.map(Retention::parse)).orElse(Retention.KEEP_ALL);
-    for (Map.Entry<StoredFile, String> mark : retention.marks(own, time).entrySet()) {
+    Map<StoredFile, String> marks =
+        new BackupsInUse(run.storages()).keptIn(retention.marks(own, time));
+    for (Map.Entry<StoredFile, String> mark : marks.entrySet()) {
       VolumeId id = mark.getKey().id();
       if (mark.getValue().equals("remove") && !id.equals(made)) {
         files.delete(id);

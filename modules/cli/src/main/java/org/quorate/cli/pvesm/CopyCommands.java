@@ -107,6 +107,7 @@ final class CopyCommands {
     whileActive(
         session,
         volume,
+        "read",
         path -> {
           try (InputStream in = Files.newInputStream(path)) {
             ExportedImage.requireAlone(
@@ -121,8 +122,12 @@ final class CopyCommands {
     void to(Path path) throws IOException;
   }
 
-  /** On shared LVM, a volume has an up-to-date device only while it is active. */
-  private static void whileActive(CommandSession session, String volume, Access access)
+  /**
+   * On shared LVM, a volume has an up-to-date device only while it is active.
+   *
+   * @param use {@code read} or {@code write}: no node can free the volume meanwhile
+   */
+  private static void whileActive(CommandSession session, String volume, String use, Access access)
       throws IOException {
     String path = VolumeCommands.path(session, volume);
     if (!path.startsWith("/")) {
@@ -132,11 +137,13 @@ final class CopyCommands {
               + "' is not a file or block device on this node: use 'qemu-img convert' with 'pvesm path'");
     }
     String url = VolumeCommands.url(session, volume).replaceFirst("/content/.*", "/activation");
-    var active = session.calls().call(Verb.POST, url, Map.of("volume", volume, "active", "1"));
+    var active =
+        session.calls().call(Verb.POST, url, Map.of("volume", volume, "active", "1", "use", use));
     try {
       access.to(Path.of(path));
     } finally {
-      var released = session.calls().call(Verb.POST, url, Map.of("volume", volume, "active", "0"));
+      var released =
+          session.calls().call(Verb.POST, url, Map.of("volume", volume, "active", "0", "use", use));
     }
   }
 
@@ -212,7 +219,7 @@ final class CopyCommands {
       String made = String.valueOf(session.calls().call(Verb.POST, url, parameters));
       boolean whole = false;
       try {
-        whileActive(session, made, path -> copy(from, path, size, format.equals("qcow2")));
+        whileActive(session, made, "write", path -> copy(from, path, size, format.equals("qcow2")));
         whole = true;
       } finally {
         if (!whole) {

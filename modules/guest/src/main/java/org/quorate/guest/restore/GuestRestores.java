@@ -31,9 +31,12 @@ import org.quorate.operations.journal.Operation;
 import org.quorate.operations.journal.OperationKind;
 import org.quorate.operations.journal.Recovery.Outcome;
 import org.quorate.operations.journal.TrackedOperation;
+import org.quorate.operations.tasks.CurrentTask;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.archive.FileVersion;
+import org.quorate.storage.node.BackupsInUse;
 import org.quorate.storage.node.Storages;
+import org.quorate.storage.node.VolumeReservations.Hold;
 import org.quorate.tree.identity.GuestIdentities;
 
 /**
@@ -172,7 +175,8 @@ public abstract class GuestRestores<C extends GuestConfig> {
   protected final void run(
       Path archive, VmId vmid, Planner<C> planner, GuestPlacement placement, Progress progress)
       throws IOException, InterruptedException {
-    try (GuestLocks.Held held = guests.locker().lock(vmid)) {
+    try (GuestLocks.Held held = guests.locker().lock(vmid);
+        Hold read = new BackupsInUse(storages).hold(CurrentTask.upid(), archive)) {
       FileVersion version = version(archive);
       // Before the checks: a guest that appears after them makes the reservation fail.
       Optional<C> old = guests.store().read(vmid);

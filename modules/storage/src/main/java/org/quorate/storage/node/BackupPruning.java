@@ -62,7 +62,7 @@ public final class BackupPruning {
     for (Map<StoredFile, Long> own : guests.values()) {
       marks.putAll(retention.marks(own, LocalDateTime.now()));
     }
-    return marks;
+    return new BackupsInUse(storages).keptIn(marks);
   }
 
   private static boolean isAsked(StoredFile file, Optional<String> type, Optional<String> vmid) {

@@ -265,6 +265,7 @@ final class DatastoreFiles implements StoredFiles {
   public void requireRemovable(VolumeId id) throws IOException {
     Datastores.requireWritable(definition.id(), store);
     find(id).ifPresent(file -> file.requireUnprotected(node));
+    datastores.reservations().requireUnread(id);
   }
 
   @Override

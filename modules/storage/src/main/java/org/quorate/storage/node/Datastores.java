@@ -227,6 +227,10 @@ public final class Datastores {
     return keysInUse;
   }
 
+  VolumeReservations reservations() {
+    return storages.reservations();
+  }
+
   StoredFiles files(StorageDefinition storage) throws IOException {
     return new DatastoreFiles(this, storage, open(storage, Optional.empty()), node);
   }

@@ -35,12 +35,18 @@ record ReservationFiles(Path etcPve, NodeName node) {
    *
    * @param operation the ID of its journal record, if it has one
    * @param task its UPID; empty outside of a task
-   * @param removal whether it frees the volumes instead of writing them
    */
-  record Entry(String node, String operation, String task, boolean removal, List<String> volumes) {
+  record Entry(String node, String operation, String task, Use use, List<String> volumes) {
     List<VolumeId> ids() {
       return volumes.stream().map(VolumeId::parse).toList();
     }
+  }
+
+  /** What an operation does with its volumes. */
+  enum Use {
+    READ,
+    WRITE,
+    REMOVAL
   }
 
   enum Presence {

@@ -56,6 +56,7 @@ record VolumeGuard(Storages storages) {
         read.set(usage);
       }
       requireNoDisk(file, usage);
+      storages.reservations().requireUnread(file);
     };
   }
 

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -25,12 +26,13 @@ import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.ReservationFiles.Entry;
 import org.quorate.storage.node.ReservationFiles.Presence;
+import org.quorate.storage.node.ReservationFiles.Use;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The volumes that operations are writing while no configuration names them. They are in use, for
- * every node.
+ * The volumes that operations are writing or reading while no configuration names them. They are in
+ * use, for every node.
  *
  * <p>A writer reserves a name before it creates the volume, and releases it after the configuration
  * names the volume. A remover announces itself, then reads the reservations, then the
@@ -124,7 +126,7 @@ public final class VolumeReservations {
    */
   public void reserve(String operation, Optional<Upid> task, Collection<VolumeId> volumes)
       throws IOException {
-    publish(entry(operation, task, false, volumes));
+    publish(entry(operation, task, Use.WRITE, volumes));
   }
 
   /** Ends an operation's reservation. After a failure, {@link #sweep} repeats that. */
@@ -145,14 +147,30 @@ public final class VolumeReservations {
    * @throws Refused if one of them is being removed
    */
   public Hold hold(Optional<Upid> task, Collection<VolumeId> volumes) throws IOException {
+    return hold(Use.WRITE, task, volumes);
+  }
+
+  /**
+   * Keeps volumes or backups from being removed while they are read.
+   *
+   * @throws Refused if one of them is being written or removed
+   */
+  public Hold holdToRead(Optional<Upid> task, Collection<VolumeId> volumes) throws IOException {
+    return hold(Use.READ, task, volumes);
+  }
+
+  private Hold hold(Use use, Optional<Upid> task, Collection<VolumeId> volumes) throws IOException {
     if (volumes.isEmpty()) {
       return () -> {};
     }
-    Hold hold = open(entry("write/" + UUID.randomUUID(), task, false, volumes));
+    Hold hold = open(use, task, volumes);
     boolean free = false;
     try {
       for (VolumeId volume : volumes) {
-        refuse(volume, user(volume, Entry::removal).filter(User::isActive));
+        refuse(volume, user(volume, Use.REMOVAL).filter(User::isActive));
+        if (use == Use.READ) {
+          requireComplete(volume);
+        }
       }
       free = true;
       return hold;
@@ -168,17 +186,17 @@ public final class VolumeReservations {
    * no quorum: the nodes that have it count this one as offline.
    */
   public Hold holdFiles(Optional<Upid> task, StorageId storage) throws IOException {
-    List<VolumeId> any = List.of(new VolumeId(storage, FILES));
-    return open(entry("write/" + UUID.randomUUID(), task, false, any));
+    return open(Use.WRITE, task, List.of(new VolumeId(storage, FILES)));
   }
 
   /** Keeps writers away from a name until the result is closed. */
   Hold announceRemoval(VolumeId volume) throws IOException {
-    return open(entry("removal/" + UUID.randomUUID(), Optional.empty(), true, List.of(volume)));
+    return open(Use.REMOVAL, Optional.empty(), List.of(volume));
   }
 
-  private Hold open(Entry entry) throws IOException {
-    String name = entry.operation();
+  private Hold open(Use use, Optional<Upid> task, Collection<VolumeId> volumes) throws IOException {
+    String name = use.name().toLowerCase(Locale.ROOT) + "/" + UUID.randomUUID();
+    Entry entry = entry(name, task, use, volumes);
     holds.put(name, entry);
     try {
       publish(entry);
@@ -196,9 +214,9 @@ public final class VolumeReservations {
   }
 
   private Entry entry(
-      String operation, Optional<Upid> task, boolean removal, Collection<VolumeId> volumes) {
+      String operation, Optional<Upid> task, Use use, Collection<VolumeId> volumes) {
     List<String> names = volumes.stream().map(VolumeId::toString).distinct().toList();
-    return new Entry(node, operation, task.map(Upid::toString).orElse(""), removal, names);
+    return new Entry(node, operation, task.map(Upid::toString).orElse(""), use, names);
   }
 
   private void publish(Entry entry) throws IOException {
@@ -264,7 +282,17 @@ public final class VolumeReservations {
         return user;
       }
     }
-    return user(volume, entry -> !entry.removal());
+    return user(volume, Use.WRITE);
+  }
+
+  /** An operation of an online node that reads the volume or backup, under any of its names. */
+  Optional<User> reader(VolumeId volume) throws IOException {
+    return user(volume, Use.READ).filter(User::isActive);
+  }
+
+  /** Refuses to remove what a {@link #reader} needs. */
+  void requireUnread(VolumeId volume) throws IOException {
+    refuse(volume, reader(volume));
   }
 
   private Optional<User> user(LocalWriter writer, VolumeId volume) throws IOException {
@@ -288,7 +316,7 @@ public final class VolumeReservations {
 
   /** Whether a new volume must not get this name, because its removal could hit the new one. */
   public boolean isBeingRemoved(VolumeId volume) throws IOException {
-    return user(volume, Entry::removal).filter(User::isActive).isPresent();
+    return user(volume, Use.REMOVAL).filter(User::isActive).isPresent();
   }
 
   /**
@@ -298,7 +326,7 @@ public final class VolumeReservations {
    */
   public void requireIdle(VolumeId volume) throws IOException {
     requireComplete(volume);
-    refuse(volume, user(volume, Entry::removal).filter(User::isActive));
+    refuse(volume, user(volume, Use.REMOVAL).filter(User::isActive));
   }
 
   /** Refuses to read a volume that is being written. */
@@ -351,9 +379,9 @@ public final class VolumeReservations {
   }
 
   /** Prefers a user that is active. */
-  private Optional<User> user(VolumeId volume, Predicate<Entry> kind) throws IOException {
+  private Optional<User> user(VolumeId volume, Use use) throws IOException {
     List<User> users = new ArrayList<>();
-    for (Entry entry : entries().stream().filter(kind).toList()) {
+    for (Entry entry : entries().stream().filter(one -> one.use() == use).toList()) {
       for (VolumeId reserved : entry.ids()) {
         // Only names that are alike are compared on their storages, which may hang.
         if (fileName(reserved).equals(fileName(volume)) && storages.isSame(volume, reserved)) {
@@ -375,7 +403,7 @@ public final class VolumeReservations {
   }
 
   private static Message phrase(Entry entry) {
-    if (entry.removal()) {
+    if (entry.use() == Use.REMOVAL) {
       return Message.of("volume.user.removal", "its removal");
     }
     return entry.task().isEmpty()

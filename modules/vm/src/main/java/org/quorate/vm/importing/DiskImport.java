@@ -136,7 +136,6 @@ public final class DiskImport {
                         "disk-import.not-on-node",
                         "volume '{volume}' does not exist on this node",
                         from)));
-    storages.reservations().requireComplete(from);
     String name = to.name().replaceFirst(".*/", "");
     DiskFormat format =
         name.matches(".*\\.(raw|qcow2)")
@@ -144,7 +143,9 @@ public final class DiskImport {
             : storages.format(to.storage(), source.format());
     String own = VolumeName.of(owner, name);
     List<VolumeId> written = List.of(storages.idOf(to.storage(), owner, own, format));
-    try (VolumeReservations.Hold held = storages.reservations().hold(CurrentTask.upid(), written)) {
+    VolumeReservations reservations = storages.reservations();
+    try (VolumeReservations.Hold read = reservations.holdToRead(CurrentTask.upid(), List.of(from));
+        VolumeReservations.Hold held = reservations.hold(CurrentTask.upid(), written)) {
       return fill(
           from, storages.create(to.storage(), owner, own, format, source.size()), owner, progress);
     }
