@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.quorate.cluster.clock.ClusterClock;
@@ -46,6 +47,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class CertificateAuthorityRenewer {
   private static final Logger LOG = LoggerFactory.getLogger(CertificateAuthorityRenewer.class);
+  private static final Pattern ACCOUNT = Pattern.compile("^\\s+account\\s");
   private static final String LOCK = "quorate-authority";
   private static final Duration PAUSE = Duration.ofMillis(300);
   private static final Duration CHECK_INTERVAL = Duration.ofMinutes(5);
@@ -248,10 +250,15 @@ public final class CertificateAuthorityRenewer {
         ExposedKey.COROSYNC.removal(etcPve).isPresent()
             ? Optional.empty()
             : ExposedKey.AUTHORITY.removal(etcPve);
-    Path remotes = etcPve.resolve("remotes.cfg");
-    boolean paired = Files.exists(remotes) && !ReadLimit.DEFAULT.readString(remotes).isBlank();
-    keys.announceCa(agreedTime(), !asked && removal.isPresent() && paired);
+    keys.announceCa(agreedTime(), !asked && removal.isPresent() && isVerifiedByRemote(etcPve));
     ExposedKey.AUTHORITY.replacedAfter(etcPve, removal);
+  }
+
+  /** Only a remote that has an account here calls this cluster, and has pinned its CA. */
+  static boolean isVerifiedByRemote(Path etcPve) throws IOException {
+    Path remotes = etcPve.resolve("remotes.cfg");
+    return Files.exists(remotes)
+        && ReadLimit.DEFAULT.readString(remotes).lines().anyMatch(ACCOUNT.asPredicate());
   }
 
   private Map<NodeName, Optional<TrustReport>> reports() throws IOException {

@@ -120,7 +120,7 @@ public final class NodeCleanup {
       tree.remove(directory(node) + "/pve-ssl.pem");
       tree.remove(directory(node) + "/pve-ssl.key");
       notes.add(
-          "the node still has guests ("
+          "the node was removed, but still has guests ("
               + String.join(", ", guests)
               + "): move their configuration files from /etc/pve/"
               + directory(node)

@@ -141,7 +141,7 @@ class NodeCleanupTest {
     file("nodes/node3/qemu-server/107.conf", "memory: 96\n");
     file("jobs.cfg", "vzdump: nightly\n\tnode node3\n");
     assertThat(clean())
-        .anyMatch(note -> note.startsWith("the node still has guests (107)"))
+        .anyMatch(note -> note.startsWith("the node was removed, but still has guests (107)"))
         .anyMatch(note -> note.startsWith("/etc/pve/jobs.cfg still refers to the node"));
     assertThat(etcPve.resolve("nodes/node3/qemu-server/107.conf")).exists();
     assertThat(etcPve.resolve("nodes/node3/pve-ssl.pem")).doesNotExist();
