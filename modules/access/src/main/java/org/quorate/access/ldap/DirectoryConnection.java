@@ -1,10 +1,16 @@
 package org.quorate.access.ldap;
 
 import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.net.SocketTimeoutException;
 import java.util.ArrayList;
 import java.util.Hashtable;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import javax.naming.Context;
 import javax.naming.NamingEnumeration;
@@ -28,7 +34,7 @@ import org.quorate.model.io.ErrorText;
 /** A connection to an LDAP directory; anonymous until {@link #login}. */
 final class DirectoryConnection implements AutoCloseable {
   /** The longest that a login page waits. */
-  private static final String LIMIT_MS = "5000";
+  private static final int LIMIT_MS = 5000;
 
   /** Active Directory returns at most 1000 entries per response. */
   private static final int PAGE = 500;
@@ -47,8 +53,8 @@ final class DirectoryConnection implements AutoCloseable {
     settings.put(Context.PROVIDER_URL, address);
     settings.put(Context.SECURITY_AUTHENTICATION, "none");
     settings.put(Context.REFERRAL, "ignore");
-    settings.put("com.sun.jndi.ldap.connect.timeout", LIMIT_MS);
-    settings.put("com.sun.jndi.ldap.read.timeout", LIMIT_MS);
+    settings.put("com.sun.jndi.ldap.connect.timeout", Integer.toString(LIMIT_MS));
+    settings.put("com.sun.jndi.ldap.read.timeout", Integer.toString(LIMIT_MS));
     if (address.startsWith("ldaps")) {
       settings.put("java.naming.ldap.factory.socket", TlsSockets.class.getName());
     }
@@ -64,7 +70,7 @@ final class DirectoryConnection implements AutoCloseable {
       if (!verifyName) {
         response.setHostnameVerifier((host, session) -> true);
       }
-      response.negotiate(trust.getSocketFactory());
+      negotiate(response);
       return response;
     } catch (NamingException unsupported) {
       context.close();
@@ -75,6 +81,24 @@ final class DirectoryConnection implements AutoCloseable {
     } catch (IOException refused) {
       context.close();
       throw refused;
+    }
+  }
+
+  /** JNDI's timeouts do not cover this. The interrupt of a virtual thread closes its socket. */
+  private void negotiate(StartTlsResponse response) throws IOException {
+    FutureTask<?> handshake = new FutureTask<>(() -> response.negotiate(trust.getSocketFactory()));
+    Thread.ofVirtual().name("ldap-starttls").start(handshake);
+    try {
+      var session = handshake.get(LIMIT_MS, TimeUnit.MILLISECONDS);
+    } catch (ExecutionException failed) {
+      throw failed.getCause() instanceof IOException cause ? cause : new IOException(failed);
+    } catch (TimeoutException silent) {
+      throw new SocketTimeoutException("the TLS handshake timed out");
+    } catch (InterruptedException stopped) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("the TLS handshake was interrupted");
+    } finally {
+      handshake.cancel(true);
     }
   }
 
