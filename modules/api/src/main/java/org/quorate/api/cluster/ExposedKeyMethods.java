@@ -53,7 +53,8 @@ public record ExposedKeyMethods(ExposedKeyRenewal renewal, LocalCorosyncKey coro
             "/nodes/{node}/quorate/corosync-key",
             "Check, install or confirm a new key for Corosync; used between nodes.",
             Parameters.builder()
-                .required("action", Type.oneOf("check", "install", "confirm"), "The step.")
+                .required(
+                    "action", Type.oneOf("check", "recheck", "install", "confirm"), "The step.")
                 .optional(
                     "replaces", Type.matching("[0-9a-f]{64}"), "The digest of the present key.")
                 .optional("key", Type.text(1, 8192), "The new key, in Base64.")

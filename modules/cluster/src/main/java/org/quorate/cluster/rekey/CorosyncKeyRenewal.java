@@ -114,10 +114,11 @@ public final class CorosyncKeyRenewal {
       try (ClusterLock _ = ClusterLock.take(files.etcPve(), QuorumGuard.LOCK)) {
         Optional<String> removal = ExposedKey.COROSYNC.removal(files.etcPve());
         if (wanted || removal.isPresent()) {
-          var unused = commonKey();
+          var unused = commonKey(KeyRequest.Action.CHECK);
           corosync.reload();
+          String present = commonKey(KeyRequest.Action.RECHECK);
           var installed =
-              local.answer(LocalCorosyncKey.installing(commonKey(), ClusterFiles.newAuthKey()));
+              local.answer(LocalCorosyncKey.installing(present, ClusterFiles.newAuthKey()));
           finish();
           ExposedKey.COROSYNC.replacedAfter(files.etcPve(), removal);
           log.line("replaced Corosync's key on all nodes");
@@ -142,7 +143,7 @@ public final class CorosyncKeyRenewal {
     }
   }
 
-  private String commonKey() throws IOException, InterruptedException {
+  private String commonKey(KeyRequest.Action check) throws IOException, InterruptedException {
     requireAllOnline();
     // A joining node is online before it has its vote, and may still roll the join back.
     PendingJoins joins = new PendingJoins(files.etcPve());
@@ -151,7 +152,7 @@ public final class CorosyncKeyRenewal {
         throw new IOException("Corosync's key is kept until node " + node.name() + " has joined");
       }
     }
-    Answers answers = askAll(nodes(), KeyRequest.CHECK);
+    Answers answers = askAll(nodes(), KeyRequest.asking(check));
     answers.requireAll(
         "Corosync's key is kept until every node can replace it, which needs this release of Quorate");
     Set<KeyReport> reports = Set.copyOf(answers.reports().values());

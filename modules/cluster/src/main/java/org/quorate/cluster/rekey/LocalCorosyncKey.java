@@ -41,6 +41,10 @@ public final class LocalCorosyncKey {
   public synchronized KeyReport answer(KeyRequest request) throws IOException {
     switch (request.action()) {
       case CHECK -> check();
+      case RECHECK -> {
+        check();
+        requireReloaded();
+      }
       case INSTALL -> install(request.replaces(), decoded(request));
       case CONFIRM -> confirm(decoded(request));
     }
@@ -86,7 +90,6 @@ public final class LocalCorosyncKey {
     Path probe = files.authKey().resolveSibling("authkey.probe");
     DurableFile.write(probe, new byte[MIN_BYTES], ClusterFiles.SECRET);
     Files.delete(probe);
-    requireReloaded();
   }
 
   private void install(String replaces, byte[] key) throws IOException {

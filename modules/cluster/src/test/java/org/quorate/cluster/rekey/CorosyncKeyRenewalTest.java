@@ -206,8 +206,15 @@ class CorosyncKeyRenewalTest {
   }
 
   @Test
+  void aReloadThatFailedBeforeItsCauseWasRepairedIsNoObstacle() throws Exception {
+    nodes.getLast().reloaded = false;
+    renew();
+    allHaveOneKey(true);
+  }
+
+  @Test
   void corosyncDoesNotReloadWhileAMemberLacksTheKey() throws Exception {
-    nodes.getLast().answers = request -> request.action() == KeyRequest.Action.CHECK;
+    nodes.getLast().answers = request -> request.key().reveal().isEmpty();
     assertThatThrownBy(this::renew).hasMessageContaining("keeps its old key");
     assertThat(nodes).allMatch(node -> node.running.equals(before));
     Node first = nodes.getFirst();
