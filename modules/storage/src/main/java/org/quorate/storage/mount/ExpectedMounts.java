@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -29,6 +30,9 @@ import org.quorate.storage.StorageUnavailable;
 public final class ExpectedMounts {
   /** Stands for {@code dumpdir} and {@code tmpdir} in the record; it is no valid storage ID. */
   static final String VZDUMP = "(vzdump)";
+
+  /** Precedes a mount point in the record whose device was not that of the root file system. */
+  private static final String OTHER_DEVICE = "other-device:";
 
   /** The kernel's limit, by path_resolution(7). */
   private static final int MAX_LINKS = 40;
@@ -103,22 +107,31 @@ public final class ExpectedMounts {
         } else if (Files.isRegularFile(unit)) {
           return Optional.of(declared(point, unit));
         } else if (remembered.contains(point.toString())) {
-          return Optional.of(
-              Message.of(
-                  "storage.no-longer-mounted",
-                  "the file system that was mounted at '{path}' is gone: mount it again. If its data was moved on purpose, {remedy}",
-                  point,
-                  wayOut));
+          return Optional.of(gone(point, wayOut));
         }
       }
       for (Path path : List.of(directory.normalize(), real)) { // a link may be on another disk
-        table
-            .mountPoint(path)
-            .ifPresent(point -> seen.add(new MountRecord.Entry(user, point.toString())));
+        for (Path point : table.mountPoint(path).stream().toList()) {
+          seen.add(new MountRecord.Entry(user, point.toString()));
+          if (!table.isOnRootDevice(point)) {
+            seen.add(new MountRecord.Entry(user, OTHER_DEVICE + point));
+          } else if (remembered.contains(OTHER_DEVICE + point)) {
+            // It is a bind mount that was made while the file system of its source was missing.
+            return Optional.of(gone(point, wayOut));
+          }
+        }
       }
     }
     record.ifPresent(one -> one.add(known, seen));
     return Optional.empty();
+  }
+
+  private static Message gone(Path point, Message wayOut) {
+    return Message.of(
+        "storage.no-longer-mounted",
+        "the file system that was mounted at '{path}' is gone: mount it again. If its data was moved on purpose, {remedy}",
+        point,
+        wayOut);
   }
 
   private static Message declared(Path point, Path file) {
@@ -134,7 +147,13 @@ public final class ExpectedMounts {
     Table table = table();
     Set<String> gone = new HashSet<>();
     for (Path directory : directories) {
-      table.unmountedParents(table.resolved(directory)).forEach(one -> gone.add(one.toString()));
+      Path real = table.resolved(directory);
+      for (Path point : table.unmountedParents(real)) {
+        gone.addAll(List.of(point.toString(), OTHER_DEVICE + point));
+      }
+      for (Path path : List.of(directory.normalize(), real)) {
+        table.mountPoint(path).ifPresent(point -> gone.add(OTHER_DEVICE + point));
+      }
     }
     if (record.isPresent()) {
       record.get().remove(entry -> gone.contains(entry.point()));
@@ -196,14 +215,23 @@ public final class ExpectedMounts {
 
   private Table table() throws IOException {
     Map<String, String> types = new HashMap<>();
-    MountEntry.read(mountInfo).forEach(mount -> types.put(mount.point(), mount.type()));
-    return new Table(types);
+    Map<String, String> devices = new HashMap<>();
+    for (MountEntry mount : MountEntry.read(mountInfo)) {
+      types.put(mount.point(), mount.type());
+      devices.put(mount.point(), mount.number());
+    }
+    return new Table(types, devices);
   }
 
   /**
    * @param types of the file systems, by mount point
+   * @param devices their device numbers
    */
-  private record Table(Map<String, String> types) {
+  private record Table(Map<String, String> types, Map<String, String> devices) {
+    boolean isOnRootDevice(Path point) {
+      return Objects.equals(devices.get(point.toString()), devices.get("/"));
+    }
+
     /** The nearest one at or above the path, except the root. */
     Optional<Path> mountPoint(Path path) {
       for (Path point = path;

@@ -76,6 +76,17 @@ class ExpectedMountsTest {
   }
 
   @Test
+  void aBindMountIsGoneIfItWasMadeBeforeItsSourceWasMounted() throws IOException {
+    String mounts = "35 1 8:1 / / rw - ext4 x rw\n36 35 %s " + disk + " rw - ext4 x rw\n";
+    Files.writeString(root.resolve("mountinfo"), mounts.formatted("0:49 /store"));
+    use();
+    Files.writeString(root.resolve("mountinfo"), mounts.formatted("8:1 /tank/store"));
+    isRefused("was mounted at '" + disk + "' is gone");
+    node().forgetMounts(node().definition(USB));
+    use();
+  }
+
+  @Test
   void aDeclaredMountIsExpectedBeforeTheFirstUse() throws IOException {
     unmount();
     Path fstab = Files.writeString(root.resolve("fstab"), "LABEL=a " + disk + "/ xfs noauto\n");
