@@ -111,6 +111,20 @@ class TrueStatementsTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"qm,148,qcow2", "pct,149,raw"})
+  void aGuestKeepsAVolumeThatIsBeingExported(String tool, int vmid, String format)
+      throws IOException {
+    create(tool, vmid, "");
+    String activation =
+        "pvesh create /nodes/east1/storage/local/activation --volume local:%d/vm-%1$d-disk-0.%s --use read --active "
+            .formatted(vmid, format);
+    site.run(activation + 1);
+    assertThat(site.refusal(tool + " destroy " + vmid)).contains("is in use by");
+    site.run(activation + 0);
+    site.run(tool + " destroy " + vmid);
+  }
+
+  @ParameterizedTest
   @CsvSource({"qm,104", "pct,106"})
   void aGuestThatIsRestoredOverAnotherDoesNotInheritItsBackups(String tool, int vmid)
       throws IOException {

@@ -74,6 +74,7 @@ public abstract class GuestRemoval<C extends EditableConfig<C>> {
     SortedSet<VolumeId> volumes = guests.owned(vmid, config);
     for (VolumeId volume : volumes) {
       requireNotSuspended(vmid, volume);
+      guests.storages().reservations().requireUnread(volume);
     }
     guests.requireNoClones(volumes);
   }

@@ -44,6 +44,7 @@ record VolumeGuard(Storages storages) {
               volume,
               why.get()));
     }
+    storages.reservations().requireUnread(volume);
   }
 
   /** For one operation. A prune reads the configurations once, and not for each of its backups. */

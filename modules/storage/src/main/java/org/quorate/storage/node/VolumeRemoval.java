@@ -55,7 +55,6 @@ public final class VolumeRemoval {
       storages.stored(volume.storage()).requireRemovable(volume);
     } else {
       requireNoWriter(volume, force);
-      storages.reservations().requireUnread(volume);
       storages.requireFreeable(volume);
     }
   }
@@ -76,7 +75,6 @@ public final class VolumeRemoval {
       try (VolumeReservations.Hold announced = storages.reservations().announceRemoval(volume)) {
         storages.reservations().abandon(volume);
         storages.reservations().requireNoActiveWriter(volume);
-        storages.reservations().requireUnread(volume);
         storages.free(volume);
       }
     }

@@ -151,7 +151,8 @@ public final class VolumeReservations {
   }
 
   /**
-   * Keeps volumes or backups from being removed while they are read.
+   * Keeps volumes or backups from being removed while they are read. Without quorum, only this node
+   * knows of it.
    *
    * @throws Refused if one of them is being written or removed
    */
@@ -201,8 +202,10 @@ public final class VolumeReservations {
     try {
       publish(entry);
     } catch (IOException unpublished) {
-      // Freeing a local volume may be what gives /etc/pve room again.
-      if (entry.ids().stream().anyMatch(id -> !id.name().equals(FILES) && mayBeShared(id))) {
+      // Freeing a local volume may be what gives /etc/pve room again, and a node without quorum
+      // must be able to rescue a disk.
+      if (use != Use.READ
+          && entry.ids().stream().anyMatch(id -> !id.name().equals(FILES) && mayBeShared(id))) {
         holds.remove(name);
         throw unpublished;
       }
@@ -291,7 +294,7 @@ public final class VolumeReservations {
   }
 
   /** Refuses to remove what a {@link #reader} needs. */
-  void requireUnread(VolumeId volume) throws IOException {
+  public void requireUnread(VolumeId volume) throws IOException {
     refuse(volume, reader(volume));
   }
 
