@@ -61,7 +61,7 @@ final class OtherTenant {
   /** Files of /etc/pve that change by themselves or with the guests of the tenant under test. */
   private static final Pattern VOLATILE =
       Pattern.compile(
-          "/etc/pve/(\\..*|priv/(lock|health|notification-queue)/.*|priv/quorate-early-disks.cfg|priv/(vmid-claims|guest-grants|guest-rules|former-guests)/1\\d\\d|ha/(?!.*\\.cfg).*|.*/lrm_status|.*/local-data|.*/1\\d\\d\\.conf)|.*\\.tmp.*");
+          "/etc/pve/(\\..*|priv/(lock|health|notification-queue)/.*|priv/quorate-early-disks.cfg|priv/(vmid-claims|guest-grants|guest-identities|guest-rules|former-guests)/1\\d\\d|ha/(?!.*\\.cfg).*|.*/lrm_status|.*/local-data|.*/1\\d\\d\\.conf)|.*\\.tmp.*");
 
   private final TestLab lab;
   private final Client root;
