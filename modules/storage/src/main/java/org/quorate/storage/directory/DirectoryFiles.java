@@ -394,6 +394,7 @@ public final class DirectoryFiles implements StoredFiles {
     for (Content content : Content.values()) {
       PartialFile.sweep(root.resolve(layout.directory(content)));
     }
+    MarkerFile.sweep(root.resolve(layout.directory(Content.IMAGES)));
   }
 
   private Content content(VolumeId id) {

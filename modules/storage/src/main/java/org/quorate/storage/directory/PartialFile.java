@@ -16,6 +16,7 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.linux.process.Fsync;
@@ -84,16 +85,31 @@ public final class PartialFile implements Closeable {
 
   /** Removes this host's files whose writing process has exited. */
   static void sweep(Path directory) throws IOException {
+    sweep(directory, _ -> true);
+  }
+
+  /**
+   * As {@link #sweep(Path)}, and this process's files too.
+   *
+   * @param inUse which of those stay
+   */
+  static void sweep(Path directory, Predicate<Path> inUse) throws IOException {
     try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, ".incoming-*")) {
       for (Path file : files) {
         Matcher name = HIDDEN.matcher(String.valueOf(file.getFileName()));
-        if (name.matches() && name.group(1).equals(host()) && !isWritten(name)) {
+        if (name.matches()
+            && name.group(1).equals(host())
+            && (!isWritten(name) || (isOwn(name) && !inUse.test(file)))) {
           Files.deleteIfExists(file);
         }
       }
     } catch (NoSuchFileException | NotDirectoryException none) {
       // No file was ever received.
     }
+  }
+
+  private static boolean isOwn(Matcher name) {
+    return Long.parseLong(name.group(2)) == ProcessHandle.current().pid();
   }
 
   private static boolean isWritten(Matcher name) {

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
-import java.util.UUID;
+import org.quorate.storage.directory.MarkerFile;
 
 /** Checks whether two paths refer to the same file, through symbolic links and mounts. */
 final class SameFile {
@@ -33,18 +33,14 @@ final class SameFile {
    * and modification times count as the same file.
    */
   private static boolean inSameDirectory(Path file, Path other) throws IOException {
-    String name = ".alias-check-" + UUID.randomUUID();
-    Path marker = file.resolveSibling(name);
-    try {
-      Files.createFile(marker);
-    } catch (IOException notWritable) {
-      return Files.size(file) == Files.size(other)
-          && Files.getLastModifiedTime(file).equals(Files.getLastModifiedTime(other));
-    }
-    try {
-      return Files.exists(other.resolveSibling(name));
-    } finally {
-      Files.deleteIfExists(marker);
+    try (MarkerFile marker = new MarkerFile(file)) {
+      try {
+        marker.create();
+      } catch (IOException notWritable) {
+        return Files.size(file) == Files.size(other)
+            && Files.getLastModifiedTime(file).equals(Files.getLastModifiedTime(other));
+      }
+      return marker.isBeside(other);
     }
   }
 }

@@ -158,6 +158,20 @@ class DirectoryFilesTest {
   }
 
   @Test
+  void theMarkerOfAnInterruptedComparisonIsRemoved() throws IOException {
+    Path guest = Files.createDirectories(dir.resolve("images/100"));
+    String host = Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
+    Path dead = Files.createFile(guest.resolve(".incoming-" + host + "-1-7-1"));
+    try (MarkerFile open = new MarkerFile(dead)) {
+      open.create();
+      files.sweep();
+      assertThat(dead).doesNotExist();
+      assertThat(open.isBeside(dead)).isTrue();
+    }
+    assertThat(guest).isEmptyDirectory();
+  }
+
+  @Test
   void whatItCannotBeIsRefused() {
     for (String name : new String[] {"a.exe", "..", ".iso", "x/..", ".a.iso", "a".repeat(300)}) {
       assertThatThrownBy(() -> files.receive(Content.ISO, name)).isInstanceOf(InvalidInput.class);
