@@ -32,7 +32,7 @@ class ClusterBulkMethodsTest {
   /** Where guests are once a node has been asked. */
   private final Map<VmId, NodeName> later = new HashMap<>();
 
-  /** How the task of each node ends. */
+  /** How the task of node2 ends. */
   private String exitStatus = "WARNINGS: 1";
 
   private SortedMap<VmId, NodeName> places() {
@@ -58,7 +58,8 @@ class ClusterBulkMethodsTest {
       return "UPID:" + path[2];
     }
     if (path[4].endsWith("/status")) {
-      return Map.of("status", "stopped", "exitstatus", exitStatus);
+      String ended = path[2].equals("node2") ? exitStatus : "WARNINGS: 1";
+      return Map.of("status", "stopped", "exitstatus", ended);
     }
     List<Map<String, Object>> lines =
         List.of(
