@@ -36,6 +36,7 @@ import org.quorate.storage.VolumeId;
 import org.quorate.storage.VolumeName;
 import org.quorate.storage.node.BackupOwners;
 import org.quorate.storage.node.Storages;
+import org.quorate.storage.node.VolumeActivations;
 import org.quorate.storage.node.VolumeRemoval;
 import org.quorate.storage.node.VolumeUses;
 import org.quorate.storage.usage.PreallocatedDisks;

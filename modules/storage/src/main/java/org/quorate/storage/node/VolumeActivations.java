@@ -1,4 +1,4 @@
-package org.quorate.api.storage;
+package org.quorate.storage.node;
 
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -8,16 +8,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.quorate.storage.VolumeId;
-import org.quorate.storage.node.Storages;
 import org.quorate.storage.node.VolumeReservations.Hold;
 
 /**
  * Activates volumes for commands that read or write them directly, as {@code pvesm export} does.
  * These commands run in this daemon, so their reservations end with it.
  */
-final class VolumeActivations {
+public final class VolumeActivations {
   /** What the caller does with an active volume. */
-  enum Use {
+  public enum Use {
     READ,
     WRITE
   }
@@ -29,11 +28,11 @@ final class VolumeActivations {
   /** One for each activation with a use, until its deactivation. Guarded by this. */
   private final Map<Key, Deque<Hold>> holds = new HashMap<>();
 
-  VolumeActivations(Storages storages) {
+  public VolumeActivations(Storages storages) {
     this.storages = storages;
   }
 
-  void activate(VolumeId volume, Optional<Use> use) throws IOException {
+  public void activate(VolumeId volume, Optional<Use> use) throws IOException {
     Hold hold = use.isPresent() ? reserve(volume, use.get()) : () -> {};
     boolean active = false;
     try {
@@ -47,7 +46,7 @@ final class VolumeActivations {
     use.ifPresent(given -> keep(new Key(volume, given), hold));
   }
 
-  void deactivate(VolumeId volume, Optional<Use> use) throws IOException {
+  public void deactivate(VolumeId volume, Optional<Use> use) throws IOException {
     try (Hold ended = use.flatMap(given -> take(new Key(volume, given))).orElse(() -> {})) {
       storages.deactivate(volume);
     }
